@@ -499,6 +499,11 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
     /** Replaces the set of peers that this edge may fetch from on a cache miss. */
     public void replacePeers(PeerSet peerSet) {
         upstreams.replacePeers(peerSet);
+        if (!routes().sitesHaveListeners()) {
+            // A page that this edge fetches for a peer is stored under that peer's port, so purges
+            // must match the peers' ports too.
+            keyRules.rememberPorts(names().ports(), inspections);
+        }
     }
 
     /**

@@ -15,6 +15,8 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.SequencedSet;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -51,7 +53,7 @@ final class KeyRuleFile {
      * The ports on which sites have been served, newest first. The port is part of a URL's cache
      * key.
      */
-    private volatile List<Integer> ports = List.of();
+    private final AtomicReference<List<Integer>> ports = new AtomicReference<>(List.of());
 
     /**
      * The routes used to derive cache keys. Until the first routes are activated, every rule in the
@@ -73,10 +75,10 @@ final class KeyRuleFile {
 
     private void read(String line) {
         if (line.startsWith(PORTS)) {
-            ports =
+            ports.set(
                     Stream.of(line.substring(PORTS.length()).split(" ", -1))
                             .map(Integer::valueOf)
-                            .toList();
+                            .toList());
         } else {
             lines.add(KeyRule.parse(line).toLine());
         }
@@ -98,7 +100,7 @@ final class KeyRuleFile {
                         .flatMap(name ->
                                 VariantName.isOne(name)
                                         ? Stream.of(name)
-                                        : CacheKey.atPorts(name, ports)
+                                        : CacheKey.atPorts(name, ports.get())
                                                 .map(storedNames)
                                                 .flatMap(List::stream))
                         .distinct()
@@ -107,14 +109,22 @@ final class KeyRuleFile {
     }
 
     /** Records the ports on which clients currently reach the sites. */
-    synchronized void rememberPorts(List<Integer> current) {
-        if (!ports.containsAll(current)) {
-            ports =
-                    Stream.concat(current.stream(), ports.stream())
+    void rememberPorts(List<Integer> current) {
+        rememberPorts(current, Runnable::run);
+    }
+
+    /**
+     * Records ports without blocking. They apply to purges immediately, and are saved on the given
+     * executor.
+     */
+    void rememberPorts(List<Integer> current, Executor writer) {
+        if (!ports.get().containsAll(current)) {
+            ports.updateAndGet(former ->
+                    Stream.concat(current.stream(), former.stream())
                             .distinct()
                             .limit(current.size() + MAX_FORMER_PORTS)
-                            .toList();
-            write();
+                            .toList());
+            writer.execute(this::write);
         }
     }
 
@@ -144,11 +154,11 @@ final class KeyRuleFile {
         return routes;
     }
 
-    private void write() {
+    private synchronized void write() {
         List<String> all = new ArrayList<>(lines);
-        if (!ports.isEmpty()) {
+        if (!ports.get().isEmpty()) {
             all.add(
-                    ports.stream()
+                    ports.get().stream()
                             .map(String::valueOf)
                             .collect(Collectors.joining(" ", PORTS, "")));
         }

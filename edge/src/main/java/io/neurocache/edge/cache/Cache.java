@@ -165,7 +165,7 @@ public final class Cache {
                 new Forwarder(
                         context,
                         upstreams,
-                        new WritePurges(clock, invalidator, upstreams, routes),
+                        new WritePurges(clock, invalidator, routes),
                         privateKeys,
                         throttle,
                         originLog,

@@ -1,7 +1,6 @@
 package io.neurocache.edge.cache;
 
 import io.netty.channel.EventLoop;
-import io.neurocache.edge.cache.upstream.UpstreamSelector;
 import io.neurocache.edge.http.Credentials;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.RequestHead;
@@ -93,7 +92,7 @@ final class WritePurges {
     }
 
     private final Invalidator invalidator;
-    private final UpstreamSelector upstreams;
+
     private final Supplier<Routes> routes;
     private final SteadyClock clock;
 
@@ -103,14 +102,11 @@ final class WritePurges {
     private final Pace abandoned;
     private final Pace warnings;
 
-    WritePurges(
-            SteadyClock clock,
-            Invalidator invalidator,
-            UpstreamSelector upstreams,
-            Supplier<Routes> routes) {
+    WritePurges(SteadyClock clock, Invalidator invalidator, Supplier<Routes> routes) {
+
         this.clock = clock;
         this.invalidator = invalidator;
-        this.upstreams = upstreams;
+
         this.routes = routes;
         this.abandoned = new Pace(ABANDONED_BURST, Duration.ofSeconds(1), clock.nanoTime());
         this.warnings = new Pace(1, Duration.ofMinutes(1), clock.nanoTime());
@@ -233,18 +229,13 @@ final class WritePurges {
      * tenants.
      */
     private Set<String> authoritiesOfSite(String requested) {
-        Routes active = routes.get();
-        Site site = active.sites().find(requested);
-        String own = HostMap.normalized(requested);
-        Set<String> hosts = new LinkedHashSet<>(List.of(own));
+        // A host without a port matches all ports on which the cluster serves sites. The requested
+        // port is added because a proxy may expose the site on yet another port.
+        Set<String> authorities =
+                new LinkedHashSet<>(List.of(HostMap.normalized(requested), requested));
+        Site site = routes.get().sites().find(requested);
         if (site != null) {
-            site.hosts().stream().filter(host -> !host.startsWith("*")).forEach(hosts::add);
-        }
-        // Each node adds its own ports to a host without a port when it applies the purge. However,
-        // a node also stores the pages that it has fetched for a peer, under that peer's port.
-        Set<String> authorities = new LinkedHashSet<>(hosts);
-        if (authorities.add(requested) && !active.sitesHaveListeners()) {
-            upstreams.peerPorts().forEach(port -> authorities.add(own + ":" + port));
+            authorities.addAll(site.namedHosts());
         }
         return authorities;
     }

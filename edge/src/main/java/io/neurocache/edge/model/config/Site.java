@@ -1,6 +1,7 @@
 package io.neurocache.edge.model.config;
 
 import io.neurocache.base.Check;
+import io.neurocache.edge.http.address.HostMap;
 import io.neurocache.edge.http.address.OriginAddress;
 import java.util.List;
 import java.util.Objects;
@@ -20,6 +21,17 @@ public record Site(
         hosts = List.copyOf(hosts);
         rules = List.copyOf(rules);
         Check.argument(!hosts.isEmpty() && !rules.isEmpty(), "a site must have a host and a route");
+    }
+
+    /**
+     * Returns the site's hosts other than wildcards, in the form in which they appear in cache
+     * keys.
+     */
+    public List<String> namedHosts() {
+        return hosts.stream()
+                .filter(host -> !host.startsWith("*"))
+                .map(HostMap::normalized)
+                .toList();
     }
 
     /** Returns the origins in the site's top-level settings, or an empty list if there are none. */

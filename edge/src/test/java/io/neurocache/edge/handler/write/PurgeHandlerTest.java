@@ -20,6 +20,7 @@ import io.neurocache.edge.testing.Call;
 import io.neurocache.edge.testing.EdgeRig;
 import io.neurocache.edge.testing.FakeCluster;
 import io.neurocache.edge.testing.FakeOrigin;
+import io.neurocache.edge.testing.PeerSets;
 import io.neurocache.edge.testing.Purges;
 import io.neurocache.edge.testing.Rules;
 import io.neurocache.edge.testing.TaggedOrigin;
@@ -624,5 +625,34 @@ class PurgeHandlerTest {
             assertEquals("v001", download.get().body());
             assertThat(EdgeRig.status(rig.get(PATH))).contains("; hit");
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aPurgeWithoutAPortMatchesThePagesOfAPeersPort(boolean restarts) throws Exception {
+        var address =
+                new PeerAddress("localhost", 8081, Set.of(KeyFingerprint.ofBytes(new byte[32])));
+        var peer = new PeerSet.Peer(2, address, PeerSet.Place.DEFAULT);
+        try (TaggedOrigin origin = TaggedOrigin.inMemory()) {
+            try (VirtualEdge rig = rig(origin)) {
+                rig.ask("GET", "example.com:8081", "/a");
+                rig.edge().replacePeers(PeerSets.of(1, List.of(peer)));
+                rig.edge().replacePeers(PeerSet.ALONE);
+                rig.settle();
+                if (!restarts) {
+                    assertSitePurgeMatchesPort8081(rig);
+                    return;
+                }
+            }
+            try (VirtualEdge rig = rig(origin)) {
+                assertSitePurgeMatchesPort8081(rig);
+            }
+        }
+    }
+
+    private static void assertSitePurgeMatchesPort8081(VirtualEdge rig) throws Exception {
+        assertThat(rig.ask("GET", "example.com:8081", "/a")).endsWith("v001");
+        rig.cluster().apply(new Purge(Target.PREFIX, List.of("//example.com/"), false));
+        assertThat(rig.ask("GET", "example.com:8081", "/a")).endsWith("v002");
     }
 }

@@ -5,6 +5,7 @@ import io.neurocache.cluster.protocol.Content;
 import io.neurocache.edge.EdgeCore;
 import io.neurocache.edge.http.address.HostMap;
 import io.neurocache.edge.http.address.OriginAddress;
+import io.neurocache.edge.http.rules.CacheKey;
 import io.neurocache.edge.model.config.Site;
 import io.neurocache.edge.model.insight.OriginSample;
 import io.neurocache.neurod.cluster.ClusterStore;
@@ -209,9 +210,13 @@ public final class Applications implements AutoCloseable {
 
     /** Purges the pages of a site's previous application, which may be fresh for up to a year. */
     private void purge(Site site) throws IOException, InterruptedException {
-        for (String host : site.hosts()) {
-            // The default site's hosts are unknown, so all pages have to go.
-            store.purgePrefix(host.equals(HostMap.ANY) ? "//" : "//" + host + "/");
+        if (site.hosts().contains(HostMap.ANY)) {
+            // The default site accepts any host, so the pages of all sites must be purged.
+            store.purgePrefix(CacheKey.ALL_PAGES);
+            return;
+        }
+        for (String host : site.namedHosts()) {
+            store.purgePrefix("//" + host + "/");
         }
     }
 
