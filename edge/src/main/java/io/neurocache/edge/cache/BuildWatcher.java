@@ -10,8 +10,8 @@ import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.Tokens;
 import io.neurocache.edge.http.UrlText;
 import io.neurocache.edge.http.address.OriginAddress;
+import io.neurocache.edge.http.rules.AbsoluteUrl;
 import io.neurocache.edge.http.rules.CacheKey;
-import io.neurocache.edge.http.rules.Invalidation;
 import io.neurocache.edge.model.coherence.ActivePurges;
 import io.neurocache.edge.model.coherence.Cluster;
 import io.neurocache.edge.model.coherence.NameHashes;
@@ -246,11 +246,13 @@ public final class BuildWatcher {
             upstreams.offerSample(application.route.originGroup(), sample);
             int status = sample.head().status();
             Fields fields = sample.head().fields();
-            String location = status / 100 == 3 ? fields.first("Location") : null;
-            String next =
-                    location == null ? null : Invalidation.sameOriginTarget(request, location);
-            if (next != null && Tokens.isTarget(next) && redirectsLeft > 0) {
-                send(request.withTarget(next), redirectsLeft - 1);
+            AbsoluteUrl url = AbsoluteUrl.of(request);
+            AbsoluteUrl next = url.redirectedBy(sample.head());
+            if (next != null && next.host().equals(url.host()) && redirectsLeft > 0) {
+                send(
+                        new RequestHead(
+                                "GET", next.scheme(), next.authority(), next.target(), HEADERS),
+                        redirectsLeft - 1);
             } else if (status == 200 || status == 404) {
                 checked(application.marker.buildOf(fields, sample.body()));
             } else {

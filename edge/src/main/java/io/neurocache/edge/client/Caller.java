@@ -26,6 +26,7 @@ import org.jspecify.annotations.Nullable;
  * @param restartTimeout how long the request may wait for a restarting origin, or zero to fail
  *     immediately
  * @param redirectHosts the servers to which redirects are followed
+ * @param redirectTtlSeconds the lifetime of a followed temporary redirect that specifies none
  */
 public record Caller(
         Object client,
@@ -33,13 +34,14 @@ public record Caller(
         boolean isPrefetch,
         @Nullable UrlMap urls,
         Duration restartTimeout,
-        List<RedirectHost> redirectHosts) {
+        List<RedirectHost> redirectHosts,
+        long redirectTtlSeconds) {
     /** The caller for requests that the edge makes on its own behalf, such as health checks. */
     public static final Caller EDGE = new Caller("edge", null);
 
     /** Creates a caller for a request that is not a prefetch and does not belong to a route. */
     public Caller(Object client, @Nullable Object login) {
-        this(client, login, false, null, Duration.ZERO, List.of());
+        this(client, login, false, null, Duration.ZERO, List.of(), 0);
     }
 
     /**
@@ -55,12 +57,14 @@ public record Caller(
         Duration restartTimeout =
                 route == null || isPrefetch ? Duration.ZERO : route.get(RouteKey.RESTART_TIMEOUT);
         List<RedirectHost> hosts = route == null ? List.of() : route.get(RouteKey.FOLLOW_REDIRECTS);
-        return new Caller(client, login, isPrefetch, urls, restartTimeout, hosts);
+        long ttlSeconds = route == null ? 0 : route.storePolicy().configuredTtlSeconds();
+        return new Caller(client, login, isPrefetch, urls, restartTimeout, hosts, ttlSeconds);
     }
 
     /** Returns a copy of this caller that does not wait for a restarting origin. */
     public Caller withoutWaiting() {
-        return new Caller(client, login, isPrefetch, urls, Duration.ZERO, redirectHosts);
+        return new Caller(
+                client, login, isPrefetch, urls, Duration.ZERO, redirectHosts, redirectTtlSeconds);
     }
 
     /**

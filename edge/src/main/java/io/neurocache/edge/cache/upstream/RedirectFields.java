@@ -2,9 +2,13 @@ package io.neurocache.edge.cache.upstream;
 
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.HopByHop;
+import io.neurocache.edge.http.HttpDate;
 import io.neurocache.edge.http.ReprDigest;
 import io.neurocache.edge.http.ResponseHead;
 import io.neurocache.edge.http.Tokens;
+import io.neurocache.edge.http.rules.CacheControl;
+import io.neurocache.edge.http.rules.StorePolicy;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
 
@@ -73,8 +77,11 @@ final class RedirectFields {
      * @param isAnonymous whether the client sent nothing that could be a credential. Only then does
      *     the target's lifetime apply, because the cache is more willing to share a response that
      *     has a lifetime.
+     * @param maxTtlSeconds the longest lifetime to accept from the target if the redirect specifies
+     *     none. A longer lifetime is dropped, so that the route's default applies.
      */
-    static ResponseHead merge(Fields redirect, ResponseHead response, boolean isAnonymous) {
+    static ResponseHead merge(
+            Fields redirect, ResponseHead response, boolean isAnonymous, long maxTtlSeconds) {
         Fields target = response.fields();
         Fields.Builder merged =
                 only(target, OF_CONTENT).toBuilder().addAll(only(target, PROTECTIONS));
@@ -89,21 +96,49 @@ final class RedirectFields {
         }
         merged.addAll(own.build());
         if (!redirect.contains(CACHE_CONTROL) && !redirect.contains("Expires")) {
-            List<String> directives =
-                    Tokens.list(target, CACHE_CONTROL).stream()
-                            .filter(each ->
-                                    RESTRICTION.matcher(each).matches()
-                                            || (isAnonymous && LIFETIME.matcher(each).matches()))
-                            .toList();
-            if (!directives.isEmpty()) {
-                merged.add(CACHE_CONTROL, String.join(", ", directives));
-                merged.setAll(only(target, List.of("Age")));
-            }
-            if (isAnonymous) {
-                merged.addAll(only(target, List.of("Expires")));
-            }
+            merged.setAll(cachingHeaders(target, isAnonymous, maxTtlSeconds));
         }
         return response.withFields(merged.build());
+    }
+
+    /** Returns the caching headers for a response whose redirect has none. */
+    private static Fields cachingHeaders(Fields target, boolean isAnonymous, long maxTtlSeconds) {
+        boolean inherits =
+                isAnonymous && maxTtlSeconds > 0 && lifetimeSeconds(target) <= maxTtlSeconds;
+        List<String> directives = new ArrayList<>(Tokens.list(target, CACHE_CONTROL));
+        directives.removeIf(each ->
+                !RESTRICTION.matcher(each).matches()
+                        && !(inherits && LIFETIME.matcher(each).matches()));
+        if (maxTtlSeconds == 0) {
+            // Prevent caches from estimating a lifetime from the file's Last-Modified date.
+            directives.add("max-age=0");
+        }
+        Fields.Builder headers =
+                only(target, inherits ? List.of("Expires") : List.of()).toBuilder();
+        if (!directives.isEmpty()) {
+            headers.add(CACHE_CONTROL, String.join(", ", directives));
+            if (inherits) {
+                headers.addAll(only(target, List.of("Age")));
+            }
+        }
+        return headers.build();
+    }
+
+    /**
+     * Returns the lifetime that a target specifies, or {@link StorePolicy#UNLIMITED} if it cannot
+     * be determined.
+     */
+    private static long lifetimeSeconds(Fields target) {
+        long maxAge = CacheControl.ofResponse(only(target, List.of(CACHE_CONTROL))).maxAge();
+        if (maxAge != CacheControl.ABSENT) {
+            return maxAge;
+        }
+        long date = HttpDate.parse(target, "Date", 0);
+        if (date == HttpDate.INVALID || !target.contains("Expires")) {
+            return StorePolicy.UNLIMITED;
+        }
+        long expires = HttpDate.parse(target, "Expires", date);
+        return expires == HttpDate.INVALID ? 0 : (expires - date) / 1000;
     }
 
     private static Fields only(Fields fields, List<String> names) {

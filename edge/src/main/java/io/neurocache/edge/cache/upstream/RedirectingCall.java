@@ -11,15 +11,11 @@ import io.neurocache.edge.http.Credentials;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.ResponseHead;
-import io.neurocache.edge.http.Tokens;
-import io.neurocache.edge.http.UrlPath;
 import io.neurocache.edge.http.address.OriginAddress;
+import io.neurocache.edge.http.rules.AbsoluteUrl;
+import io.neurocache.edge.http.rules.StorePolicy;
 import io.neurocache.edge.model.config.OriginGroup;
 import io.neurocache.edge.model.config.TlsSettings;
-import java.util.List;
-import java.util.Set;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,11 +28,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class RedirectingCall extends ForwardingCall {
     private static final int MAX_REDIRECTS = 5;
-    private static final Set<Integer> REDIRECTS = Set.of(301, 302, 303, 307, 308);
-
-    /** Splits a URL reference into scheme, authority, path and query (RFC 3986, appendix B). */
-    private static final Pattern URL =
-            Pattern.compile("([^:/?#]++:|)(//[^/?#]*+|)([^?#]*+)([^#]*+).*+");
 
     private final OriginClient origins;
     private final EventLoop loop;
@@ -49,6 +40,11 @@ final class RedirectingCall extends ForwardingCall {
     private Fields redirect = Fields.EMPTY;
 
     private int redirects;
+
+    /**
+     * The longest lifetime that the response may inherit from the file that the redirects lead to.
+     */
+    private long maxTtlSeconds = StorePolicy.UNLIMITED;
 
     /** A server, with the path and query to request from it. */
     private record Location(OriginAddress server, String target) {}
@@ -118,33 +114,22 @@ final class RedirectingCall extends ForwardingCall {
     }
 
     /**
-     * Resolves a response's Location header, or returns null if it is not a single, valid HTTP URL.
+     * Returns the location to which a response redirects, or null if it is not a valid redirect.
      */
-    private static @Nullable Location resolve(Location base, Fields response) {
-        List<String> values = response.all("Location");
-        Matcher url = URL.matcher(values.size() == 1 ? values.getFirst().replace(" ", "%20") : "");
-        if (!url.matches() || url.group().isEmpty() || !Tokens.isTarget(url.group())) {
+    private static @Nullable Location resolve(Location base, ResponseHead response) {
+        var from =
+                new AbsoluteUrl(
+                        base.server.tls() ? "https" : "http", base.server.authority(), base.target);
+        AbsoluteUrl to = from.redirectedBy(response);
+        if (to == null) {
             return null;
         }
-        String path = url.group(3);
-        if (url.start(3) == 0) {
-            String from = base.target.split("\\?", 2)[0];
-            String directory =
-                    path.startsWith("/") ? "" : from.substring(0, from.lastIndexOf('/') + 1);
-            String resolved = UrlPath.withoutDotSegments(path.isEmpty() ? from : directory + path);
-            return resolved == null ? null : new Location(base.server, resolved + url.group(4));
-        }
-        OriginAddress server = serverOf(url.group(1), url.group(2), base.server);
-        return server == null
-                ? null
-                : new Location(server, (path.isEmpty() ? "/" : path) + url.group(4));
-    }
-
-    private static @Nullable OriginAddress serverOf(
-            String scheme, String authority, OriginAddress base) {
-        String inherited = base.tls() ? "https:" : "http:";
         try {
-            return OriginAddress.parse((scheme.isEmpty() ? inherited : scheme) + authority);
+            OriginAddress server =
+                    to.isSameOrigin(from)
+                            ? base.server
+                            : OriginAddress.parse(to.scheme() + "://" + to.authority());
+            return new Location(server, to.target());
         } catch (IllegalArgumentException malformed) {
             return null;
         }
@@ -173,12 +158,16 @@ final class RedirectingCall extends ForwardingCall {
 
         @Override
         public void head(ResponseHead head, long bodyLength) {
-            boolean isRedirect = REDIRECTS.contains(head.status());
-            Location next = isRedirect ? resolve(location, head.fields()) : null;
+            boolean isRedirect = AbsoluteUrl.isRedirect(head);
+            Location next = resolve(location, head);
             if (isRedirect && redirects == MAX_REDIRECTS) {
                 fail("the request was redirected more than " + MAX_REDIRECTS + " times");
             } else if (next != null && mayFollow(next)) {
                 redirect = redirects == 0 ? head.fields() : redirect;
+                if (head.status() != 301 && head.status() != 308) {
+                    // A temporary redirect, such as /latest, may soon lead to a different file.
+                    maxTtlSeconds = caller.redirectTtlSeconds();
+                }
                 discardBody();
                 follow(next);
             } else if (redirects == 0) {
@@ -189,7 +178,9 @@ final class RedirectingCall extends ForwardingCall {
                                 + (next == null ? "an invalid URL" : next.server)
                                 + ", which follow-redirects does not allow");
             } else {
-                listener.head(RedirectFields.merge(redirect, head, isAnonymous()), bodyLength);
+                listener.head(
+                        RedirectFields.merge(redirect, head, isAnonymous(), maxTtlSeconds),
+                        bodyLength);
             }
         }
 

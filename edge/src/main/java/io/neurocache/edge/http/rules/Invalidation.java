@@ -7,8 +7,6 @@ import io.neurocache.edge.http.Tokens;
 import io.neurocache.edge.http.UrlPath;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,13 +16,6 @@ import org.jspecify.annotations.Nullable;
  * cannot invalidate another site's responses.
  */
 public final class Invalidation {
-
-    /**
-     * Splits a URI reference into its scheme, its authority, and its path and query (RFC 3986
-     * Appendix B).
-     */
-    private static final Pattern REFERENCE =
-            Pattern.compile("(?:([-!$%&'*+.^`|~\\w]++):)?+(?://([^/?#]*+))?+([^#]*+)");
 
     private Invalidation() {}
 
@@ -103,45 +94,9 @@ public final class Invalidation {
      * query. Returns null if the reference is malformed, could be interpreted differently by
      * different servers, or points to a different origin.
      */
-    public static @Nullable String sameOriginTarget(RequestHead request, String reference) {
-        Matcher url = REFERENCE.matcher(Tokens.trim(reference));
-        if (!request.target().startsWith("/") || !url.lookingAt()) {
-            return null;
-        }
-        String scheme = url.group(1);
-        String rest = url.group(3);
-        if (url.group(2) == null) {
-            return scheme == null ? relative(request, rest) : null;
-        }
-        String authority = withoutDefaultPort(url.group(2), request.scheme());
-        String own = withoutDefaultPort(request.authority(), request.scheme());
-        if (!authority.equalsIgnoreCase(own)
-                || (scheme != null && !scheme.equalsIgnoreCase(request.scheme()))) {
-            return null;
-        }
-        return rest.startsWith("/") ? UrlPath.withoutDotSegments(rest) : "/" + rest;
-    }
-
-    private static String withoutDefaultPort(String authority, String scheme) {
-        String port = scheme.equals("https") ? ":443" : ":80";
-        return authority.endsWith(port)
-                ? authority.substring(0, authority.length() - port.length())
-                : authority;
-    }
-
-    private static @Nullable String relative(RequestHead request, String text) {
-        if (text.startsWith("/")) {
-            return UrlPath.withoutDotSegments(text);
-        }
-        String target = request.target();
-        if (text.isEmpty()) {
-            return target;
-        }
-        int query = target.indexOf('?');
-        String path = query < 0 ? target : target.substring(0, query);
-        if (text.startsWith("?")) {
-            return path + text;
-        }
-        return UrlPath.withoutDotSegments(path.substring(0, path.lastIndexOf('/') + 1) + text);
+    static @Nullable String sameOriginTarget(RequestHead request, String reference) {
+        AbsoluteUrl base = AbsoluteUrl.of(request);
+        AbsoluteUrl url = base.resolve(reference);
+        return url != null && url.isSameOrigin(base) ? url.target() : null;
     }
 }

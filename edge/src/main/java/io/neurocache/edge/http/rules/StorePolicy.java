@@ -89,6 +89,14 @@ public record StorePolicy(
         return !type.contains("json") && !type.startsWith("text/plain");
     }
 
+    /**
+     * Returns the {@code ttl} or {@code default-ttl} that the operator has set, or 0 if neither is
+     * set.
+     */
+    public long configuredTtlSeconds() {
+        return caching == Caching.DEFAULT_FOR_PAGES ? 0 : Math.max(ttlSeconds, 0);
+    }
+
     /** Returns whether this policy can extend a lifetime that the origin specifies. */
     public boolean setsLifetimes() {
         return caching == Caching.FIXED_TTL || !ttlByStatus.isEmpty() || minTtlSeconds > 0;

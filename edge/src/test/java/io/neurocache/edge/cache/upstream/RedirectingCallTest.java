@@ -19,6 +19,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -39,14 +40,17 @@ class RedirectingCallTest {
 
     private volatile String location = store.address() + "/files/a?signature=1";
     private volatile String registryFields = "";
+    private volatile int redirectStatus = 302;
 
     @AutoClose
     private final FakeOrigin registry =
             FakeOrigin.inMemory(
                     FakeOrigin.each((_, with) -> with.send(redirect(location, registryFields))));
 
-    private static String redirect(String to, String fields) {
-        return "HTTP/1.1 302 Found\r\nLocation: "
+    private String redirect(String to, String fields) {
+        return "HTTP/1.1 "
+                + redirectStatus
+                + " Moved\r\nLocation: "
                 + to
                 + "\r\n"
                 + fields
@@ -54,7 +58,7 @@ class RedirectingCallTest {
     }
 
     private VirtualEdge start() throws IOException {
-        return start(UnaryOperator.identity());
+        return start(rule -> rule.with(RouteKey.DEFAULT_TTL, Duration.ofDays(1)));
     }
 
     private VirtualEdge start(UnaryOperator<Rule> change) throws IOException {
@@ -194,6 +198,38 @@ class RedirectingCallTest {
             assertThat(edge.get("/a").statusCode()).isEqualTo(status);
             storeAnswer = file;
             assertThat(edge.get("/a").statusCode()).isEqualTo(200);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+                    302 |      | Cache-Control: max-age=31536000, immutable   | 2
+                    307 |      | Last-Modified: Sat, 01 Jan 2000 00:00:00 GMT | 2
+                    302 | PT5S | Cache-Control: max-age=31536000              | 2
+                    302 | PT5S | Expires: Fri, 01 Jan 2100 00:00:00 GMT       | 2
+                    302 | PT1H | Cache-Control: max-age=5                     | 2
+                    302 | PT1H | Cache-Control: max-age=31536000              | 1
+                    301 |      | Cache-Control: max-age=31536000              | 1
+                    """)
+    void aFileIsNotCachedForLongerThanItsRedirect(
+            int status, @Nullable Duration defaultTtl, String header, int version)
+            throws IOException {
+        redirectStatus = status;
+        file.fields = header + "\r\nETag: \"%d\"\r\n";
+        try (VirtualEdge edge =
+                start(rule ->
+                        defaultTtl == null ? rule : rule.with(RouteKey.DEFAULT_TTL, defaultTtl))) {
+            edge.get("/latest");
+            edge.get("/latest");
+            assertThat(file.sentBytes).as("an unchanged file is downloaded once").hasValue(100);
+            file.version = 2;
+            edge.pass(Duration.ofMinutes(1));
+
+            assertThat(edge.begin("/latest").bytes().body())
+                    .isEqualTo(FileOrigin.bytes(version, 0, 100));
         }
     }
 }

@@ -3,15 +3,13 @@ package io.neurocache.neurod.cluster.recognition;
 import io.neurocache.edge.http.ResponseHead;
 import io.neurocache.edge.http.address.HostMap;
 import io.neurocache.edge.http.address.OriginAddress;
-import io.neurocache.edge.http.rules.CacheKey;
+import io.neurocache.edge.http.rules.AbsoluteUrl;
 import io.neurocache.edge.model.config.OriginGroup;
 import io.neurocache.edge.model.config.Site;
 import io.neurocache.edge.model.insight.OriginSample;
 import io.neurocache.neurod.common.config.Origins;
 import io.neurocache.neurod.common.config.Preset;
 import java.io.IOException;
-import java.net.URI;
-import java.net.URISyntaxException;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -257,42 +255,21 @@ public final class Recognizer implements OriginSample.Selector {
 
     /** Requests a home page, following redirects until a response identifies the application. */
     private Optional<OriginSample> homePage(Site site, String host) throws InterruptedException {
-        String name =
-                host.equals(HostMap.ANY)
-                        ? "localhost"
-                        : host.contains(":") ? "[" + host + "]" : host;
-        String url = CacheKey.ofPage(site.servesHttp() ? "http" : "https", name, "/");
+        String name = host.equals(HostMap.ANY) ? "localhost" : HostMap.normalized(host);
+        AbsoluteUrl url = new AbsoluteUrl(site.servesHttp() ? "http" : "https", name, "/");
         for (int redirects = 0; ; redirects++) {
-            Optional<OriginSample> page = prober.get(url, site.origins());
+            Optional<OriginSample> page = prober.get(url.toString(), site.origins());
             if (page.isEmpty()
                     || redirects == MAX_REDIRECTS
                     || Preset.recognize(page.get()).isPresent()) {
                 return page;
             }
-            url = redirectWithin(site, url, page.get().head());
-            if (url == null) {
+            url = url.redirectedBy(page.get().head());
+            if (url == null
+                    || !(site.hosts().contains(HostMap.ANY)
+                            || site.namedHosts().contains(url.host()))) {
                 return page;
             }
-        }
-    }
-
-    /** Returns the URL to which a response redirects, or null unless it belongs to the site. */
-    private static @Nullable String redirectWithin(Site site, String url, ResponseHead head) {
-        String location = head.fields().first("Location");
-        if (location == null || head.status() / 100 != 3) {
-            return null;
-        }
-        try {
-            URI next = new URI(url).resolve(new URI(location));
-            String text = next.toASCIIString();
-            boolean isOwn =
-                    next.getHost() != null
-                            && (site.hosts().contains(next.getHost())
-                                    || site.hosts().contains(HostMap.ANY));
-            return isOwn && text.matches("https?://[^/@?#]+/[^#]*") ? text : null;
-        } catch (URISyntaxException _) {
-            // A malformed redirect leads nowhere, so the response itself is the home page.
-            return null;
         }
     }
 

@@ -333,7 +333,7 @@ class ApplicationPurgesTest {
         assertThat(post()).isEqualTo("old");
 
         reply = page("build-b");
-        home = () -> response(307, "Location: /en", "");
+        home = () -> response(307, "Location: https://127.0.0.1/en", "");
         rig.pass(Duration.ofSeconds(7));
         assertThat(post()).isEqualTo("new");
         assertThat(rig.ask("GET", "other.example.com", "/post")).endsWith("old");

@@ -132,7 +132,14 @@ class RecognitionTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"/, 4", "http://localhost/, 1", "http://a b/, 1"})
+    @CsvSource({
+        "/, 4",
+        "https://EXAMPLE.com, 4",
+        "/#top, 4",
+        "/a|b, 2",
+        "http://localhost/, 1",
+        "http://a b/, 1"
+    })
     void followsOnlyAFewRedirectsWithinTheSite(String location, int requests) throws Exception {
         serve("/", 302, "", "Location: " + location);
         recognizer.checkAll();
