@@ -28,7 +28,7 @@ final class RequestBodyBuffer {
     /** The number of bytes that are buffered for any request. */
     private static final int MIN_BYTES = 128 << 10;
 
-    /** The number of bytes that are buffered for a form of unknown length, if memory allows. */
+    /** The maximum number of bytes to buffer for a form of unknown length. */
     private static final int MAX_FORM_BYTES = 16 << 20;
 
     private static final int MAX_BLOCK_BYTES = 64 << 10;
@@ -78,7 +78,7 @@ final class RequestBodyBuffer {
     boolean accepts(int bytes) {
         long total = (long) length + bytes;
         return total <= Math.max(MIN_BYTES, requiredBytes)
-                || (isForm && total <= MAX_FORM_BYTES && exchange.hasSpareMemory());
+                || (isForm && total <= Math.min(MAX_FORM_BYTES, exchange.maxBufferBytes()));
     }
 
     /** Appends a copy of the data. The caller retains ownership of the buffer. */

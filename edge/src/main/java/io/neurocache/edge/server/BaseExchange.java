@@ -430,8 +430,8 @@ abstract class BaseExchange extends RoutedExchange implements RequestBodyReader.
     }
 
     @Override
-    public final boolean hasSpareMemory() {
-        return share.isPlentiful();
+    public final long maxBufferBytes() {
+        return share.loopCapacityBytes() / 2;
     }
 
     @Override

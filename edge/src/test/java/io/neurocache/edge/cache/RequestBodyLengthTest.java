@@ -107,9 +107,9 @@ class RequestBodyLengthTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"/, 131072, 131072", "/, 200000,", "/wsgi, 200000, 200000"})
-    void streamsALargeFormIfMemoryIsLowUnlessTheOriginRequiresALength(
-            String path, int length, String declared) throws IOException {
+    @CsvSource({"/, 131072, 131072", "/, 200000, 200000", "/wsgi, 200000, 200000"})
+    void aFormKeepsItsLengthWhenMemoryIsLow(String path, int length, String declared)
+            throws IOException {
         MemoryBudget.Share other = edge.occupyMemory();
         assertThat(edge.postChunks(path, chunks(length, ""), FORM).body()).isEqualTo("saved");
         assertThat(other.isOpen()).isTrue();

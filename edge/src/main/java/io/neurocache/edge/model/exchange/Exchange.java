@@ -250,11 +250,11 @@ public interface Exchange {
     }
 
     /**
-     * Returns whether so much of the memory budget is free that optional buffering will not harm
-     * other clients.
+     * Returns the size of the largest buffer that a handler should {@link #hold} by default. The
+     * result depends on the size of the memory budget, but not on its current usage.
      */
-    default boolean hasSpareMemory() {
-        return true;
+    default long maxBufferBytes() {
+        return Long.MAX_VALUE;
     }
 
     /**

@@ -378,6 +378,11 @@ public final class MemoryBudget {
             return loop.bytes.available() > loop.bytes.used();
         }
 
+        /** Returns the size of this event loop's part of the budget. */
+        public long loopCapacityBytes() {
+            return loop.bytes.available() + loop.bytes.used();
+        }
+
         public boolean isOpen() {
             return isOpen;
         }
