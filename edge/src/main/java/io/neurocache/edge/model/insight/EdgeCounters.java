@@ -8,6 +8,9 @@ import java.util.concurrent.atomic.LongAdder;
  * counted separately by {@link TrafficRecorder}.
  */
 public final class EdgeCounters extends Counters {
+    /** The results of checking cached responses against the origins. */
+    public final AuditLog audit = new AuditLog();
+
     public final LongAdder originFetches =
             cache("origin_fetches", "Requests to origins for cacheable objects.");
     public final LongAdder originFailures =

@@ -1,0 +1,178 @@
+package io.neurocache.edge.model.insight;
+
+import io.neurocache.edge.http.UrlText;
+import io.neurocache.edge.http.rules.CacheKey;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * Records, for each site, how often cached responses were checked against the origin and what the
+ * checks found. For a site with {@code observe: on}, it also records what caching would have saved.
+ *
+ * <p>The log contains only counts and redacted URLs, and starts empty when the node starts. This
+ * class is thread-safe.
+ */
+public final class AuditLog {
+    /**
+     * The number of pages that are listed for a site. The least serious entries make room for new
+     * ones.
+     */
+    private static final int MAX_PAGES = 100;
+
+    private static final int MAX_URL_CHARS = 300;
+
+    private final Map<String, SiteLog> sites = new ConcurrentHashMap<>();
+
+    /**
+     * How a cached response compares with the response that the origin has for the same visitor.
+     */
+    public enum Result {
+        SAME,
+        /** The responses differ only in parts that change with every request, such as a nonce. */
+        VOLATILE,
+        /** The page has changed for all visitors since it was cached. */
+        OUTDATED,
+        /** The page differs between visitors. */
+        PERSONALIZED
+    }
+
+    /** The results of the checks for a page or a site. All values are numbers of responses. */
+    public record Counts(long checked, long volatiles, long outdated, long personalized) {
+        public static final Counts NONE = new Counts(0, 0, 0, 0);
+
+        /** Returns the sum of these counts and {@code other}. */
+        public Counts plus(Counts other) {
+            return new Counts(
+                    checked + other.checked,
+                    volatiles + other.volatiles,
+                    outdated + other.outdated,
+                    personalized + other.personalized);
+        }
+
+        /** Returns the most serious result that has occurred. */
+        public Result worst() {
+            if (personalized > 0) {
+                return Result.PERSONALIZED;
+            }
+            if (outdated > 0) {
+                return Result.OUTDATED;
+            }
+            return volatiles > 0 ? Result.VOLATILE : Result.SAME;
+        }
+    }
+
+    /**
+     * An amount of origin traffic.
+     *
+     * @param bytes the size of the response bodies
+     * @param waitMicros the total time that clients waited for response headers
+     */
+    public record Load(long requests, long bytes, long waitMicros) {
+        public static final Load NONE = new Load(0, 0, 0);
+
+        /** Returns the sum of this load and {@code other}. */
+        public Load plus(Load other) {
+            return new Load(
+                    requests + other.requests, bytes + other.bytes, waitMicros + other.waitMicros);
+        }
+    }
+
+    /**
+     * A snapshot of one site's log.
+     *
+     * @param observed the traffic that was forwarded while the site was being observed
+     * @param saved the part of the observed traffic that caching would have avoided
+     * @param pages the counts for each URL, starting with the first difference that was found there
+     */
+    public record Report(Counts counts, Load observed, Load saved, Map<String, Counts> pages) {
+        public static final Report EMPTY = new Report(Counts.NONE, Load.NONE, Load.NONE, Map.of());
+
+        /** Combines this report with another node's report for the same site. */
+        public Report plus(Report other) {
+            Map<String, Counts> all = new HashMap<>(pages);
+            other.pages.forEach((url, each) -> all.merge(url, each, Counts::plus));
+            return new Report(
+                    counts.plus(other.counts),
+                    observed.plus(other.observed),
+                    saved.plus(other.saved),
+                    all);
+        }
+    }
+
+    /**
+     * Records that the given number of responses for a cache key were checked, all with the same
+     * result.
+     */
+    public void checked(String site, String key, Result result, long responses) {
+        var counts =
+                new Counts(
+                        responses,
+                        result == Result.VOLATILE ? responses : 0,
+                        result == Result.OUTDATED ? responses : 0,
+                        result == Result.PERSONALIZED ? responses : 0);
+        logOf(site).checked(urlOf(key), counts);
+    }
+
+    /**
+     * Adds to the traffic of an observed site, and to the part of it that caching would have saved.
+     */
+    public void observed(String site, Load load, Load saved) {
+        logOf(site).observed(load, saved);
+    }
+
+    /**
+     * Returns the URL under which a cache key is reported. Secrets are redacted, and long URLs are
+     * truncated.
+     */
+    public static String urlOf(String key) {
+        String url = UrlText.of(CacheKey.unconditional(key));
+        return url.length() > MAX_URL_CHARS ? url.substring(0, MAX_URL_CHARS) + "..." : url;
+    }
+
+    private SiteLog logOf(String site) {
+        return sites.computeIfAbsent(site, _ -> new SiteLog());
+    }
+
+    /** Returns the report for each site that has been checked or observed. */
+    public Map<String, Report> reports() {
+        Map<String, Report> reports = new TreeMap<>();
+        sites.forEach((site, log) -> reports.put(site, log.report()));
+        return reports;
+    }
+
+    /** The mutable counterpart of a {@link Report}. */
+    private static final class SiteLog {
+        private final Map<String, Counts> pages = new LinkedHashMap<>();
+        private Counts counts = Counts.NONE;
+        private Load observed = Load.NONE;
+        private Load saved = Load.NONE;
+
+        synchronized void checked(String url, Counts more) {
+            counts = counts.plus(more);
+            if (more.worst() != Result.SAME || pages.containsKey(url)) {
+                pages.merge(url, more, Counts::plus);
+            }
+            if (pages.size() > MAX_PAGES) {
+                Comparator<Counts> importance =
+                        Comparator.comparing(Counts::worst).thenComparingLong(Counts::checked);
+                pages.remove(
+                        Collections.min(pages.entrySet(), Map.Entry.comparingByValue(importance))
+                                .getKey());
+            }
+        }
+
+        synchronized void observed(Load load, Load avoidable) {
+            observed = observed.plus(load);
+            saved = saved.plus(avoidable);
+        }
+
+        synchronized Report report() {
+            return new Report(counts, observed, saved, Map.copyOf(pages));
+        }
+    }
+}
