@@ -23,6 +23,11 @@ public record ChangeHistory(long bits) {
         return bits & MAX_MILLIS;
     }
 
+    /** Returns how many of the last 16 refetches found a change. */
+    int recentChanges() {
+        return Long.bitCount(bits >>> DURATION_BITS);
+    }
+
     /**
      * Returns the history after one more refetch.
      *

@@ -7,10 +7,10 @@ import java.nio.ByteBuffer;
  * access.
  */
 final class KindStatistics {
-    static final int BYTES = 6 * Long.BYTES + Double.BYTES + 1;
+    static final int BYTES = 6 * Long.BYTES + RiskTable.BYTES + CircuitBreaker.BYTES;
 
-    /** The number of outdated responses beyond the tolerance at which stale responses stop. */
-    private static final double MAX_EXCESS = 5;
+    private final RiskTable risks = new RiskTable();
+    private final CircuitBreaker breaker = new CircuitBreaker();
 
     private long refetches;
     private long changes;
@@ -19,18 +19,17 @@ final class KindStatistics {
     private long avoidableWaits;
     private long avoidableOutdated;
 
-    /** The recent number of outdated responses beyond what the tolerance permits. */
-    private double excess;
-
-    private boolean isStopped;
-
     boolean allows(ExpiredCopy copy, double tolerance) {
-        return !isStopped && isProbablyUnchanged(copy, tolerance);
+        return !isStopped() && isSafe(copy, tolerance);
     }
 
-    private static boolean isProbablyUnchanged(ExpiredCopy copy, double tolerance) {
-        long earned = Math.min(StaleRule.MAX_STALE_MILLIS, copy.history().unchangedMillis() / 4);
-        return tolerance > 0 && earned > 0 && copy.staleMillis() <= earned;
+    /**
+     * Accepts only half the usual risk for as long as the totals exceed the tolerance, in order to
+     * make up for mistakes that were made while the estimates were still rough.
+     */
+    private boolean isSafe(ExpiredCopy copy, double tolerance) {
+        boolean isBehind = outdated > tolerance * servedStale;
+        return risks.isProbablyUnchanged(copy, isBehind ? tolerance / 2 : tolerance);
     }
 
     void refetched(
@@ -48,15 +47,16 @@ final class KindStatistics {
             avoidableWaits++;
             avoidableOutdated += change;
         }
-        if (isProbablyUnchanged(old, tolerance)) {
-            excess += (change - tolerance) * Math.max(1, staleResponses);
-            excess = Math.clamp(excess, 0, MAX_EXCESS);
-            isStopped = isStopped ? excess > 0 : excess >= MAX_EXCESS;
+        if (staleResponses > 0) {
+            breaker.served(staleResponses, changed, tolerance);
+        } else if (isSafe(old, tolerance)) {
+            breaker.withheld(changed, tolerance);
         }
+        risks.record(old, changed, tolerance);
     }
 
     boolean isStopped() {
-        return isStopped;
+        return breaker.isOpen();
     }
 
     StaleRule.Counts counts() {
@@ -67,7 +67,8 @@ final class KindStatistics {
     void writeTo(ByteBuffer out) {
         out.putLong(refetches).putLong(changes).putLong(servedStale).putLong(outdated);
         out.putLong(avoidableWaits).putLong(avoidableOutdated);
-        out.putDouble(excess).put((byte) (isStopped ? 1 : 0));
+        risks.writeTo(out);
+        breaker.writeTo(out);
     }
 
     /** Reads the output of {@link #writeTo} and returns whether the values are possible. */
@@ -78,10 +79,9 @@ final class KindStatistics {
         outdated = in.getLong();
         avoidableWaits = in.getLong();
         avoidableOutdated = in.getLong();
-        excess = in.getDouble();
-        isStopped = in.get() != 0;
+
         long all =
                 refetches | changes | servedStale | outdated | avoidableWaits | avoidableOutdated;
-        return all >= 0 && Double.isFinite(excess);
+        return all >= 0 && risks.readFrom(in) && breaker.readFrom(in);
     }
 }

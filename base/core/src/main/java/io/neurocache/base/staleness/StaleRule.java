@@ -10,14 +10,20 @@ import java.util.Optional;
 /**
  * Decides which of a route's expired responses may be served while they are revalidated.
  *
- * <p>An object earns staleness: it may be served stale for a quarter of the time for which it has
- * been seen unchanged.
+ * <p>A stale response is <em>outdated</em> if the origin has already replaced its content. The
+ * <em>tolerance</em> is the share of stale responses that may be outdated. The rule enforces it
+ * separately for each {@linkplain ContentKind kind of content}, in three steps:
  *
- * <p>Each revalidation reveals whether the stale responses before it were <em>outdated</em>,
- * meaning that the origin had already replaced their content. The <em>tolerance</em> is the share
- * of stale responses that may be outdated. If a {@linkplain ContentKind kind of content} exceeds
- * the tolerance, the rule stops allowing stale responses of that kind. It keeps learning from
- * ordinary refetches, and resumes when they show that it would have kept the tolerance again.
+ * <ol>
+ *   <li>On a new route, each object has to earn its staleness. It may be served stale for a quarter
+ *       of the time for which it has been seen unchanged, up to a day.
+ *   <li>Every refetch shows whether a copy had changed. As this evidence accumulates, it replaces
+ *       the initial assumption: a copy is served if the share of similar copies that had changed is
+ *       within the tolerance (see {@link RiskTable}).
+ *   <li>If too many stale responses are outdated anyway, the rule stops allowing them. It resumes
+ *       once ordinary refetches show that it would keep the tolerance again (see {@link
+ *       CircuitBreaker}).
+ * </ol>
  *
  * <p>The caller remains responsible for purges and for directives that forbid stale responses. This
  * class is thread-safe.
@@ -27,7 +33,7 @@ public final class StaleRule {
     public static final double DEFAULT_TOLERANCE = 0.1;
 
     /** The longest time after its expiry for which any response is served. */
-    public static final long MAX_STALE_MILLIS = Duration.ofDays(1).toMillis();
+    public static final long MAX_STALE_MILLIS = Duration.ofDays(7).toMillis();
 
     private static final byte FORMAT = 1;
     private static final int BYTES = 1 + ContentKind.values().length * KindStatistics.BYTES;

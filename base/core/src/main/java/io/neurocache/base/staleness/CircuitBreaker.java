@@ -1,0 +1,78 @@
+package io.neurocache.base.staleness;
+
+import java.nio.ByteBuffer;
+
+/**
+ * Stops stale responses when more of them are outdated than the tolerance permits. It reacts to a
+ * sudden wave of changes, such as a deployment, much faster than the averages in {@link RiskTable}.
+ *
+ * <p>The breaker keeps a cumulative sum of the outdated responses beyond the tolerance (Page,
+ * "Continuous Inspection Schemes", 1954). The sum never falls below zero, so a long quiet period
+ * does not excuse later mistakes. The breaker opens when the sum reaches a limit, and closes when
+ * the sum is back at zero. This class is not thread-safe.
+ */
+final class CircuitBreaker {
+    static final int BYTES = 2 * Double.BYTES + 1;
+
+    /** The largest excess, as a multiple of the limit. It bounds the duration of a stop. */
+    private static final double MAX_OVERSHOOT = 10;
+
+    /** The weight of the latest refetch in {@link #responsesPerRefetch}. */
+    private static final double SMOOTHING = 0.05;
+
+    /**
+     * The moving average of the stale responses that precede a refetch. The excess is measured in
+     * this unit, because otherwise every single edit would open the breaker on a busy site.
+     */
+    private double responsesPerRefetch = 1;
+
+    private double excess;
+    private boolean isOpen;
+
+    boolean isOpen() {
+        return isOpen;
+    }
+
+    /** Records the outcome of one or more stale responses that were served from the same copy. */
+    void served(long responses, boolean wereOutdated, double tolerance) {
+        double weight = responses / responsesPerRefetch;
+        responsesPerRefetch += SMOOTHING * (responses - responsesPerRefetch);
+        add(weight, wereOutdated, tolerance);
+    }
+
+    /** Records the outcome of a stale response that looked safe but was not served. */
+    void withheld(boolean wasOutdated, double tolerance) {
+        // A mistake that no client saw keeps the breaker open, but does not add to the overshoot.
+        if (!wasOutdated || excess < limit(tolerance)) {
+            add(1, wasOutdated, tolerance);
+        }
+    }
+
+    private void add(double weight, boolean isOutdated, double tolerance) {
+        double added = weight * ((isOutdated ? 1 : 0) - tolerance);
+        excess = Math.clamp(excess + added, 0, MAX_OVERSHOOT * limit(tolerance));
+        isOpen = isOpen ? excess > 0 : excess >= limit(tolerance);
+    }
+
+    /**
+     * Returns the excess at which the breaker opens. The limit grows with the tolerance, because
+     * more frequent changes also coincide by chance more often.
+     */
+    private static double limit(double tolerance) {
+        return 6 + 100 * tolerance;
+    }
+
+    void writeTo(ByteBuffer out) {
+        out.putDouble(responsesPerRefetch).putDouble(excess).put((byte) (isOpen ? 1 : 0));
+    }
+
+    /** Reads the output of {@link #writeTo} and returns whether the values are possible. */
+    boolean readFrom(ByteBuffer in) {
+        responsesPerRefetch = in.getDouble();
+        excess = in.getDouble();
+        isOpen = in.get() != 0;
+        return responsesPerRefetch >= 1
+                && excess >= 0
+                && Double.isFinite(responsesPerRefetch + excess);
+    }
+}
