@@ -40,7 +40,7 @@ final class JsonFormat implements LogFormat {
         // A line without a status is not a request. Caddy, for example, writes its other messages
         // to the same log.
         return LogField.STATUS.in(found).isEmpty()
-                ? new LogEntry(LogEntry.Kind.OTHER_METHOD, -1, "", "", -1, -1, false, "")
+                ? new LogEntry(LogEntry.Kind.OTHER_METHOD, 0, -1, "", "", -1, -1, false, "")
                 : LogEntry.of(found);
     }
 

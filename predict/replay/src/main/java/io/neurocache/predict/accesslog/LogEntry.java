@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
  * One request and its response, parsed from an access log.
  *
  * @param kind whether a cache could have served the response
+ * @param status the HTTP status code of the response
  * @param time the time of the request in seconds since the epoch, or {@link #UNKNOWN}
  * @param client the client's address or host name, or an empty string if it is unknown
  * @param key the requested host, path and query. The host is omitted if the log does not record it,
@@ -25,6 +26,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record LogEntry(
         Kind kind,
+        int status,
         long time,
         String client,
         String key,
@@ -71,6 +73,11 @@ public record LogEntry(
             this.label = label;
         }
 
+        /** Classifies a public response to a GET request by its HTTP status code. */
+        public static Kind ofStatus(int status) {
+            return status == 200 || status == 206 || status == 304 ? CACHEABLE : OTHER_STATUS;
+        }
+
         public String label() {
             return label;
         }
@@ -78,7 +85,7 @@ public record LogEntry(
 
     /** Returns a copy of this entry with the given referrer. */
     public LogEntry withReferrer(String page) {
-        return new LogEntry(kind, time, client, key, bytes, micros, isCrawler, page);
+        return new LogEntry(kind, status, time, client, key, bytes, micros, isCrawler, page);
     }
 
     /**
@@ -100,6 +107,7 @@ public record LogEntry(
                     url.isEmpty() || !method.equals("GET")
                             ? Kind.OTHER_METHOD
                             : kind(status, values),
+                    status,
                     time(values),
                     LogField.CLIENT.in(values),
                     url.isEmpty() ? "" : key(url, values),
@@ -113,10 +121,8 @@ public record LogEntry(
     }
 
     private static Kind kind(int status, Map<String, String> values) {
-        if (status != 200 && status != 206 && status != 304) {
-            return Kind.OTHER_STATUS;
-        }
-        return isPrivate(values) ? Kind.PRIVATE : Kind.CACHEABLE;
+        Kind kind = Kind.ofStatus(status);
+        return kind == Kind.CACHEABLE && isPrivate(values) ? Kind.PRIVATE : kind;
     }
 
     private static boolean isPrivate(Map<String, String> values) {

@@ -21,8 +21,9 @@ import java.util.regex.Pattern;
  *
  * <p>A file without a header row must have exactly these four columns. With a header row, the
  * columns may appear in any order and only {@code key} is required. The header may also declare a
- * {@code crawler} column (1 or 0) and a {@code referrer} column (the key of the referring page).
- * Any field except the key may be left empty if its value is unknown.
+ * {@code crawler} column (1 or 0), a {@code referrer} column (the key of the referring page) and a
+ * {@code status} column, and may call the size column {@code bytes}. Any field except the key may
+ * be left empty if its value is unknown.
  *
  * <p>Lines may end in CRLF or LF, and empty lines are skipped. Reading fails at the first invalid
  * line.
@@ -97,19 +98,37 @@ final class CsvTrace {
             if (field(header, "key").isEmpty()) {
                 throw error("the key is empty");
             }
-            String time = field(header, "time");
-            int decimals = time.indexOf('.') > 0 ? time.indexOf('.') : time.length();
-            trace.add(
-                    new LogEntry(
-                            LogEntry.Kind.CACHEABLE,
-                            time.isEmpty() ? LogEntry.UNKNOWN : number(time, decimals, "time"),
-                            field(header, "client"),
-                            field(header, "key"),
-                            size(field(header, "size")),
-                            LogEntry.UNKNOWN,
-                            field(header, "crawler").equals("1"),
-                            field(header, "referrer")));
+            LogEntry entry = entry(header);
+            if (entry.kind() == LogEntry.Kind.CACHEABLE) {
+                trace.add(entry);
+            } else {
+                trace.skipped.merge(entry.kind(), 1L, Long::sum);
+            }
         }
+    }
+
+    private LogEntry entry(List<String> header) throws TraceException {
+        String time = field(header, "time");
+        int decimals = time.indexOf('.') > 0 ? time.indexOf('.') : time.length();
+        int status = status(field(header, "status"));
+        long bytes = size(field(header, header.contains("size") ? "size" : "bytes"));
+        return new LogEntry(
+                LogEntry.Kind.ofStatus(status),
+                status,
+                time.isEmpty() ? LogEntry.UNKNOWN : number(time, decimals, "time"),
+                field(header, "client"),
+                field(header, "key"),
+                status == 304 ? LogEntry.UNKNOWN : bytes,
+                LogEntry.UNKNOWN,
+                field(header, "crawler").equals("1"),
+                field(header, "referrer"));
+    }
+
+    private int status(String text) throws TraceException {
+        if (text.length() > 3) {
+            throw error("the status is not an HTTP status code: \"" + text + '"');
+        }
+        return text.isEmpty() ? 200 : (int) number(text, text.length(), "status");
     }
 
     private String field(List<String> header, String column) {

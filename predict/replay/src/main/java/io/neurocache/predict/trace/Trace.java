@@ -2,6 +2,7 @@ package io.neurocache.predict.trace;
 
 import io.neurocache.predict.accesslog.LogEntry;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.Locale;
 import java.util.StringJoiner;
 import java.util.function.IntToDoubleFunction;
@@ -39,12 +40,20 @@ public final class Trace {
     final TraceBuilder columns;
     private final long footprint;
     private final long seconds;
+    private final BitSet changes;
+    private final BitSet revalidatedKeys = new BitSet();
 
     /** Takes ownership of the builder's arrays, which must not be modified afterward. */
     Trace(TraceBuilder columns) {
 
         this.columns = columns;
         this.footprint = Arrays.stream(columns.sizes).sum() << columns.halvings;
+        this.changes = Versions.changes(columns.key, columns.fingerprint, columns.requests);
+        for (int i = 0; i < columns.requests; i++) {
+            if (columns.fingerprint[i] == Versions.NOT_MODIFIED) {
+                revalidatedKeys.set(columns.key[i]);
+            }
+        }
         int last = columns.requests - 1;
         while (last >= 0 && columns.time[last] == NO_TIME) {
             last--;
@@ -109,6 +118,22 @@ public final class Trace {
      */
     public long size(int key) {
         return columns.sizes[key];
+    }
+
+    /**
+     * Returns whether a request was the first to see new content for an object that had been
+     * requested before. Changes are inferred from response sizes, as described in {@link Versions}.
+     */
+    public boolean isChange(int request) {
+        return changes.get(request);
+    }
+
+    /**
+     * Returns whether the input contains a 304 response for a key, which proves that the origin
+     * supports conditional requests for it.
+     */
+    public boolean wasRevalidated(int key) {
+        return revalidatedKeys.get(key);
     }
 
     public boolean sized() {

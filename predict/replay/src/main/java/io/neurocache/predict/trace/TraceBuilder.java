@@ -38,6 +38,9 @@ public final class TraceBuilder {
      */
     int[] source = new int[1 << 10];
 
+    /** The {@linkplain Versions#fingerprint fingerprint} of each response. */
+    int[] fingerprint = new int[1 << 10];
+
     int requests;
 
     /**
@@ -121,6 +124,7 @@ public final class TraceBuilder {
                         : clients.number(entry.client().getBytes(ISO_8859_1));
         source[requests] =
                 keys.find(entry.referrer().getBytes(ISO_8859_1)) << 1 | (entry.isCrawler() ? 1 : 0);
+        fingerprint[requests] = Versions.fingerprint(entry);
         key[requests++] = number;
         sizes[number] = Math.max(sizes[number], bytes + 1);
         sized |= bytes != LogEntry.UNKNOWN;
@@ -149,6 +153,7 @@ public final class TraceBuilder {
             client = Arrays.copyOf(client, requests * 2);
             key = Arrays.copyOf(key, requests * 2);
             source = Arrays.copyOf(source, requests * 2);
+            fingerprint = Arrays.copyOf(fingerprint, requests * 2);
         }
         if (number == sizes.length) {
             sizes = Arrays.copyOf(sizes, number * 2);
@@ -216,6 +221,7 @@ public final class TraceBuilder {
                 countRemoved(sizes[key[i]] - 1);
             } else {
                 time[kept] = time[i];
+                fingerprint[kept] = fingerprint[i];
                 client[kept] = Trace.NO_CLIENT;
                 int referrer = source[i] < 0 ? Trace.NO_KEY : numbers[source[i] >> 1];
                 source[kept] = referrer << 1 | (source[i] & 1);
@@ -254,6 +260,7 @@ public final class TraceBuilder {
         client = inOrder(client, order);
         key = inOrder(key, order);
         source = inOrder(source, order);
+        fingerprint = inOrder(fingerprint, order);
     }
 
     private static int[] inOrder(int[] column, long[] order) {

@@ -17,6 +17,7 @@ class CombinedFormatTest {
         assertEquals(
                 new LogEntry(
                         LogEntry.Kind.CACHEABLE,
+                        206,
                         1_760_129_736L,
                         "192.0.2.7",
                         "/a?b=c",

@@ -44,6 +44,7 @@ class LogFormatTest {
         assertEquals(
                 new LogEntry(
                         Kind.CACHEABLE,
+                        200,
                         TIME,
                         "192.0.2.7",
                         "example.com/a?b=1&c",
@@ -69,7 +70,15 @@ class LogFormatTest {
                     + "\"duration\":0.004000,\"cache\":\"%s\"}";
         assertEquals(
                 new LogEntry(
-                        Kind.CACHEABLE, TIME, "192.0.2.7", "example.com/a", 23, 4_000, false, ""),
+                        Kind.CACHEABLE,
+                        200,
+                        TIME,
+                        "192.0.2.7",
+                        "example.com/a",
+                        23,
+                        4_000,
+                        false,
+                        ""),
                 only(line.formatted("miss")));
         assertEquals(-1, only(line.formatted("hit")).micros());
         assertEquals(Kind.PRIVATE, only(line.formatted("pass")).kind());
@@ -78,7 +87,7 @@ class LogFormatTest {
     @Test
     void nginxJsonUsesVariableNames() {
         assertEquals(
-                new LogEntry(Kind.CACHEABLE, TIME, "192.0.2.7", "/a", 23, 7_000, false, ""),
+                new LogEntry(Kind.CACHEABLE, 200, TIME, "192.0.2.7", "/a", 23, 7_000, false, ""),
                 only(
                         "{\"time_iso8601\":\"2025-10-10T15:55:36+02:00\",\"remote_addr\":\"192.0.2.7\",\"remote_user\":\"\",\"request\":\"GET"
                             + " /a HTTP/1.1\","
@@ -91,6 +100,7 @@ class LogFormatTest {
         assertEquals(
                 new LogEntry(
                         Kind.CACHEABLE,
+                        200,
                         TIME,
                         "192.0.2.7",
                         "www.example.com/a?b",
@@ -108,7 +118,8 @@ class LogFormatTest {
     @Test
     void iisCountsMilliseconds() {
         assertEquals(
-                new LogEntry(Kind.CACHEABLE, TIME, "192.0.2.7", "/a?b=1", 2326, 80_000, false, ""),
+                new LogEntry(
+                        Kind.CACHEABLE, 200, TIME, "192.0.2.7", "/a?b=1", 2326, 80_000, false, ""),
                 only(
                         IIS
                                 + "2025-10-10 13:55:36 192.0.2.1 GET /a b=1 80 - 192.0.2.7"
@@ -152,7 +163,15 @@ class LogFormatTest {
     void parsesServerFormatStrings(String notation, String line) {
         assertEquals(
                 new LogEntry(
-                        Kind.CACHEABLE, TIME, "192.0.2.7", "example.com/a", 23, 7_000, false, ""),
+                        Kind.CACHEABLE,
+                        200,
+                        TIME,
+                        "192.0.2.7",
+                        "example.com/a",
+                        23,
+                        7_000,
+                        false,
+                        ""),
                 LogFormat.of(notation).parse(line));
     }
 

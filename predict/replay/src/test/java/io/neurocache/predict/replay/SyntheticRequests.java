@@ -169,6 +169,8 @@ final class SyntheticRequests {
     /** Adds a request without time and client. */
     static void add(TraceBuilder to, String key, long bytes) {
         long unknown = LogEntry.UNKNOWN;
-        to.add(new LogEntry(LogEntry.Kind.CACHEABLE, unknown, "", key, bytes, unknown, false, ""));
+        to.add(
+                new LogEntry(
+                        LogEntry.Kind.CACHEABLE, 200, unknown, "", key, bytes, unknown, false, ""));
     }
 }

@@ -77,7 +77,8 @@ class LogFilesTest {
         int all = 200_000;
         for (int i = 0; i < all; i++) {
             String key = "/" + (i % 2 == 0 ? 0 : i % 20_000);
-            builder.add(new LogEntry(LogEntry.Kind.CACHEABLE, i, "c", key, 100, 5_000, false, ""));
+            builder.add(
+                    new LogEntry(LogEntry.Kind.CACHEABLE, 200, i, "c", key, 100, 5_000, false, ""));
         }
         Trace trace = builder.build();
         assertEquals(all, trace.allRequests());
@@ -119,6 +120,7 @@ class LogFilesTest {
             builder.add(
                     new LogEntry(
                             LogEntry.Kind.CACHEABLE,
+                            200,
                             i,
                             "",
                             "/" + i,
