@@ -60,7 +60,7 @@ test("eviction rules are compared once something was evicted", () => {
     const predict = { policy_live: "lru", policy_hit_ratio: 0.9, policy_hit_ratio_lru: 0.8 };
     expect(evictionRules([{ predict, storage: { evictions: 0 } }])).toEqual([]);
     expect(evictionRules([{ predict, storage: { evictions: 1 } }, null])).toEqual([
-        { name: "Learned", isLive: false, hitRatio: 0.9 },
+        { name: "PPO", isLive: false, hitRatio: 0.9 },
         { name: "LRU", isLive: true, hitRatio: 0.8 },
     ]);
 });

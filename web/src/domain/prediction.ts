@@ -113,7 +113,7 @@ export interface EvictionRule {
 }
 
 const RULES = [
-    ["learned", "Learned", "policy_hit_ratio"],
+    ["ppo", "PPO", "policy_hit_ratio"],
     ["s3fifo", "S3-FIFO", "policy_hit_ratio_s3fifo"],
     ["lru", "LRU", "policy_hit_ratio_lru"],
 ] as const;

@@ -537,7 +537,7 @@ class NodeCommandsIT {
         String metrics =
                 """
                 {"storage":{"evictions":%d},"predict":{%s,"origins":{"shop":{%s}},"budget":0.25,
-                "model":"rate","model_problem":"no library","policy":"learned",
+                "model":"rate","model_problem":"no library","policy":"ppo",
                 "policy_hit_ratio":0.861,"policy_hit_ratio_lru":0.8}}
                 """;
         pages.put("/metrics.json", metrics.formatted(0, counters, counters));
@@ -556,7 +556,7 @@ class NodeCommandsIT {
                 out.toString(UTF_8));
         pages.put("/metrics.json", metrics.formatted(1, counters, counters));
         assertEquals(0, run("predict", "status"));
-        assertThat(out.toString(UTF_8)).as(out::toString).contains("learned   86.1  80.0");
+        assertThat(out.toString(UTF_8)).as(out::toString).contains("ppo       86.1  80.0");
         pages.put("/metrics.json", "{\"predict\":{\"budget\":0}}");
         assertEquals(0, run("predict", "status", "--json"));
         assertEquals(0, run("predict", "status"));

@@ -313,10 +313,6 @@ final class Reloader {
         try {
             Origins next = readOrigins();
             PortSecurity security = settings.readSecurity();
-            String rejection = settings.reject(next);
-            if (!rejection.isEmpty()) {
-                throw new IOException(rejection);
-            }
 
             copyCertificates(next);
             if (activeVersion == shared.number()) {

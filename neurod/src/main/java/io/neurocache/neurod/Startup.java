@@ -109,10 +109,8 @@ final class Startup {
         cluster.setRoutes(settings.origins().routes());
         var eviction =
                 new EvictionManager(
-                        settings.eviction(),
-                        settings.objective(),
-                        settings.slabBytes(),
-                        data.path().resolve("values"));
+                        settings.eviction(), settings.slabBytes(), data.path().resolve("values"));
+
         return new Foundation(raftConfig, raft, cluster, eviction, wasConfigured);
     }
 

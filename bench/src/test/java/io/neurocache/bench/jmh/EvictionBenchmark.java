@@ -1,6 +1,5 @@
 package io.neurocache.bench.jmh;
 
-import io.neurocache.predict.eviction.Objective;
 import io.neurocache.predict.eviction.Policy;
 import io.neurocache.predict.eviction.PolicyConfig;
 import io.neurocache.predict.eviction.PolicyKind;
@@ -31,7 +30,7 @@ public class EvictionBenchmark extends Measured {
 
     @Setup
     public void fill() {
-        policy = kind.create(new PolicyConfig((long) objects * OBJECT_BYTES, Objective.HITS, 1));
+        policy = kind.create(new PolicyConfig((long) objects * OBJECT_BYTES, 1));
         hashOfKey = random.longs(10L * objects).toArray();
         idOfKey = new int[hashOfKey.length];
         Arrays.fill(idOfKey, Policy.NONE);

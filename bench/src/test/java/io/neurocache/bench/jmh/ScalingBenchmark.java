@@ -5,12 +5,11 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.neurocache.base.Check;
-import io.neurocache.edge.model.config.OriginCost;
+import io.neurocache.base.FetchCost;
 import io.neurocache.edge.model.insight.EdgeCounters;
 import io.neurocache.edge.model.insight.EvictionListener;
 import io.neurocache.edge.store.ResponseStore;
 import io.neurocache.neurod.prediction.eviction.PolicyEviction;
-import io.neurocache.predict.eviction.Objective;
 import io.neurocache.predict.eviction.PolicyKind;
 import io.neurocache.slab.Slab;
 import io.neurocache.slab.SlabConfig;
@@ -59,11 +58,7 @@ public class ScalingBenchmark extends Measured {
                             SlabConfig.of(scratch.directory().resolve("slab"), bytes),
                             words ->
                                     new PolicyEviction(
-                                            words,
-                                            Objective.HITS,
-                                            bytes,
-                                            shards,
-                                            PolicyKind.LEARNED::create),
+                                            words, bytes, shards, PolicyKind.LEARNED::create),
                             this,
                             new EdgeCounters());
             ScalingBenchmark filler = new ScalingBenchmark();
@@ -114,7 +109,7 @@ public class ScalingBenchmark extends Measured {
     private void store(ResponseStore store, long object) {
         SlabWriter writer = store.slab().writer(key(object), meta, BODY_BYTES);
         if (writer.write(body.nioBuffer()) == WriteResult.OK
-                && store.admits(key.array(), BODY_BYTES, 1, OriginCost.NONE)) {
+                && store.admits(key.array(), BODY_BYTES, FetchCost.DEFAULT)) {
             long handle = writer.commit();
             Check.state(handle != Slab.NONE, "the slab did not take a complete object");
             store.slab().release(handle);

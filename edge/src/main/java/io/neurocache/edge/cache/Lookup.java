@@ -299,7 +299,7 @@ final class Lookup {
                     request.toFetch(exchange.visitor(), invalidator),
                     exchange.eventLoop(),
                     new StaleResponse(object, Fallback.ALLOWED),
-                    _ -> {});
+                    (_, _) -> {});
         }
         long ttl = head.freshness().ttlSeconds(clock.millis());
         if (action != Action.SERVE) {

@@ -46,6 +46,7 @@ import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
+import java.util.function.ObjLongConsumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -75,7 +76,7 @@ public final class Refresher implements CacheRefresher {
     private static final Logger LOG = LoggerFactory.getLogger(Refresher.class);
     private static final int MAX_PLAYLIST_BYTES = 1 << 20;
 
-    private static final Result NOTHING = new Result(Outcome.HIT, 0, 0, 0, 0);
+    private static final Result NOTHING = new Result(Outcome.HIT, 0, 0, 0, 0, 0);
 
     /**
      * The maximum number of queued manual prefetches. Additional prefetches are dropped, and their
@@ -198,6 +199,14 @@ public final class Refresher implements CacheRefresher {
         }
         try (ObjectRef object = stored.acquire(request)) {
             return object == null ? State.ABSENT : state(key, object.head());
+        }
+    }
+
+    @Override
+    public long bodyBytes(String key, long variant) {
+        CacheRequest request = request(key, variant);
+        try (ObjectRef object = request == null ? null : stored.acquire(request)) {
+            return object == null ? 0 : object.bodyLength();
         }
     }
 
@@ -380,7 +389,10 @@ public final class Refresher implements CacheRefresher {
                 whenDone.accept(NOTHING);
             } else {
                 long start = clock.millis();
-                refresh(request, loop, source -> whenDone.accept(result(request, source, start)));
+                refresh(
+                        request,
+                        loop,
+                        (source, bytes) -> whenDone.accept(result(request, source, bytes, start)));
             }
         });
     }
@@ -397,7 +409,7 @@ public final class Refresher implements CacheRefresher {
                 if (request == null) {
                     copy(keys);
                 } else {
-                    refresh(request, toFetch(request).withoutOrigins(), loop, _ -> copy(keys));
+                    refresh(request, toFetch(request).withoutOrigins(), loop, (_, _) -> copy(keys));
                 }
             });
         }
@@ -420,12 +432,15 @@ public final class Refresher implements CacheRefresher {
      * Starts a fill on the current event loop, unless the stored response is not yet due for a
      * refresh.
      */
-    private void refresh(CacheRequest request, EventLoop loop, Consumer<Outcome> whenDone) {
+    private void refresh(CacheRequest request, EventLoop loop, ObjLongConsumer<Outcome> whenDone) {
         refresh(request, toFetch(request), loop, whenDone);
     }
 
     private void refresh(
-            CacheRequest request, FillRequest fill, EventLoop loop, Consumer<Outcome> whenDone) {
+            CacheRequest request,
+            FillRequest fill,
+            EventLoop loop,
+            ObjLongConsumer<Outcome> whenDone) {
         Acquired found = stored.tryAcquire(request);
         if (found == Acquired.Nothing.ON_DISK) {
             stored.load(request, loop, () -> refresh(request, fill, loop, whenDone));
@@ -436,7 +451,7 @@ public final class Refresher implements CacheRefresher {
             if (head != null
                     && head.verdict(cluster.activePurges(), request.key()) == Verdict.CURRENT
                     && isYoung(head.freshness(), clock.millis())) {
-                whenDone.accept(Outcome.HIT);
+                whenDone.accept(Outcome.HIT, 0);
                 return;
             }
             counters.prefetches.increment();
@@ -450,7 +465,7 @@ public final class Refresher implements CacheRefresher {
         }
     }
 
-    private Result result(CacheRequest request, Outcome source, long startMillis) {
+    private Result result(CacheRequest request, Outcome source, long bodyBytes, long startMillis) {
         SelectedVariant variant = stored.storedVariant(request);
         try (ObjectRef object = stored.acquire(request)) {
             // If the refresh failed, the cache still holds the old response, which is about to
@@ -459,7 +474,7 @@ public final class Refresher implements CacheRefresher {
                     || state(request.key(), object.head()) != State.FRESH
                     || (source == Outcome.MISS
                             && object.head().freshness().responseTimeMillis() < startMillis)) {
-                return new Result(source, 0, 0, 0, 0);
+                return new Result(source, 0, 0, 0, 0, bodyBytes);
             }
             Freshness freshness = object.head().freshness();
             long lifetime = lifetimeMillis(object.head(), object.bodyLength());
@@ -468,7 +483,8 @@ public final class Refresher implements CacheRefresher {
                     freshMillis(freshness, clock.millis()),
                     variant.isRefreshable() ? lifetime : 0,
                     staleMillis(freshness),
-                    variant.id());
+                    variant.id(),
+                    bodyBytes);
         }
     }
 
@@ -507,7 +523,7 @@ public final class Refresher implements CacheRefresher {
         CacheRequest request = named(name, CacheRequest.OF_PREFETCH);
         if (request != null
                 && (request.route() == null ? upstreams.hasPeers() : mayAskOrigin(request))) {
-            refresh(request, loop, _ -> fetchSlices(request, stored.slices(request), 0));
+            refresh(request, loop, (_, _) -> fetchSlices(request, stored.slices(request), 0));
         } else {
             counters.prefetchesDropped.increment();
             prefetchEnded();
@@ -526,11 +542,11 @@ public final class Refresher implements CacheRefresher {
         CacheRequest slice = request.ofSlice(slices.at(position));
         byte[] key = CacheKey.bytes(slice.key());
         long end = position + slices.sliceBytes();
-        Consumer<Outcome> next =
-                _ -> fetchSlices(request, variants.exists(key) ? slices : null, end);
+        ObjLongConsumer<Outcome> next =
+                (_, _) -> fetchSlices(request, variants.exists(key) ? slices : null, end);
         execute(loop -> {
             if (variants.exists(key)) {
-                next.accept(Outcome.HIT);
+                next.accept(Outcome.HIT, 0);
             } else {
                 refresh(slice, loop, next);
             }

@@ -2,10 +2,10 @@ package io.neurocache.edge.store;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.EventLoop;
+import io.neurocache.base.FetchCost;
 import io.neurocache.edge.http.rules.CacheKey;
 import io.neurocache.edge.model.config.Limit;
 import io.neurocache.edge.model.config.Limits;
-import io.neurocache.edge.model.config.OriginCost;
 import io.neurocache.edge.model.environment.EdgeEnvironment;
 import io.neurocache.edge.model.insight.EdgeCounters;
 import io.neurocache.edge.model.insight.EvictionListener;
@@ -308,12 +308,11 @@ public final class ResponseStore implements AutoCloseable {
      *
      * @param key the object's slab key
      * @param bytes the size of the body
-     * @param fetchNanos how long the fetch took
      * @param cost the cost of fetching from the object's origins
      */
-    public boolean admits(byte[] key, long bytes, long fetchNanos, OriginCost cost) {
+    public boolean admits(byte[] key, long bytes, FetchCost cost) {
         long keyHash = slab.keyHash(key);
-        boolean isAdmitted = evictor.policy.admit(keyHash, bytes, fetchNanos, cost);
+        boolean isAdmitted = evictor.policy.admit(keyHash, bytes, cost);
         if (isAdmitted) {
             evictor.makeRoom(slab, () -> evictor.policy.surplus(keyHash, bytes));
         }

@@ -2,7 +2,7 @@ package io.neurocache.edge.cache;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.neurocache.edge.model.config.OriginCost;
+import io.neurocache.base.FetchCost;
 import io.neurocache.edge.model.exchange.Outcome;
 import io.neurocache.edge.model.insight.EdgeCounters;
 import io.neurocache.edge.model.insight.EvictionPolicy;
@@ -42,7 +42,7 @@ class AdmissionTest {
         }
 
         @Override
-        public boolean admit(long keyHash, long bytes, long fetchNanos, OriginCost cost) {
+        public boolean admit(long keyHash, long bytes, FetchCost cost) {
             return seen.put(keyHash, bytes) != null;
         }
 

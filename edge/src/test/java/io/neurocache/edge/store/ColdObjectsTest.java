@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.neurocache.base.FetchCost;
 import io.neurocache.edge.model.coherence.Purge;
-import io.neurocache.edge.model.config.OriginCost;
 import io.neurocache.edge.model.config.Routes;
 import io.neurocache.edge.model.insight.EvictionPolicy;
 import io.neurocache.edge.testing.Call;
@@ -228,7 +228,7 @@ class ColdObjectsTest {
         private final List<Integer> ids = new ArrayList<>();
 
         @Override
-        public boolean admit(long keyHash, long bytes, long fetchNanos, OriginCost cost) {
+        public boolean admit(long keyHash, long bytes, FetchCost cost) {
             return true;
         }
 

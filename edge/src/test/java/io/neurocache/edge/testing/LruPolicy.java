@@ -1,6 +1,6 @@
 package io.neurocache.edge.testing;
 
-import io.neurocache.edge.model.config.OriginCost;
+import io.neurocache.base.FetchCost;
 import io.neurocache.edge.model.insight.EvictionPolicy;
 import io.neurocache.edge.model.insight.ObjectWords;
 import io.neurocache.edge.model.insight.ReadBuffer;
@@ -46,7 +46,7 @@ public final class LruPolicy implements EvictionPolicy {
     }
 
     @Override
-    public boolean admit(long keyHash, long bytes, long fetchNanos, OriginCost cost) {
+    public boolean admit(long keyHash, long bytes, FetchCost cost) {
         return true;
     }
 

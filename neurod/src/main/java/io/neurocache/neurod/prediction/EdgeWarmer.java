@@ -163,6 +163,11 @@ final class EdgeWarmer implements WarmedCache {
                             originName(Objects.requireNonNull(event.route)),
                             event.isCacheable,
                             now - event.waitedNanos / NANOS);
+            case TRANSFERRED ->
+                    warmer.transferred(
+                            event.key,
+                            originName(Objects.requireNonNull(event.route)),
+                            event.bodyBytes);
             case FORWARDED_FOR_PEER -> warmer.forwardedForPeer(event.key, now);
             case FAILED -> warmer.failed(request(event));
             case REFRESHED_BY_PEER -> warmer.fetchedByPeer(event.key);
@@ -191,18 +196,20 @@ final class EdgeWarmer implements WarmedCache {
                             fetch.result.staleMillis() / MILLIS,
                             (fetch.nanos - fetch.startNanos) / NANOS,
                             fetch.result.variant());
-            warmer.fetched(fetch.key, response, fetch.nanos / NANOS);
+            warmer.fetched(fetch.key, response, fetch.result.bodyBytes(), fetch.nanos / NANOS);
         }
     }
 
     private Request request(Event event) {
         long client = Budget.clientOf(Objects.requireNonNull(event.client)).hashCode();
+        Route route = Objects.requireNonNull(event.route);
         return new Request(
                 event.key,
-                originName(Objects.requireNonNull(event.route)),
+                originName(route),
                 Hashes.mix(client ^ salt),
                 role(event),
-                event.userAgent != null && isCrawler(event.userAgent));
+                event.userAgent != null && isCrawler(event.userAgent),
+                route.get(RouteKey.PRICE));
     }
 
     private String originName(Route route) {
@@ -306,6 +313,11 @@ final class EdgeWarmer implements WarmedCache {
             case ABSENT -> State.ABSENT;
             case FORBIDDEN -> State.FORBIDDEN;
         };
+    }
+
+    @Override
+    public long bodyBytes(String key, long variant) {
+        return refresher.bodyBytes(key, variant);
     }
 
     @Override

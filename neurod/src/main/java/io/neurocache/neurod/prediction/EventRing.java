@@ -49,6 +49,8 @@ final class EventRing {
         FAILED,
         /** The edge has sent the origin a request other than a prefetch. */
         FORWARDED,
+        /** The body of a cacheable response to a {@link #FORWARDED} request has ended. */
+        TRANSFERRED,
         /**
          * The edge has sent the origin a request on behalf of a peer's client. Only the key is set.
          */
@@ -87,6 +89,7 @@ final class EventRing {
         long staleMillis;
         long variant;
         long waitedNanos;
+        long bodyBytes;
 
         /** Whether this is one of the first few events in its batch, counted across all rings. */
         boolean isEarly;

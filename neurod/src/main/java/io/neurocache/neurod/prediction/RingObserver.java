@@ -146,6 +146,16 @@ public final class RingObserver implements CacheObserver {
     }
 
     @Override
+    public void transferred(String key, Route route, long bodyBytes) {
+        Event event = claim(Kind.TRANSFERRED, key);
+        if (event != null) {
+            event.route = route;
+            event.bodyBytes = bodyBytes;
+            publish(event, false);
+        }
+    }
+
+    @Override
     public void forwardedForPeer(String key) {
         if (!add(Kind.FORWARDED_FOR_PEER, key) && key.length() <= Request.MAX_KEY_CHARS) {
             hasLostCount.set(true);
@@ -292,7 +302,7 @@ public final class RingObserver implements CacheObserver {
             event.kind = kind;
             event.key = key;
             event.nanos = clock.getAsLong();
-            event.isEarly = tryIncrement(firstEvents, FULL_EVENTS);
+            event.isEarly = kind != Kind.TRANSFERRED && tryIncrement(firstEvents, FULL_EVENTS);
         }
         return event;
     }

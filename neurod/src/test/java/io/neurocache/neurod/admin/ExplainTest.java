@@ -5,13 +5,13 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.neurocache.base.FetchCost;
 import io.neurocache.cluster.admin.AdminJson;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.rules.Storability;
 import io.neurocache.edge.model.config.Limit;
 import io.neurocache.edge.model.config.Limits;
-import io.neurocache.edge.model.config.OriginCost;
 import io.neurocache.edge.model.exchange.SelectedVariant;
 import io.neurocache.edge.model.insight.EvictionPolicy;
 import io.neurocache.edge.model.insight.ObjectWords;
@@ -787,7 +787,7 @@ class ExplainTest {
         LruPolicy lru = new LruPolicy(words);
         return new EvictionPolicy() {
             @Override
-            public boolean admit(long keyHash, long bytes, long fetchNanos, OriginCost cost) {
+            public boolean admit(long keyHash, long bytes, FetchCost cost) {
                 return isAdmitted;
             }
 

@@ -54,7 +54,7 @@ class EvictionSlowIT {
 
     @Test
     void keepsObjectsFromTheMoreExpensiveOrigin() throws Exception {
-        assertFirstIsKept("price: 0.09", "price: 0.01");
+        assertFirstIsKept("price: 0.54", "price: 0.01");
     }
 
     /** Two routes have equally popular objects, of which about half fit. */
@@ -79,8 +79,6 @@ class EvictionSlowIT {
                             folder.resolve("money"),
                             "--slab-size",
                             "8m",
-                            "--objective",
-                            "money",
                             "--origins",
                             origins.toString())) {
 

@@ -7,14 +7,13 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
-import io.neurocache.edge.model.config.OriginCost;
+import io.neurocache.base.FetchCost;
 import io.neurocache.edge.model.insight.EdgeCounters;
 import io.neurocache.edge.store.ResponseStore;
 import io.neurocache.edge.testing.FakeOrigin;
 import io.neurocache.edge.testing.Unobserved;
 import io.neurocache.neurod.common.config.Eviction;
 import io.neurocache.neurod.prediction.eviction.EvictionManager;
-import io.neurocache.predict.eviction.Objective;
 import io.neurocache.slab.Slab;
 import io.neurocache.slab.SlabConfig;
 import io.neurocache.slab.SlabWriter;
@@ -94,8 +93,7 @@ class FullSlabSlowIT {
     private static long fill(Path data) throws IOException {
         EdgeCounters counters = new EdgeCounters();
         EvictionManager eviction =
-                new EvictionManager(
-                        Eviction.PPO, Objective.HITS, SLAB_BYTES, data.resolve("values"));
+                new EvictionManager(Eviction.PPO, SLAB_BYTES, data.resolve("values"));
         SlabConfig config = SlabConfig.of(data.resolve("slab/slab.dat"), SLAB_BYTES);
         try (ResponseStore store =
                 ResponseStore.open(config, eviction::open, Unobserved.EVICTIONS, counters)) {
@@ -106,7 +104,7 @@ class FullSlabSlowIT {
             ByteBuf body = Unpooled.copiedBuffer(BODY, US_ASCII);
             for (int i = 0; counters.evictions.sum() == 0; i++) {
                 byte[] key = ("o" + i).getBytes(US_ASCII);
-                if (store.admits(key, BODY.length(), 1, OriginCost.NONE)) {
+                if (store.admits(key, BODY.length(), FetchCost.DEFAULT)) {
                     SlabWriter writer = store.slab().writer(key, head, BODY.length());
                     writer.write(body.nioBuffer());
                     long stored = writer.commit();

@@ -2,6 +2,7 @@ package io.neurocache.neurod.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.neurocache.base.FetchCost;
 import io.neurocache.cluster.server.CacheListener;
 import io.neurocache.cluster.server.ClusterServer;
 import io.neurocache.cluster.sim.SimHost;
@@ -17,7 +18,6 @@ import io.neurocache.edge.http.address.HostPort;
 import io.neurocache.edge.model.coherence.Purge;
 import io.neurocache.edge.model.config.Limit;
 import io.neurocache.edge.model.config.Limits;
-import io.neurocache.edge.model.config.OriginCost;
 import io.neurocache.edge.model.environment.EdgeClock;
 import io.neurocache.edge.model.environment.EdgeEnvironment;
 import io.neurocache.edge.model.environment.Worker;
@@ -463,7 +463,7 @@ final class SimEdge implements EdgeEnvironment, EdgeClock {
         }
 
         @Override
-        public boolean admit(long keyHash, long bytes, long fetchNanos, OriginCost cost) {
+        public boolean admit(long keyHash, long bytes, FetchCost cost) {
             return true;
         }
 

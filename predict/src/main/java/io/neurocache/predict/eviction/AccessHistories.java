@@ -6,7 +6,7 @@ import io.neurocache.base.OffHeapTable;
  * Stores a compact access history for every object that the learned policy tracks, whether or not
  * the object is cached. An object's {@link Features} are computed from its history. Objects are
  * identified by their node number in the {@link ObjectTable}, and each history occupies 12 bytes
- * off-heap. Separate tables hold each object's last miss cost and its {@linkplain Corrections
+ * off-heap. Separate tables hold each object's last price factor and its {@linkplain Corrections
  * correction}.
  *
  * <p>Time is measured in requests, and only the low 32 bits of the request counter are stored. To
@@ -40,13 +40,13 @@ final class AccessHistories {
     private static final int NODE_BYTES = 12;
 
     /**
-     * The fixed-point scale for miss costs, whose logarithms are stored in units of 1/8.
-     * Non-negative values are offset by 1 so that 0 can stand for an unknown cost.
+     * The fixed-point scale for price factors, whose logarithms are stored in units of 1/8.
+     * Non-negative values are offset by 1 so that 0 can stand for an unknown factor.
      */
-    private static final float COST_SCALE = 8;
+    private static final float FACTOR_SCALE = 8;
 
-    /** The number of recent misses that the moving average of miss costs covers. */
-    private static final int AVERAGED_COSTS = 1024;
+    /** The number of recent misses that the moving average of price factors covers. */
+    private static final int AVERAGED_FACTORS = 1024;
 
     // Bit offsets of the fields in the packed word:
     // - LONG_RATE and SHORT_RATE (13 bits each) hold log2 of the decayed request count as of the
@@ -73,29 +73,30 @@ final class AccessHistories {
 
     private final OffHeapTable nodes = new OffHeapTable(NODE_BYTES);
 
-    // Each node's last miss cost, and the forecasting agent's advice about the object.
-    private final OffHeapTable costs = new OffHeapTable(1);
+    // Each node's last price factor, and the forecasting agent's advice about the object.
+    private final OffHeapTable priceFactors = new OffHeapTable(1);
     private final OffHeapTable advice = new OffHeapTable(1);
 
     /**
-     * The moving average of log2 of the miss cost, which is used for objects whose cost is unknown.
+     * The moving average of log2 of the price factor, which is used for objects whose factor is
+     * unknown.
      */
-    private float meanCostLog;
+    private float meanFactorLog;
 
-    private int averagedCosts;
+    private int averagedFactors;
 
     /** Resets a node to an empty history. */
     void begin(int node, int now) {
         nodes.putInt(node, LAST, now);
         nodes.putLong(node, WORD, NEW);
-        set(costs, node, 0);
+        set(priceFactors, node, 0);
         set(advice, node, 0);
     }
 
     void copy(int node, int to) {
         nodes.putInt(to, LAST, last(node));
         nodes.putLong(to, WORD, word(node));
-        set(costs, to, costs.getByte(node, 0));
+        set(priceFactors, to, priceFactors.getByte(node, 0));
         set(advice, to, advice.getByte(node, 0));
     }
 
@@ -153,26 +154,33 @@ final class AccessHistories {
         set(advice, node, step << 4 | correction(node));
     }
 
-    void setCost(int node, float cost) {
-        int log = Math.round(FastLog.log2(Math.max(Float.MIN_NORMAL, cost)) * COST_SCALE);
+    /**
+     * Records an object's price factor. Nothing is stored until the first factor other than 1
+     * arrives, so that a node without configured prices needs no memory for them.
+     */
+    void setPriceFactor(int node, float factor) {
+        if (factor == 1 && averagedFactors == 0) {
+            return;
+        }
+        int log = Math.round(FastLog.log2(Math.max(Float.MIN_NORMAL, factor)) * FACTOR_SCALE);
         int bounded = Math.clamp(log, Byte.MIN_VALUE, Byte.MAX_VALUE - 1);
-        costs.putByte(node, 0, (byte) (bounded < 0 ? bounded : bounded + 1));
-        averagedCosts = Math.min(AVERAGED_COSTS, averagedCosts + 1);
-        meanCostLog += (bounded / COST_SCALE - meanCostLog) / averagedCosts;
+        priceFactors.putByte(node, 0, (byte) (bounded < 0 ? bounded : bounded + 1));
+        averagedFactors = Math.min(AVERAGED_FACTORS, averagedFactors + 1);
+        meanFactorLog += (bounded / FACTOR_SCALE - meanFactorLog) / averagedFactors;
     }
 
     /**
-     * Returns log2 of the cost of an object's last miss. Falls back to the mean if the cost is
-     * unknown, as it is for objects that were recovered after a restart.
+     * Returns log2 of an object's price factor. Falls back to the mean if the factor is unknown, as
+     * it is for objects that were recovered after a restart.
      */
-    float costLog(int node) {
-        byte stored = costs.getByte(node, 0);
-        return stored == 0 ? meanCostLog : (stored < 0 ? stored : stored - 1) / COST_SCALE;
+    float priceFactorLog(int node) {
+        byte stored = priceFactors.getByte(node, 0);
+        return stored == 0 ? meanFactorLog : (stored < 0 ? stored : stored - 1) / FACTOR_SCALE;
     }
 
-    /** Returns the cost of an object's last miss, or the mean cost if no cost was recorded. */
-    float cost(int node) {
-        return FastLog.exp2(costLog(node));
+    /** Returns an object's price factor, or the mean if no factor was recorded. */
+    float priceFactor(int node) {
+        return averagedFactors == 0 ? 1 : FastLog.exp2(priceFactorLog(node));
     }
 
     /**

@@ -4,8 +4,8 @@ import java.util.Arrays;
 
 /**
  * Decides which eviction strategy, or {@link Expert}, should control the cache by comparing the
- * hits that each expert would have achieved. The expert that is currently in control is called the
- * live expert.
+ * hits that each expert would have achieved, weighted by the cost of the fetches that they avoid.
+ * The expert that is currently in control is called the live expert.
  *
  * <p>For every other expert, the guard keeps a running total of that expert's lead over the live
  * expert. The total is reduced by a tolerance margin and never drops below 0 (the CUSUM test; Page,
@@ -26,13 +26,8 @@ final class Guard {
 
     /**
      * How far the live expert's hit ratio may trail another expert's without triggering a switch.
-     * Byte and cost objectives use the larger {@link #WEIGHTED_MARGIN} because their measurements
-     * are much noisier.
      */
-    private static final double OBJECT_MARGIN = 0.003;
-
-    private static final double WEIGHTED_MARGIN = 0.03;
-    private static final double WEIGHTED_LEAD_FACTOR = 8;
+    private static final double MARGIN = 0.003;
 
     /**
      * The minimum lead that an expert needs to take over, in hits beyond the margin. The lead must
@@ -62,8 +57,6 @@ final class Guard {
 
     private static final double SMOOTHING = 1.0 / 16;
 
-    private final double margin;
-    private final double leadFactor;
     private Expert live = Expert.LEARNED;
     private final double[] hits = new double[EXPERTS];
     private final double[] ratio = new double[EXPERTS];
@@ -82,18 +75,13 @@ final class Guard {
     private long fallbacks;
     private long returns;
 
-    Guard(Objective objective) {
-        margin = objective == Objective.HITS ? OBJECT_MARGIN : WEIGHTED_MARGIN;
-        leadFactor = objective == Objective.HITS ? 1 : WEIGHTED_LEAD_FACTOR;
-    }
-
     Expert live() {
         return live;
     }
 
     /**
-     * Records a sampled request. Depending on the objective, the weight is 1, the object's size or
-     * the miss cost.
+     * Records a sampled request. Its weight is the cost of fetching the object, which must be
+     * positive.
      */
     void request(double weight, boolean liveHit) {
         meanWeight =
@@ -123,7 +111,7 @@ final class Guard {
         if (requests < WINDOW) {
             return live;
         }
-        requiredLead = leadFactor * Math.max(MIN_LEAD, evictionAge);
+        requiredLead = Math.max(MIN_LEAD, evictionAge);
         windowsSinceChange++;
         Expert best = live;
         for (Expert expert : Expert.values()) {
@@ -172,7 +160,7 @@ final class Guard {
         // Normalize the gain by the spread of the weights, because a lead is less significant when
         // the weights vary widely.
         double unit = meanSquare / meanWeight;
-        double gain = (hits[at] - liveHits - margin * weights) / unit;
+        double gain = (hits[at] - liveHits - MARGIN * weights) / unit;
         lead[at] = Math.max(0, Math.min(MAX_LEAD * requiredLead, lead[at] + gain));
         strikes[at] = lead[at] > requiredLead ? strikes[at] + 1 : 0;
         boolean mayTakeOver = expert != Expert.LEARNED || windowsSinceChange >= wait;

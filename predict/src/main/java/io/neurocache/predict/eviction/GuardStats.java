@@ -5,7 +5,7 @@ package io.neurocache.predict.eviction;
  * when the model performs poorly.
  *
  * <p>The hit ratios cover recent requests for a sample of the keys and are weighted according to
- * the policy's objective. They can be compared with each other, but not with the cache's overall
+ * the cost of each fetch. They can be compared with each other, but not with the cache's overall
  * hit ratio.
  *
  * @param live the strategy that currently controls eviction

@@ -1,5 +1,6 @@
 package io.neurocache.predict.eviction;
 
+import io.neurocache.base.FetchCost;
 import java.util.Arrays;
 import java.util.Optional;
 import java.util.function.IntPredicate;
@@ -35,24 +36,24 @@ final class GuardedPolicy implements Policy {
 
     GuardedPolicy(PolicyConfig config) {
         this.config = config;
-        guard = new Guard(config.objective());
+        guard = new Guard();
         capacity = config.capacity();
         learned = new LearnedPolicy(config);
         s3fifo = new ShadowCache(new S3FifoPolicy(capacity), capacity);
     }
 
     @Override
-    public boolean admit(long hash, long bytes, float cost) {
+    public boolean admit(long hash, long bytes, float priceFactor) {
         boolean admitted;
         if (takeoverPolicy == null) {
-            admitted = learned.admit(hash, bytes, cost);
-            compare(hash, bytes, cost, false);
+            admitted = learned.admit(hash, bytes, priceFactor);
+            compare(hash, bytes, priceFactor, false);
         } else {
-            learned.observe(hash, bytes, cost);
+            learned.observe(hash, bytes, priceFactor);
             // Update the shadow caches first, because a ShadowMirror copies its shadow cache's
             // decision.
-            compare(hash, bytes, cost, false);
-            admitted = takeoverPolicy.admit(hash, bytes, cost);
+            compare(hash, bytes, priceFactor, false);
+            admitted = takeoverPolicy.admit(hash, bytes, priceFactor);
         }
         decide();
         return admitted;
@@ -83,7 +84,7 @@ final class GuardedPolicy implements Policy {
             }
         }
         AccessHistories histories = learned.objects.histories;
-        compare(hash, bytes, histories.cost(node), true);
+        compare(hash, bytes, histories.priceFactor(node), true);
         decide();
     }
 
@@ -159,26 +160,22 @@ final class GuardedPolicy implements Policy {
         return found;
     }
 
-    private void compare(long hash, long bytes, float cost, boolean hit) {
+    private void compare(long hash, long bytes, float priceFactor, boolean hit) {
         EvictionAge lru = learned.trainer.shadow();
         if (!lru.wasSampled()) {
             return;
         }
         double weight =
-                switch (config.objective()) {
-                    case HITS -> 1;
-                    case BYTES -> bytes;
-                    case TIME, MONEY -> cost;
-                };
+                FetchCost.DEFAULT.of(1, (double) bytes) * Math.max(priceFactor, Float.MIN_NORMAL);
         guard.request(weight, hit);
-        boolean s3fifoHit = s3fifo.request(hash, bytes, cost);
+        boolean s3fifoHit = s3fifo.request(hash, bytes, priceFactor);
         if (lru.wasHit()) {
             guard.hit(Expert.LRU, weight);
         }
         if (s3fifoHit) {
             guard.hit(Expert.S3FIFO, weight);
         }
-        if (learnedShadow != null && learnedShadow.request(hash, bytes, cost)) {
+        if (learnedShadow != null && learnedShadow.request(hash, bytes, priceFactor)) {
             guard.hit(Expert.LEARNED, weight);
         }
     }
@@ -212,7 +209,7 @@ final class GuardedPolicy implements Policy {
             learnedShadow = null;
         } else if (learnedShadow == null) {
             long share = Math.max(1, capacity >> sampledBits);
-            PolicyConfig small = new PolicyConfig(share, config.objective(), config.seed());
+            PolicyConfig small = new PolicyConfig(share, config.seed());
             LearnedPolicy shadow = new LearnedPolicy(small);
             shadow.trainer.model.copy(learned.trainer.model);
             learnedShadow = new ShadowCache(shadow, share);
@@ -262,7 +259,7 @@ final class GuardedPolicy implements Policy {
         }
 
         @Override
-        public boolean admit(long hash, long bytes, float cost) {
+        public boolean admit(long hash, long bytes, float priceFactor) {
             return shadow.holds(hash);
         }
 

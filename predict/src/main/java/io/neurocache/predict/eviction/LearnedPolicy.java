@@ -12,8 +12,8 @@ import java.util.SplittableRandom;
  * policy did best recently does not solve this, because it takes time to notice a change. This
  * policy therefore values each object individually. A small {@link SurvivalModel}, trained online,
  * uses an object's size and request history to predict whether it will be requested again within a
- * short and a long time horizon. The object's value is its expected number of hits per byte and per
- * unit of time in the cache.
+ * short and a long time horizon. The object's value is the fetch cost that its hits are expected to
+ * save, per byte and per unit of time in the cache.
  *
  * <p>The {@link ObjectTable} retains an object's history after the object leaves the cache. This
  * lets the {@link ValueModelTrainer} learn from rejected and evicted objects too. Otherwise the
@@ -51,9 +51,9 @@ public final class LearnedPolicy implements Policy {
     }
 
     @Override
-    public boolean admit(long hash, long bytes, float cost) {
+    public boolean admit(long hash, long bytes, float priceFactor) {
         int node = requestOutside(hash, bytes);
-        trainer.missed(node, cost);
+        trainer.missed(node, priceFactor);
         float value = trainer.value(node);
         corrections.missed(node, value);
         // Plan to free no more than this object's size. The cache may be far over its limit after
@@ -107,8 +107,8 @@ public final class LearnedPolicy implements Policy {
     /**
      * Trains the model on a miss, as {@link #admit} does, but without making an admission decision.
      */
-    void observe(long hash, long bytes, float cost) {
-        trainer.missed(requestOutside(hash, bytes), cost);
+    void observe(long hash, long bytes, float priceFactor) {
+        trainer.missed(requestOutside(hash, bytes), priceFactor);
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.neurocache.predict.eviction;
 
+import io.neurocache.base.FetchCost;
 import java.util.Optional;
 
 /**
@@ -29,11 +30,11 @@ public interface Policy {
      *
      * @param hash a well-distributed hash of the object's key
      * @param bytes the space that the object would occupy, which must not exceed the capacity
-     * @param cost the {@linkplain Objective#missCost cost of the miss} in any consistent unit, such
-     *     as the time that the client waited. Learned policies clamp it to roughly the range 2^-16
-     *     to 2^15, and conventional policies ignore it.
+     * @param priceFactor the {@linkplain FetchCost#priceFactor cost of the fetch relative to the
+     *     default}, which is 1 unless the origin has its own prices. The learned policy clamps it
+     *     to roughly the range 2^-16 to 2^15, and conventional policies ignore it.
      */
-    default boolean admit(long hash, long bytes, float cost) {
+    default boolean admit(long hash, long bytes, float priceFactor) {
         return true;
     }
 

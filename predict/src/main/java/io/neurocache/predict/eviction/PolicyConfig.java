@@ -7,11 +7,10 @@ import io.neurocache.base.Check;
  *
  * @param capacity the cache capacity in bytes, or in objects if every object has a size of 1; must
  *     be positive
- * @param objective the metric to optimize
  * @param seed the random seed. Given the same seed and the same sequence of calls, a policy always
  *     makes the same decisions.
  */
-public record PolicyConfig(long capacity, Objective objective, long seed) {
+public record PolicyConfig(long capacity, long seed) {
     public PolicyConfig {
         Check.argument(capacity > 0, "capacity must be positive", capacity);
     }

@@ -12,7 +12,7 @@ public enum PolicyKind {
     GDSF,
     /**
      * Evicts the object that a learned model considers least valuable. A {@link Guard} falls back
-     * to S3-FIFO or LRU whenever one of those policies would achieve significantly more hits.
+     * to S3-FIFO or LRU whenever one of those policies would cost the origins significantly less.
      */
     LEARNED,
     /** The learned policy without its guard, for comparison. */

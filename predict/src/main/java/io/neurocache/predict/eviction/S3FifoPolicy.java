@@ -34,7 +34,7 @@ final class S3FifoPolicy implements TakeoverPolicy {
     }
 
     @Override
-    public boolean admit(long hash, long bytes, float cost) {
+    public boolean admit(long hash, long bytes, float priceFactor) {
         int ghost = ghosts.find(hash);
         if (ghost == Ghosts.NONE) {
             return bytes <= smallBytes;

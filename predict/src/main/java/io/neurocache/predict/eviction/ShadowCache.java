@@ -35,13 +35,13 @@ public final class ShadowCache {
      * Simulates a request and returns whether it was a hit. The parameters have the same meaning as
      * in {@link Policy#admit}.
      */
-    public boolean request(long hash, long bytes, float cost) {
+    public boolean request(long hash, long bytes, float priceFactor) {
         int id = index.find(hash);
         if (id != HashIndex.NONE) {
             policy.hit(id);
             return true;
         }
-        if (bytes <= capacity && policy.admit(hash, bytes, cost)) {
+        if (bytes <= capacity && policy.admit(hash, bytes, priceFactor)) {
             makeRoom(bytes);
             int added = index.allocate();
             index.put(hash, added);

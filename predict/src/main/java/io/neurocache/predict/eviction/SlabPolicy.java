@@ -30,11 +30,11 @@ public final class SlabPolicy {
      * Records a miss and returns whether the object should be stored. See {@link Policy#admit} for
      * the parameters.
      */
-    public boolean admit(long hash, long bytes, float cost) {
+    public boolean admit(long hash, long bytes, float priceFactor) {
         if (capacity.admitted(bytes)) {
             policy.setCapacity(capacity.objectBytes());
         }
-        return policy.admit(hash, bytes, cost);
+        return policy.admit(hash, bytes, priceFactor);
     }
 
     /**

@@ -1,5 +1,6 @@
 package io.neurocache.predict.eviction;
 
+import io.neurocache.base.FetchCost;
 import java.util.SplittableRandom;
 
 /**
@@ -50,7 +51,6 @@ final class ValueModelTrainer {
     final SurvivalModel model = new SurvivalModel();
     private final OpenSamples samples = new OpenSamples(model, MAX_SAMPLES);
     private final EvictionAge evictionAge;
-    final Objective objective;
 
     /** The logical clock, which is the number of requests seen so far. */
     private long now;
@@ -71,7 +71,6 @@ final class ValueModelTrainer {
         histories = objects.histories;
         this.random = random;
         evictionAge = new EvictionAge(config.capacity());
-        objective = config.objective();
     }
 
     /**
@@ -104,13 +103,9 @@ final class ValueModelTrainer {
         histories.begin(node, (int) now + 1);
     }
 
-    /**
-     * Records the cost of an object's miss, provided that the objective takes costs into account.
-     */
-    void missed(int node, float cost) {
-        if (objective.hasCosts()) {
-            histories.setCost(node, cost);
-        }
+    /** Records the {@linkplain FetchCost#priceFactor price factor} of an object's miss. */
+    void missed(int node, float priceFactor) {
+        histories.setPriceFactor(node, priceFactor);
     }
 
     /** Records a request for an object, and trains the model. */
@@ -141,11 +136,11 @@ final class ValueModelTrainer {
 
     /**
      * Returns log2 of an object's current value. The value is the expected number of hits per
-     * eviction age, divided by the object's size unless the objective is the byte hit ratio. For
-     * the time and money objectives, the value is also multiplied by the miss cost.
+     * eviction age, multiplied by the {@link FetchCost} that each hit saves and divided by the
+     * object's size.
      */
     float value(int node) {
-        return model.value(features(node), prior(node), usesBothHeads()) - cost(node);
+        return model.value(features(node), prior(node), usesBothHeads()) + costPerByteLog(node);
     }
 
     /**
@@ -161,13 +156,11 @@ final class ValueModelTrainer {
                 <= (float) (requestsBefore + now);
     }
 
-    /**
-     * Returns the amount to subtract from an object's log value to account for its size and its
-     * miss cost.
-     */
-    private float cost(int node) {
-        float size = objective != Objective.BYTES ? FastLog.log2((float) objects.bytes(node)) : 0;
-        return objective.hasCosts() ? size - histories.costLog(node) : size;
+    /** Returns log2 of the cost of fetching an object, divided by the space that it occupies. */
+    private float costPerByteLog(int node) {
+        double bytes = (double) Math.max(1, objects.bytes(node));
+        return FastLog.log2((float) (FetchCost.DEFAULT.of(1, bytes) / bytes))
+                + histories.priceFactorLog(node);
     }
 
     /**

@@ -40,7 +40,6 @@ final class VictimSearch {
      */
     private static final float MAX_SKIP = 0.5f;
 
-    private final Objective objective;
     private final ObjectTable objects;
     private final ValueModelTrainer trainer;
     private final Corrections corrections;
@@ -79,7 +78,7 @@ final class VictimSearch {
 
     VictimSearch(ObjectTable objects, ValueModelTrainer trainer, Corrections corrections) {
         this.corrections = corrections;
-        this.objective = trainer.objective;
+
         this.objects = objects;
         this.trainer = trainer;
 
@@ -89,10 +88,9 @@ final class VictimSearch {
     /**
      * Selects victims that free at least {@code bytes} bytes for an incoming object.
      *
-     * <p>Normally, every victim must be worth less per byte than the incoming object. When the
-     * objective is the byte hit ratio, only the victims' combined value has to be lower. Without
-     * this exception, a single small victim could block a large object that accounts for much of
-     * the traffic. In one measurement, that effect reduced the byte hit ratio from 0.72 to 0.61.
+     * <p>The victims' combined value must be lower than the incoming object's. If each victim had
+     * to be worth less per byte, a single small victim could block a large object that accounts for
+     * much of the traffic.
      *
      * @param value the incoming object's value, as returned by {@link ValueModelTrainer#value}
      * @return false if the object should be rejected, in which case no victims are selected
@@ -170,13 +168,11 @@ final class VictimSearch {
             }
             int node = victimHeap.lowest();
             float lowest = victimHeap.lowestValue();
-            if (objective != Objective.BYTES && lowest >= value) {
-                return false;
-            }
+
             victimHeap.removeLowest();
             if (!isLeaving(node)) {
                 lost += (double) FastLog.exp2(lowest) * objects.bytes(node);
-                if (objective == Objective.BYTES && lost >= worth) {
+                if (lost >= worth) {
                     return false;
                 }
                 append(node);

@@ -5,7 +5,7 @@
  * its state in flat arrays. A cache uses a policy as follows:
  *
  * <pre>{@code
- * Policy policy = PolicyKind.S3FIFO.create(new PolicyConfig(capacity, Objective.HITS, seed));
+ * Policy policy = PolicyKind.S3FIFO.create(new PolicyConfig(capacity, seed));
  * if (cached(key)) {
  *     policy.hit(idOf(key));
  * } else if (policy.admit(hash(key), bytes, cost)) {

@@ -10,8 +10,8 @@ import java.util.List;
  *     refreshed
  * @param chance the probability that the object is visited during that lifetime
  * @param worth the estimated value of a refresh, which is higher for objects that are slow to fetch
- * @param price the origin's current threshold, which {@code worth} must reach for a refresh to
- *     happen
+ * @param price the current threshold for this object, which {@code worth} must reach for a refresh
+ *     to happen
  * @param files the keys of the assets that a request for this page would prefetch if they were
  *     stale
  */

@@ -1,5 +1,6 @@
 package io.neurocache.predict.warm;
 
+import io.neurocache.base.FetchCost;
 import io.neurocache.base.LruTable;
 import io.neurocache.predict.warm.Response.Source;
 import io.neurocache.predict.warm.WarmedCache.Reason;
@@ -26,7 +27,7 @@ final class KnownObject {
      * The estimated heap size of an instance, including its entries in the warmer's object table
      * and timer set.
      */
-    private static final int BYTES = 288;
+    private static final int BYTES = 320;
 
     private static final double SMOOTHING = .25;
 
@@ -49,6 +50,11 @@ final class KnownObject {
     final long number;
 
     final OriginBudget origin;
+    FetchCost cost;
+
+    /** The size of the object's body, or -1 if it is not known yet. */
+    long bodyBytes = -1;
+
     long variant;
     double lifetime;
     double expires = Double.NEGATIVE_INFINITY;
@@ -133,12 +139,32 @@ final class KnownObject {
      */
     private boolean wasWarmed;
 
+    /** Whether the last fetch transferred no body, as is the case for a 304 response. */
+    private boolean wasRevalidated;
+
+    /**
+     * Whether the last forwarded request was caused by prefetching, so that its body earns nothing.
+     */
+    private boolean isForwardedExtra;
+
+    /**
+     * The size of the last body that the budget paid for and that no client request has earned
+     * back.
+     */
+    private long unearnedBytes;
+
+    /** Whether a client has waited for the running prefetch, whose body therefore earns credit. */
+    private boolean isFetchAwaited;
+
+    private long reservedBytes;
+
     /** A queued or running prefetch for which credit has been set aside. */
-    record Fetch(Reason reason, double worth, double start) {}
+    record Fetch(Reason reason, double worth, double start, long expectedBytes) {}
 
     KnownObject(Request first, OriginBudget origin, long hash, long number, boolean isShared) {
         this.isShared = isShared;
         this.key = first.key();
+        this.cost = first.cost();
         this.firstClient = first.client();
         this.origin = origin;
         this.hash = hash;
@@ -184,15 +210,56 @@ final class KnownObject {
      */
     void forwarded(double sentAt, boolean isCacheable, double budget, double now) {
         boolean isStale = sentAt >= staleAt() - Warmer.TOLERANCE_SECONDS;
-        if (isWarmed && isStale && sentAt < coldExpires) {
+        isForwardedExtra = isWarmed && isStale && sentAt < coldExpires;
+        // A body, if there is one, is reported later.
+        wasRevalidated = isCacheable;
+        if (isForwardedExtra) {
             origin.spend();
         } else if (isCacheable) {
             origin.earn(budget, now);
             origin.spend();
             isWarmed &= !isStale;
+            unearnedBytes = isStale ? 0 : unearnedBytes;
             forwardedAt = sentAt;
             reserve(now);
         }
+    }
+
+    /**
+     * Updates the budget for the response body of the last {@linkplain #forwarded forwarded}
+     * request.
+     */
+    void transferred(long bytes) {
+        received(bytes);
+        if (isForwardedExtra) {
+            unearnedBytes = bytes;
+        } else {
+            origin.earnBytes(bytes);
+        }
+    }
+
+    private void received(long bytes) {
+        origin.spendBytes(bytes);
+        wasRevalidated = bytes == 0;
+        bodyBytes = wasRevalidated ? bodyBytes : bytes;
+    }
+
+    private void earnBytes() {
+        origin.earnBytes(unearnedBytes);
+        unearnedBytes = 0;
+    }
+
+    /**
+     * Estimates the bytes that the next fetch will transfer. This is the whole body, unless the
+     * origin revalidated the stored response last time.
+     */
+    private long expectedBytes() {
+        return wasRevalidated ? 0 : Math.max(0, bodyBytes);
+    }
+
+    /** Returns the minimum number of expected visits that justifies prefetching this object. */
+    double price() {
+        return origin.price(cost, expectedBytes());
     }
 
     /** Updates the budget and the expiration times after a response has been sent to a client. */
@@ -261,7 +328,8 @@ final class KnownObject {
             if (isWarmed && forwardedAt < coldExpires) {
                 // Give up the credit. The request may have been forwarded only because it demanded
                 // a newer response than the prefetched copy.
-                origin.forfeit();
+                origin.forfeit(expectedBytes());
+                isForwardedExtra = true;
             }
             coldExpires = Math.max(coldExpires, forwardedAt + lifetime - stale);
         }
@@ -296,7 +364,7 @@ final class KnownObject {
     void abandon(double now) {
         reserve(now);
         if (hasReserve) {
-            origin.forfeit();
+            origin.forfeit(reservedBytes);
         }
         isWarmed = false;
         reserve(now);
@@ -313,6 +381,10 @@ final class KnownObject {
         if (arrival >= coldExpires && response.source() != Source.STALE) {
             if (isPaid) {
                 origin.earn(budget, now);
+                isFetchAwaited = response.source() == Source.ORIGIN;
+                if (!isFetchAwaited) {
+                    earnBytes();
+                }
             }
             // Advance the cold expiration time far enough that each stored response earns credit at
             // most once. This also ensures that concurrent requests count only once if they would
@@ -331,7 +403,7 @@ final class KnownObject {
 
     /** Returns whether the origin's budget has enough credit for a prefetch. */
     boolean isAffordable() {
-        return origin.balance() + (hasReserve ? 1 : 0) >= 1;
+        return origin.canAfford(cost, hasReserve ? 0 : 1, expectedBytes() - reservedBytes);
     }
 
     /**
@@ -346,9 +418,9 @@ final class KnownObject {
         wasWarmed = isWarmed;
         needsReserve = !isNextSegment;
         warm();
-        fetch = new Fetch(reason, worth, now);
+        fetch = new Fetch(reason, worth, now, expectedBytes());
         unusedFetches++;
-        origin.withhold(1);
+        origin.withhold(1, fetch.expectedBytes);
         reserve(now);
     }
 
@@ -372,18 +444,24 @@ final class KnownObject {
      * Records the result of the current prefetch, and charges the budget if the prefetch reached
      * the origin.
      */
-    void endFetch(Response response, double now) {
-        Objects.requireNonNull(fetch, "no fetch");
+    void endFetch(Response response, long bytes, double now) {
+        origin.withhold(-1, -fetch().expectedBytes);
         fetch = null;
         isNextSegment = false;
-        origin.withhold(-1);
+
         Source source = response.source();
         if (source == Source.ORIGIN || source == Source.UNCACHEABLE) {
             origin.spend();
+            received(bytes);
+            unearnedBytes = bytes > 0 ? bytes : unearnedBytes;
+            if (isFetchAwaited) {
+                earnBytes();
+            }
             measure(response.waitedSeconds());
         } else if (source == Source.CACHE) {
             isWarmed &= wasWarmed;
         }
+        isFetchAwaited = false;
         isWarmed &= !isLost || source == Source.ORIGIN;
         if (response.freshSeconds() > 0) {
             if (response.variant() != variant) {
@@ -404,6 +482,8 @@ final class KnownObject {
         expires = Math.min(expires, now);
         isWarmed = false;
         isLost = true;
+        wasRevalidated = false;
+        unearnedBytes = 0;
         reserve(now);
     }
 
@@ -417,7 +497,9 @@ final class KnownObject {
         boolean isNeeded = isWarmed && needsReserve && coldExpires > Math.max(freshUntil, now);
         if (isNeeded != hasReserve) {
             hasReserve = isNeeded;
-            origin.withhold(isNeeded ? 1 : -1);
+            long bytes = isNeeded ? expectedBytes() : 0;
+            origin.withhold(isNeeded ? 1 : -1, bytes - reservedBytes);
+            reservedBytes = bytes;
         }
     }
 

@@ -1,5 +1,6 @@
 package io.neurocache.predict.warm;
 
+import io.neurocache.base.FetchCost;
 import io.neurocache.base.Tally;
 import io.neurocache.predict.warm.OriginStats.Load;
 import io.neurocache.predict.warm.WarmedCache.Reason;
@@ -15,6 +16,11 @@ import java.util.Set;
  * origin would have received without prefetching adds 1 plus the budget fraction, for example 1.25
  * for a budget of 25%. Every request that the origin actually receives subtracts 1. A prefetch may
  * start only if the balance is at least 1, which makes the budget a hard limit.
+ *
+ * <p>A second balance counts response bytes in the same way. A prefetch must also leave the
+ * combined {@link FetchCost} of both balances non-negative, so that small misses cannot pay for
+ * large refreshes. Unspent requests can therefore pay for bytes, but never the reverse, because a
+ * single large download would otherwise buy thousands of extra requests.
  *
  * <p>The balance also determines the price, which is the minimum number of expected visits that
  * justifies a prefetch. The price falls exponentially as the balance grows, so the balance settles
@@ -71,6 +77,8 @@ final class OriginBudget {
     private double lastBudget;
     private double balance;
     private double recentBudget;
+    private double byteBalance;
+    private double recentByteBudget;
     private double earnedAt = Double.NEGATIVE_INFINITY;
     private double meanWait;
     private Load with = Load.NONE;
@@ -82,37 +90,66 @@ final class OriginBudget {
         this.name = name;
     }
 
+    /** Returns the price of a prefetch that is limited only by the number of requests. */
     double price() {
+        return priceAt(balance);
+    }
+
+    /** Returns the price of a prefetch that is expected to transfer the given number of bytes. */
+    double price(FetchCost cost, long bytes) {
+        double meanCost = cost.of(1, Math.max(1, meanBytes()));
+        double meanPrice = priceAt(cost.of(balance, byteBalance) / meanCost);
+        // Only an unused prefetch costs anything extra. With v expected visits, the odds that a
+        // prefetch is used are e^v - 1, and the required odds grow in proportion to its cost.
+        double odds = Math.expm1(meanPrice) * cost.of(1, (double) bytes) / meanCost;
+        return Math.max(price(), Math.log1p(odds));
+    }
+
+    /** Returns the price for a balance that would pay for the given number of average fetches. */
+    private double priceAt(double averageFetches) {
         double scale = Math.max(MIN_SCALE, SCALE * recentBudget);
-        return Math.clamp(MAX_PRICE * Math.exp(-balance / scale), MIN_PRICE, MAX_PRICE);
+        return Math.clamp(MAX_PRICE * Math.exp(-averageFetches / scale), MIN_PRICE, MAX_PRICE);
     }
 
-    double balance() {
-        return balance;
+    private double meanBytes() {
+        return recentBudget == 0 ? 0 : recentByteBudget / recentBudget;
     }
 
-    /**
-     * Sets aside credit for the given number of requests. A negative number returns credit to the
-     * balance.
-     */
-    void withhold(int requests) {
+    /** Returns whether the budget covers the given number of further requests and bytes. */
+    boolean canAfford(FetchCost cost, int requests, long bytes) {
+        return balance >= requests && cost.of(balance - requests, byteBalance - bytes) >= 0;
+    }
+
+    /** Sets aside credit for requests and bytes. Negative numbers return credit to the balances. */
+    void withhold(int requests, long bytes) {
         balance -= requests;
+        byteBalance -= bytes;
     }
 
     /** Adds credit for a request that the origin would have received even without prefetching. */
     void earn(double budget, double now) {
-        recentBudget = recentBudget * Math.exp((earnedAt - now) / RECENT_SECONDS) + budget;
+        double decay = Math.exp((earnedAt - now) / RECENT_SECONDS);
+        recentBudget = recentBudget * decay + budget;
+        recentByteBudget *= decay;
         earnedAt = now;
         lastBudget = budget;
         balance = Math.min(balance + budget, Math.max(MIN_SAVINGS, recentBudget)) + 1;
         without = without.plus(0, 0, 1);
+        byteBalance = Math.min(byteBalance, Math.max(MIN_SAVINGS * meanBytes(), recentByteBudget));
+    }
+
+    /** Adds credit for the response body of a request that was passed to {@link #earn}. */
+    void earnBytes(long bytes) {
+        recentByteBudget += lastBudget * bytes;
+        byteBalance += (1 + lastBudget) * bytes;
     }
 
     /**
-     * Deducts the credit for one request, to cancel out a call to {@link #earn} that should not
-     * count.
+     * Deducts the credit for one request and its response body, to cancel out a call to {@link
+     * #earn} that should not count.
      */
-    void forfeit() {
+    void forfeit(long bytes) {
+        byteBalance -= (1 + lastBudget) * bytes;
         balance -= 1 + lastBudget;
     }
 
@@ -120,6 +157,11 @@ final class OriginBudget {
     void spend() {
         balance--;
         with = with.plus(0, 0, 1);
+    }
+
+    /** Charges for a response body that the origin actually sent. */
+    void spendBytes(long bytes) {
+        byteBalance -= bytes;
     }
 
     /** Records that a client had to wait for a response from the origin. */

@@ -1,5 +1,6 @@
 package io.neurocache.predict.warm;
 
+import io.neurocache.base.FetchCost;
 import java.util.Locale;
 import java.util.Set;
 
@@ -9,8 +10,10 @@ import java.util.Set;
  * @param key the cache key. Keys longer than {@link #MAX_KEY_CHARS} are not tracked.
  * @param origin the name of the origin whose prefetch budget applies
  * @param client a hash that identifies the client
+ * @param cost the cost of fetching the object from its origin
  */
-public record Request(String key, String origin, long client, Role role, boolean isCrawler) {
+public record Request(
+        String key, String origin, long client, Role role, boolean isCrawler, FetchCost cost) {
     /** The maximum key length. The warmer ignores requests with longer keys. */
     public static final int MAX_KEY_CHARS = 512;
 

@@ -43,6 +43,9 @@ public interface WarmedCache {
     /** Returns the state of an object's {@linkplain Response#variant variant}. */
     State state(String key, long variant);
 
+    /** Returns the size of a stored variant's body, or 0 if the size is not available. */
+    long bodyBytes(String key, long variant);
+
     /**
      * Returns the keys of up to {@code count} segments that follow the segment {@code key} in a
      * cached playlist. Returns an empty list if the playlist is not cached or does not contain that

@@ -50,9 +50,9 @@ import org.jspecify.annotations.Nullable;
  * <h2>The budget</h2>
  *
  * A refresh that a client later uses merely replaces a miss, so it does not count as an extra
- * request. {@link OriginBudget} compares the number of requests that the origin actually receives
- * with the number that it provably would have received without prefetching, as determined by each
- * {@link KnownObject}. The difference between the two sets the price and enforces a hard limit.
+ * request. {@link OriginBudget} compares the requests and bytes that the origin actually handles
+ * with those that it provably would have handled without prefetching, as determined by each {@link
+ * KnownObject}. The difference between the two sets the price and enforces a hard limit.
  *
  * <p>Nodes do not need to coordinate. Each node earns credit for the origin requests that its own
  * clients would have caused and pays for the requests that it actually causes, so the cluster as a
@@ -207,9 +207,9 @@ public final class Warmer {
     }
 
     /**
-     * Sets how many extra requests prefetching may send to each origin.
+     * Sets how much prefetching may add to each origin's requests and to their cost.
      *
-     * @param share the limit as a fraction of the requests that the origin would receive without
+     * @param share the limit as a fraction of the load that the origin would have without
      *     prefetching. A value of 0 disables prefetching.
      * @throws IllegalArgumentException if the value is negative or not finite
      */
@@ -311,6 +311,11 @@ public final class Warmer {
         boolean wasShared = object.isShared();
         boolean isNew = response.source() != Source.CACHE || object.unusedFetches > 0;
         object.served(request.client(), response, budget, now);
+        if (object.bodyBytes < 0 && obstacle(object) == null) {
+            // The object came from a peer or was stored before it was tracked. Look up its size
+            // now, because a purge would make that impossible.
+            object.bodyBytes = cache.bodyBytes(object.key, object.variant);
+        }
         if (Math.abs(object.expires - expired) > TOLERANCE_SECONDS
                 || wasShared != object.isShared()
                 || object.timer == NEVER) {
@@ -384,7 +389,13 @@ public final class Warmer {
             if ((known == null || known.fetch == null)
                     && cache.state(key, current.variant) != State.FRESH) {
                 Request next =
-                        new Request(key, request.origin(), request.client(), request.role(), false);
+                        new Request(
+                                key,
+                                request.origin(),
+                                request.client(),
+                                request.role(),
+                                false,
+                                request.cost());
                 fetchSegment(next, current, chance);
             }
         }
@@ -399,6 +410,7 @@ public final class Warmer {
         if (!isKnown) {
             object.lifetime = current.lifetime;
             object.variant = current.variant;
+            object.bodyBytes = current.bodyBytes;
         }
         object.isNextSegment = true;
         consider(object, Reason.PAGE, -Math.log1p(-chance));
@@ -429,6 +441,23 @@ public final class Warmer {
                 origin.earn(budget, now);
                 origin.spend();
             }
+        }
+    }
+
+    /**
+     * Reports the size of the body that the origin sent for a cacheable {@linkplain #forwarded
+     * forwarded} request. The size is reported separately because it may be unknown until long
+     * after {@link #served}. A response without a body, such as a 304, does not have to be
+     * reported.
+     */
+    public void transferred(String key, String originName, long bodyBytes) {
+        KnownObject object = objects.get(key);
+        OriginBudget origin = origins.get(originName);
+        if (object != null && object.origin.equals(origin)) {
+            object.transferred(bodyBytes);
+        } else if (origin != null) {
+            origin.earnBytes(bodyBytes);
+            origin.spendBytes(bodyBytes);
         }
     }
 
@@ -485,6 +514,7 @@ public final class Warmer {
             bytes += object.bytes();
         }
         object.requestedAt = now;
+        object.cost = request.cost();
         objects.putLast(object.key, object);
         return object;
     }
@@ -638,7 +668,7 @@ public final class Warmer {
         if (obstacle != null) {
             return obstacle;
         }
-        if (worth < object.origin.price()) {
+        if (worth < object.price()) {
             return Decision.BELOW_PRICE;
         }
         if (!object.isAffordable() || object.origin.queue.size() >= MAX_QUEUED) {
@@ -659,6 +689,10 @@ public final class Warmer {
         }
         if (state == State.ABSENT) {
             object.lost(now);
+            // Decide again, because the whole body has to be fetched now.
+            if (decide(object, worth) != Decision.REFRESH) {
+                return;
+            }
         }
         object.startFetch(reason, worth, now);
         setTimer(object, object.reserveEnd(), null);
@@ -676,8 +710,13 @@ public final class Warmer {
             KnownObject object = origin.queue.removeFirst();
             queued--;
             KnownObject.Fetch fetch = object.fetch();
-            if (budget == 0 || origin.isFailing() || running.containsKey(object.key)) {
-                object.endFetch(CANCELED, now);
+            // Earlier prefetches may have transferred more than the credit that was set aside.
+            boolean isOverdrawn = !origin.canAfford(object.cost, -1, -fetch.expectedBytes());
+            if (budget == 0
+                    || origin.isFailing()
+                    || isOverdrawn
+                    || running.containsKey(object.key)) {
+                object.endFetch(CANCELED, 0, now);
             } else {
                 running.put(object.key, object);
                 origin.started(fetch.reason());
@@ -691,9 +730,10 @@ public final class Warmer {
      *
      * @param response the result, whose lifetime must be 0 if the fetch failed or nothing was
      *     stored
+     * @param bodyBytes the number of body bytes that the origin sent, which is 0 for a 304
      * @throws IllegalArgumentException if no prefetch is running for the key
      */
-    public void fetched(String key, Response response, double time) {
+    public void fetched(String key, Response response, long bodyBytes, double time) {
         setTime(time);
         KnownObject object = running.remove(key);
         if (object == null) {
@@ -708,7 +748,7 @@ public final class Warmer {
         } else if (!hasFailed && response.source() == Source.ORIGIN) {
             origin.succeeded();
         }
-        object.endFetch(response, now);
+        object.endFetch(response, bodyBytes, now);
         if (object.equals(objects.get(key))) {
             // Enforce a minimum delay before the next refresh, because a copy that came from a peer
             // may also be about to expire.
@@ -787,6 +827,6 @@ public final class Warmer {
         Decision decision = isForbidden ? Decision.FORBIDDEN : decide(object, worth);
         List<String> files =
                 object.files == null ? List.of() : object.files.likely(MIN_FILE_CHANCE);
-        return new Forecast(object.lifetime, chance, worth, object.origin.price(), decision, files);
+        return new Forecast(object.lifetime, chance, worth, object.price(), decision, files);
     }
 }

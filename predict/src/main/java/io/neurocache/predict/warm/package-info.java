@@ -1,12 +1,12 @@
 /**
  * Keeps a cache warm by deciding which objects to fetch before clients request them. Each origin
- * has a budget that limits how many extra requests this prefetching may cause.
+ * has a budget that limits the extra requests and traffic that this prefetching may cause.
  *
  * <pre>{@code
  * Warmer warmer = new Warmer(cache, histories, agent, .25);
  * warmer.requested(request, now); // when a request arrives
  * warmer.served(request, response, now); // when its response starts
- * warmer.fetched(key, response, now); // when a prefetch completes
+ * warmer.fetched(key, response, bodyBytes, now); // when a prefetch completes
  * warmer.advance(now); // at warmer.nextTimer()
  * }</pre>
  *

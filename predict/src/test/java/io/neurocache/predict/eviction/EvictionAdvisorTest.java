@@ -54,7 +54,7 @@ class EvictionAdvisorTest {
     }
 
     private static double hitRatio(FakeAgent agent, int capacity, double secondsPerRequest) {
-        LearnedPolicy policy = new LearnedPolicy(new PolicyConfig(capacity, Objective.HITS, 1));
+        LearnedPolicy policy = new LearnedPolicy(new PolicyConfig(capacity, 1));
         ShadowCache cache = new ShadowCache(policy, capacity);
         EvictionAdvisor advisor = new EvictionAdvisor(policy, Runnable::run);
         Histories histories = new Histories(1_000);

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 class GuardTest {
     private static final double EVICTION_AGE = 100;
 
-    private final Guard guard = new Guard(Objective.HITS);
+    private final Guard guard = new Guard();
 
     @Test
     void aGrossFailureIsDetectedAfterTwoWindows() {

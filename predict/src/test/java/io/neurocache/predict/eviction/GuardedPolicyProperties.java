@@ -17,7 +17,7 @@ class GuardedPolicyProperties {
     @Property(tries = 20)
     void everyExpertEvictsExactlyTheCachedObjects(
             @ForAll long seed, @ForAll @IntRange(min = 1, max = 120) int room) {
-        GuardedPolicy policy = new GuardedPolicy(new PolicyConfig(room, Objective.HITS, 5));
+        GuardedPolicy policy = new GuardedPolicy(new PolicyConfig(room, 5));
         PolicyDriver driver = new PolicyDriver(policy, room, seed, true);
         SplittableRandom random = new SplittableRandom(seed);
         for (int i = 0; i < 1_000; i++) {
@@ -48,7 +48,7 @@ class GuardedPolicyProperties {
     }
 
     private static void assertHitsOf(PolicyKind kind, Expert expert, long seed) {
-        PolicyConfig config = new PolicyConfig(60, Objective.HITS, 5);
+        PolicyConfig config = new PolicyConfig(60, 5);
         GuardedPolicy guarded = new GuardedPolicy(config);
         PolicyDriver driver = new PolicyDriver(guarded, 60, seed, false);
         PolicyDriver reference = new PolicyDriver(kind.create(config), 60, seed, false);
@@ -68,7 +68,7 @@ class GuardedPolicyProperties {
 
     @Test
     void statsReportTheComparedRequests() {
-        GuardedPolicy policy = new GuardedPolicy(new PolicyConfig(60, Objective.HITS, 1));
+        GuardedPolicy policy = new GuardedPolicy(new PolicyConfig(60, 1));
         PolicyDriver driver = new PolicyDriver(policy, 60, 1, false);
         for (int i = 0; i < 2_000; i++) {
             driver.step();

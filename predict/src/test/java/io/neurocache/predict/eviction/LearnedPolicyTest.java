@@ -1,5 +1,6 @@
 package io.neurocache.predict.eviction;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -20,7 +21,7 @@ class LearnedPolicyTest {
 
     @Test
     void objectsRequestedOnceDisplaceOnlyEachOther() {
-        Cache cache = new Cache(policy(Objective.HITS));
+        Cache cache = new Cache(policy());
         for (int i = 0; i < 20_000; i++) {
             cache.request(i % 2 == 0 ? random.nextInt(150) : 1_000 + i, 1);
         }
@@ -34,10 +35,32 @@ class LearnedPolicyTest {
         assertTrue(kept >= 145, "kept " + kept);
     }
 
+    /** Eight popular downloads fill half of the cache, and compete with thousands of thumbnails. */
+    @Test
+    void popularDownloadsAreNotSacrificedForThumbnails() {
+        assertThat(fetchedBytes(PolicyKind.LEARNED)).isLessThan(1.1 * fetchedBytes(PolicyKind.LRU));
+    }
+
+    private static double fetchedBytes(PolicyKind kind) {
+        ShadowCache cache = new ShadowCache(kind.create(new PolicyConfig(8_000_000, 1)), 8_000_000);
+        SplittableRandom requests = new SplittableRandom(1);
+        double fetched = 0;
+        for (int i = 0; i < 10_000; i++) {
+            boolean isDownload = requests.nextInt(10) == 0;
+            int key =
+                    isDownload
+                            ? ~requests.nextInt(8)
+                            : (int) (3_000 * Math.pow(requests.nextDouble(), 2));
+            int bytes = isDownload ? 500_000 : 10_000;
+            fetched += cache.request(hash(key), bytes, 1) ? 0 : bytes;
+        }
+        return fetched;
+    }
+
     /** Requests are equally likely, and the cache has space for half of the objects. */
     @Test
-    void expensiveObjectsStayIfTheObjectiveIsCost() {
-        Cache cache = new Cache(policy(Objective.TIME));
+    void expensiveObjectsStay() {
+        Cache cache = new Cache(policy());
         for (int i = 0; i < 40_000; i++) {
             int key = random.nextInt(2 * CAPACITY);
             cache.request(key, 1, key < CAPACITY / 2 ? 1000 : 10);
@@ -51,7 +74,7 @@ class LearnedPolicyTest {
 
     @Test
     void theHistoryOfARemovedObjectIsKept() {
-        Policy policy = policy(Objective.HITS);
+        Policy policy = policy();
         Cache cache = new Cache(policy);
         for (int i = 0; i < 20_000; i++) {
             cache.request(i % 2 == 0 ? random.nextInt(150) : 1_000 + i, 1);
@@ -63,7 +86,7 @@ class LearnedPolicyTest {
 
     @Test
     void admitsNewObjectsSoonAfterTheCapacityShrinks() {
-        Policy policy = policy(Objective.HITS);
+        Policy policy = policy();
         Cache cache = new Cache(policy);
         for (int i = 0; i < 20_000; i++) {
             cache.request(i % 2 == 0 ? random.nextInt(150) : 1_000 + i, 1);
@@ -78,7 +101,7 @@ class LearnedPolicyTest {
 
     @Test
     void allPlannedVictimsAreEvictedForALargeObject() {
-        Policy policy = policy(Objective.BYTES);
+        Policy policy = policy();
         for (int id = 0; id < CAPACITY; id++) {
             policy.admit(hash(id), 1, 1);
             policy.added(id, hash(id), 1);
@@ -95,7 +118,7 @@ class LearnedPolicyTest {
     /** Two billion requests would take an hour, so the counter is set. */
     @Test
     void objectsNoLongerRequestedAreEvictedAtAnyAge() throws ReflectiveOperationException {
-        LearnedPolicy policy = new LearnedPolicy(new PolicyConfig(CAPACITY, Objective.HITS, 1));
+        LearnedPolicy policy = new LearnedPolicy(new PolicyConfig(CAPACITY, 1));
         Cache cache = new Cache(policy);
         for (int i = 0; i < 20_000; i++) {
             cache.request(i % 2 == 0 ? random.nextInt(150) : 1_000 + i, 1);
@@ -121,7 +144,7 @@ class LearnedPolicyTest {
     /** A refreshed object is requested and added before its older copy is removed. */
     @Test
     void sizesAddUpAfterResponsesAreReplacedByLargerOnes() {
-        LearnedPolicy policy = new LearnedPolicy(new PolicyConfig(1_000, Objective.HITS, 1));
+        LearnedPolicy policy = new LearnedPolicy(new PolicyConfig(1_000, 1));
         for (int id = 0; id < 100; id++) {
             policy.admit(hash(7), 1 + id, 1);
             policy.added(id, hash(7), 1 + id);
@@ -130,8 +153,8 @@ class LearnedPolicyTest {
         }
     }
 
-    private static Policy policy(Objective objective) {
-        return PolicyKind.LEARNED.create(new PolicyConfig(CAPACITY, objective, 1));
+    private static Policy policy() {
+        return PolicyKind.LEARNED.create(new PolicyConfig(CAPACITY, 1));
     }
 
     private static long hash(long key) {
@@ -160,11 +183,11 @@ class LearnedPolicyTest {
             request(key, bytes, 1);
         }
 
-        void request(long key, long bytes, float cost) {
+        void request(long key, long bytes, float priceFactor) {
             Integer id = idOf.get(key);
             if (id != null) {
                 policy.hit(id);
-            } else if (policy.admit(hash(key), bytes, cost)) {
+            } else if (policy.admit(hash(key), bytes, priceFactor)) {
                 int free = idOf.size();
                 if (free == CAPACITY) {
                     free = policy.victim();

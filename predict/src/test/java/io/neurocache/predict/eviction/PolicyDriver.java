@@ -25,7 +25,7 @@ final class PolicyDriver {
     int hits;
 
     PolicyDriver(PolicyKind kind, int room, long seed, boolean wild) {
-        this(kind.create(new PolicyConfig(room, Objective.HITS, 5)), room, seed, wild);
+        this(kind.create(new PolicyConfig(room, 5)), room, seed, wild);
     }
 
     PolicyDriver(Policy policy, int room, long seed, boolean wild) {

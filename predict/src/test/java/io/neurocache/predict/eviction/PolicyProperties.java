@@ -54,7 +54,7 @@ class PolicyProperties {
 
     @Property(tries = 20)
     void unknownIdsAreIgnored(@ForAll PolicyKind kind, @ForAll @IntRange(min = 0) int id) {
-        Policy policy = kind.create(new PolicyConfig(100, Objective.HITS, 1));
+        Policy policy = kind.create(new PolicyConfig(100, 1));
         policy.hit(id);
         policy.removed(id);
         assertEquals(Policy.NONE, policy.victim());
@@ -67,7 +67,7 @@ class PolicyProperties {
 
     @Property(tries = 20)
     void aNewResponseMayBeAddedBeforeTheOldOneIsRemoved(@ForAll PolicyKind kind) {
-        Policy policy = kind.create(new PolicyConfig(1_000, Objective.HITS, 1));
+        Policy policy = kind.create(new PolicyConfig(1_000, 1));
         for (int id = 0; id < 20; id++) {
             policy.added(id, 77, 1);
             policy.removed(id - 1);
@@ -84,7 +84,7 @@ class PolicyProperties {
         private final SequencedSet<Integer> oldestFirst = new LinkedHashSet<>();
 
         @Override
-        public boolean admit(long hash, long bytes, float cost) {
+        public boolean admit(long hash, long bytes, float priceFactor) {
             return true;
         }
 

@@ -1,5 +1,6 @@
 package io.neurocache.predict.warm;
 
+import io.neurocache.base.FetchCost;
 import io.neurocache.base.Hashes;
 import io.neurocache.predict.forecast.Histories;
 import io.neurocache.predict.forecast.RateAgent;
@@ -11,6 +12,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.PriorityQueue;
+import java.util.function.ToLongFunction;
 import java.util.stream.IntStream;
 
 /**
@@ -31,6 +33,15 @@ final class SimulatedCluster {
     double now;
     long originRequests;
     long waits;
+    long originBytes;
+
+    /** The body size of each key. */
+    ToLongFunction<String> sizes = _ -> 0;
+
+    /** Whether the origin responds with 304 to a node that has a copy. */
+    boolean revalidates;
+
+    FetchCost cost = FetchCost.DEFAULT;
     double latency;
     boolean isOriginDown;
     boolean isRouteOff;
@@ -53,6 +64,10 @@ final class SimulatedCluster {
         nodes = IntStream.range(0, size).mapToObj(_ -> new Node(budget)).toList();
     }
 
+    double originCost() {
+        return cost.of((double) originRequests, (double) originBytes);
+    }
+
     Warmer warmer() {
         return nodes.getFirst().warmer;
     }
@@ -64,7 +79,7 @@ final class SimulatedCluster {
 
     /** Requests a key from the client's node. Returns whether the client has to wait. */
     boolean get(String key, long client) {
-        return get(new Request(key, "origin", client, Role.guess(key, true), false));
+        return get(new Request(key, "origin", client, Role.guess(key, true), false, cost));
     }
 
     boolean get(Request request) {
@@ -125,6 +140,9 @@ final class SimulatedCluster {
         /** When the last response of the origin arrives or arrived. */
         private final Map<String, Double> arrives = new HashMap<>();
 
+        /** The body size of the last response from the origin. */
+        private final Map<String, Long> transferred = new HashMap<>();
+
         Node(double budget) {
             warmer = new Warmer(this, new Histories(100_000), new RateAgent(), budget);
         }
@@ -168,6 +186,12 @@ final class SimulatedCluster {
                         if (!isOriginDown) {
                             expires.put(key, owner.expires.get(key));
                             warmer.served(request, response(source, key, variant, start), now);
+                            if (isFirst) {
+                                warmer.transferred(
+                                        request.key(),
+                                        request.origin(),
+                                        owner.transferred.getOrDefault(key, 0L));
+                            }
                         } else {
                             warmer.failed(request);
                         }
@@ -196,6 +220,9 @@ final class SimulatedCluster {
         private double fill(String key, long variant) {
             if (!isFilling(key)) {
                 originRequests++;
+                long bytes = revalidates && expires.containsKey(key) ? 0 : sizes.applyAsLong(key);
+                transferred.put(key, bytes);
+                originBytes += bytes;
                 double until = now + Math.abs(lifetime(variant));
                 arrives.put(key, now + latency);
                 at(
@@ -227,6 +254,11 @@ final class SimulatedCluster {
         }
 
         @Override
+        public long bodyBytes(String key, long variant) {
+            return sizes.applyAsLong(key);
+        }
+
+        @Override
         public void fetch(String name, long variant, Reason reason, double worth) {
             String key = stored(name, variant);
             double seconds = lifetime(variant);
@@ -243,10 +275,11 @@ final class SimulatedCluster {
                     isYoung ? now : owner.fill(key, variant),
                     () -> {
                         if (isOriginDown) {
-                            warmer.fetched(name, new Response(source, 0, 0, now - start), now);
+                            warmer.fetched(name, new Response(source, 0, 0, now - start), 0, now);
                         } else {
                             expires.put(key, now + owner.fresh(key));
-                            warmer.fetched(name, response(source, key, variant, start), now);
+                            long bytes = owner.transferred.getOrDefault(key, 0L);
+                            warmer.fetched(name, response(source, key, variant, start), bytes, now);
                         }
                     });
         }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.neurocache.base.FetchCost;
 import java.util.List;
 import java.util.SplittableRandom;
 import net.jqwik.api.ForAll;
@@ -37,6 +38,25 @@ class WarmerProperties {
         assertEquals(cold.waits, warm.stats().without().waits());
     }
 
+    @Property(tries = 12)
+    void objectsOfAnySizeStayWithinTheBudgetForCostAndRequests(
+            @ForAll long seed, @ForAll boolean revalidates) {
+        SplittableRandom random = new SplittableRandom(seed);
+        SimulatedCluster warm = new SimulatedCluster(1, 10, .25);
+        SimulatedCluster cold = new SimulatedCluster(1, 10, 0);
+        for (SimulatedCluster cluster : List.of(warm, cold)) {
+            cluster.sizes = key -> 1L << new SplittableRandom(seed + key.hashCode()).nextInt(8, 24);
+            cluster.revalidates = revalidates;
+        }
+        for (int i = 0; i < 3_000; i++) {
+            request(random, .3, warm, cold);
+            assertThat(warm.originCost()).isLessThanOrEqualTo(1.250_001 * cold.originCost());
+            assertThat((double) warm.originRequests)
+                    .isLessThanOrEqualTo(1.25 * cold.originRequests);
+        }
+        assertThat(warm.waits).isLessThan(cold.waits);
+    }
+
     @Property(tries = 40)
     void variantsNeverExceedTheBudget(
             @ForAll long seed, @ForAll @IntRange(min = 5, max = 100) int percent) {
@@ -54,7 +74,14 @@ class WarmerProperties {
                 warm.isRouteOff = random.nextInt(10) == 0;
             }
             String key = "/" + (int) Math.pow(30, random.nextDouble());
-            Request request = new Request(key, "o", random.nextInt(9), Request.Role.OTHER, false);
+            Request request =
+                    new Request(
+                            key,
+                            "o",
+                            random.nextInt(9),
+                            Request.Role.OTHER,
+                            false,
+                            FetchCost.DEFAULT);
             int variant = random.nextInt(3) == 0 ? random.nextInt(5) : usual;
             double seconds = random.nextExponential() * pause;
             for (SimulatedCluster cluster : List.of(warm, cold)) {

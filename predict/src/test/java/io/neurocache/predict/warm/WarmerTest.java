@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.neurocache.base.FetchCost;
 import io.neurocache.predict.warm.Forecast.Decision;
 import io.neurocache.predict.warm.Request.Role;
 import io.neurocache.predict.warm.Response.Source;
@@ -62,6 +63,70 @@ class WarmerTest {
         assertTrue(site.originRequests <= 1.25 * site.stats().without().originRequests());
     }
 
+    /**
+     * Polls a 2 MB export ten times among many small misses, and returns how often it was
+     * prefetched.
+     */
+    private int pollExport() {
+        site.sizes = key -> key.equals("/export") ? 2_000_000 : 2_000;
+        for (int i = 0; i < 10; i++) {
+            earn(60);
+            visit("/export", 1, 4 * LIFETIME);
+        }
+        return site.fetched.size();
+    }
+
+    @Test
+    void smallMissesDoNotPayForLargeRefreshes() {
+        pollExport();
+        assertThat(site.originCost()).isLessThan(1.25 * site.cost.of(610, 10 * 2e6 + 600 * 2e3));
+    }
+
+    @Test
+    void largeObjectIsCheapToRefreshIfTheOriginRevalidatesIt() {
+        site.revalidates = true;
+        assertThat(pollExport()).isGreaterThan(20);
+    }
+
+    @Test
+    void largeObjectIsCheapToRefreshIfTrafficIsFree() {
+        site.cost = new FetchCost(0, 1);
+        assertThat(pollExport()).isGreaterThan(20);
+    }
+
+    @Test
+    void usedRefreshesOfALargeObjectPayForThemselves() {
+        site.sizes = _ -> 2_000_000;
+        visit("/", 200, LIFETIME / 10);
+        assertThat(visit("/", 500, LIFETIME / 10)).isZero();
+    }
+
+    @Test
+    void sizeOfAnObjectFromBeforeARestartCountsAfterAPurge() {
+        earn(100);
+        site.sizes = _ -> 2_000_000;
+        site.nodes.getFirst().expires.put("/export", site.now + LIFETIME);
+        visit("/export", 20, 20);
+        site.purge();
+        site.pass(10);
+        assertThat(site.fetched).isEmpty();
+    }
+
+    @Test
+    void queuedRefreshesAreCanceledIfEarlierOnesTransferFarMoreThanExpected() {
+        site.latency = .1;
+        earn(2_000);
+        for (int client = 0; client < 10; client++) {
+            for (int key = 0; key < 100; key++) {
+                site.get("/" + key, client);
+            }
+            site.pass(30);
+        }
+        site.sizes = _ -> 16_000_000;
+        site.pass(LIFETIME);
+        assertThat(site.fetched).hasSize(16);
+    }
+
     @Test
     void reportsTheWaitsThatItSaved() {
         site.latency = .2;
@@ -88,7 +153,7 @@ class WarmerTest {
         site.warmer().forwardedForPeer("/", site.now);
         site.warmer()
                 .served(
-                        new Request("/", "origin", 7, Request.Role.OTHER, false),
+                        new Request("/", "origin", 7, Request.Role.OTHER, false, FetchCost.DEFAULT),
                         new Response(Response.Source.CACHE, LIFETIME, LIFETIME, 0, 0, 0),
                         site.now);
         assertEquals(without, site.stats().without().originRequests());
@@ -113,6 +178,7 @@ class WarmerTest {
 
     @Test
     void aPlayerWaitsOnlyForTheFirstSegmentOfEachStream() {
+        site.sizes = _ -> 1_000_000;
         earn(40);
         List<String> video = playlist("/video", 50);
         List<String> audio = playlist("/audio", 50);
@@ -177,7 +243,7 @@ class WarmerTest {
         earn(40);
         for (int i = 0; i < 200; i++) {
             for (SimulatedCluster each : List.of(site, cold)) {
-                each.get(new Request("/", "origin", 7, Role.PAGE, false), 1);
+                each.get(new Request("/", "origin", 7, Role.PAGE, false, FetchCost.DEFAULT), 1);
                 each.get("/", i);
                 each.pass(11);
             }
@@ -221,7 +287,7 @@ class WarmerTest {
     void originsHaveTheirOwnBudgets() {
         earn(400);
         for (int i = 0; i < 20; i++) {
-            site.get(new Request("/", "other", ++lastClient, Role.PAGE, false));
+            site.get(new Request("/", "other", ++lastClient, Role.PAGE, false, FetchCost.DEFAULT));
             site.pass(60);
         }
         assertEquals(List.of(), site.fetched);
@@ -337,9 +403,15 @@ class WarmerTest {
         site.pass(86_400);
         earn(40);
         site.fetched.clear();
-        site.warmer().requested(new Request("/page", "origin", 3, Role.PAGE, true), site.now);
+        site.warmer()
+                .requested(
+                        new Request("/page", "origin", 3, Role.PAGE, true, FetchCost.DEFAULT),
+                        site.now);
         assertEquals(List.of(), site.fetched, "for a crawler");
-        site.warmer().requested(new Request("/page", "origin", 4, Role.PAGE, false), site.now);
+        site.warmer()
+                .requested(
+                        new Request("/page", "origin", 4, Role.PAGE, false, FetchCost.DEFAULT),
+                        site.now);
         assertEquals(List.of("/a.css", "/b.png"), site.fetched);
     }
 
@@ -363,7 +435,11 @@ class WarmerTest {
         Response response = new Response(Source.ORIGIN, 60, 60, 0);
         String path = "/" + "x".repeat(500);
         for (int i = 0; i < 11_000; i++) {
-            site.warmer().served(new Request(path + i, "o", i, Role.OTHER, false), response, 0);
+            site.warmer()
+                    .served(
+                            new Request(path + i, "o", i, Role.OTHER, false, FetchCost.DEFAULT),
+                            response,
+                            0);
         }
         assertNull(site.warmer().forecast(path + 0, 0));
         assertNotNull(site.warmer().forecast(path + 10_999, 0));

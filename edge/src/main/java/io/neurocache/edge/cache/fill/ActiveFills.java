@@ -23,6 +23,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.ObjLongConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -62,7 +63,7 @@ public final class ActiveFills {
      * The result reported for a refresh that relied on another fill instead of sending a request.
      */
     private static final FillState.Closed NOTHING_SENT =
-            new FillState.Closed(Outcome.HIT, /* isRefused= */ false);
+            new FillState.Closed(Outcome.HIT, /* isRefused= */ false, 0);
 
     private final Cluster cluster;
     private final EdgeCounters counters;
@@ -232,20 +233,21 @@ public final class ActiveFills {
      *     reference.
      * @param whenClosed a callback that is invoked on an arbitrary event loop when the fill ends.
      *     It receives {@link Outcome#HIT} if this call sent no request, {@link Outcome#PEER} if the
-     *     response came from a peer's cache, and {@link Outcome#MISS} otherwise.
+     *     response came from a peer's cache, and {@link Outcome#MISS} otherwise. Its second
+     *     argument is the number of body bytes that arrived.
      */
     public void refresh(
             FillRequest request,
             EventLoop loop,
             @Nullable StaleResponse stale,
-            Consumer<Outcome> whenClosed) {
+            ObjLongConsumer<Outcome> whenClosed) {
         runUnattended(
                 request,
                 loop,
                 stale,
                 () -> !isStoredMeanwhile(request, stale),
                 _ -> {},
-                end -> whenClosed.accept(end.outcome()));
+                end -> whenClosed.accept(end.outcome(), end.bodyBytes()));
     }
 
     /** Runs the fill of a {@link GuestCheck}; see {@link GuestCheck.Fetcher}. */

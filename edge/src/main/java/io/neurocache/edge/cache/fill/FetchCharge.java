@@ -121,6 +121,11 @@ final class FetchCharge {
         charge(storedBytes + Math.clamp(missing, 0, IN_FLIGHT_BYTES));
     }
 
+    /** Returns the number of body bytes that have arrived so far. */
+    long receivedBytes() {
+        return storedBytes + relayedBytes;
+    }
+
     private void charge(long totalBytes) {
         if (!isFree && totalBytes != chargedBytes) {
             allowance.add(client, totalBytes - chargedBytes);

@@ -196,6 +196,9 @@ final class Fill implements OriginListener {
     /** Whether the origin request has already been reported to the cache observer. */
     private boolean isReported;
 
+    /** Whether the response was reported as cacheable, in which case its size is reported too. */
+    private boolean isReportedCacheable;
+
     private @Nullable Future<?> deadline;
     private @Nullable Future<?> prefetchTimer;
 
@@ -673,6 +676,7 @@ final class Fill implements OriginListener {
     private void reportForwarded(boolean isCacheable) {
         if (!isReported && outcome() == Outcome.MISS) {
             reports.forwarded(request, startMillis, isCacheable);
+            isReportedCacheable = isCacheable;
         }
         isReported = true;
     }
@@ -1059,10 +1063,17 @@ final class Fill implements OriginListener {
         if (last instanceof Closed) {
             return;
         }
-        var closed = new Closed(outcome(), last instanceof Passing passing && passing.isRefused());
+        var closed =
+                new Closed(
+                        outcome(),
+                        last instanceof Passing passing && passing.isRefused(),
+                        charge.receivedBytes());
         transitionTo(closed);
         charge.close();
         reportForwarded(false);
+        if (isReportedCacheable) {
+            reports.transferred(request, closed.bodyBytes());
+        }
         if (prefetchTimer != null) {
             prefetchTimer.cancel(false);
         }

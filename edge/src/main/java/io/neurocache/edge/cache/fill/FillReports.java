@@ -49,6 +49,19 @@ final class FillReports {
     }
 
     /**
+     * Notifies the observer of the body size for a request that {@link #forwarded} has reported.
+     */
+    void transferred(FillRequest request, long bodyBytes) {
+        Route route = request.client().route();
+        if (route != null
+                && !request.isPrefetch()
+                && request.firstHop() == Hop.OWNER
+                && bodyBytes > 0) {
+            observer.transferred(request.key(), route, bodyBytes);
+        }
+    }
+
+    /**
      * Records why a response was not stored, in the cases where no client receives it. These are
      * prefetches, and full fetches for a range or conditional request that is then forwarded
      * unchanged. The response to a prefetch never replaces an earlier record, because the origin

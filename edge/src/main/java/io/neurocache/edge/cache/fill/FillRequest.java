@@ -1,6 +1,7 @@
 package io.neurocache.edge.cache.fill;
 
 import io.neurocache.base.Budget;
+import io.neurocache.base.FetchCost;
 import io.neurocache.edge.cache.upstream.ClientRequest;
 import io.neurocache.edge.cache.upstream.FetchPath;
 import io.neurocache.edge.cache.upstream.FetchPath.Hop;
@@ -17,7 +18,6 @@ import io.neurocache.edge.http.rules.StaleIfError;
 import io.neurocache.edge.http.rules.StorePolicy;
 import io.neurocache.edge.model.coherence.Cluster;
 import io.neurocache.edge.model.coherence.TagHashes;
-import io.neurocache.edge.model.config.OriginCost;
 import io.neurocache.edge.model.config.OriginGroup;
 import io.neurocache.edge.model.config.Route;
 import io.neurocache.edge.model.config.UrlMap;
@@ -127,8 +127,8 @@ public record FillRequest(
     }
 
     /** Returns the configured cost of fetching from the origins. */
-    OriginCost cost() {
-        return origins == null ? OriginCost.NONE : origins.rules().cost();
+    FetchCost cost() {
+        return origins == null ? FetchCost.DEFAULT : origins.rules().cost();
     }
 
     /** Returns the request as the client sent it. */

@@ -1,10 +1,10 @@
 package io.neurocache.edge.cache.fill;
 
 import io.netty.channel.EventLoop;
+import io.neurocache.base.FetchCost;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.rules.Slice;
 import io.neurocache.edge.http.rules.Storability;
-import io.neurocache.edge.model.config.OriginCost;
 import io.neurocache.edge.model.environment.SteadyClock;
 import io.neurocache.edge.model.insight.CacheObserver;
 import io.neurocache.edge.store.BodyReader;
@@ -207,14 +207,12 @@ final class FillResponse {
      * @param cost the cost of fetching from the origins. It applies even to a response from a peer,
      *     because the peer may evict the object before the next request.
      */
-    void commit(long startNanos, OriginCost cost) {
+    void commit(long startNanos, FetchCost cost) {
         fetchNanos = Math.max(0, clock.nanoTime() - startNanos);
         writer.finish(object -> {
             // Always admit the metadata of a sliced response, because its slices cannot be found
             // without it.
-            isAdmitted =
-                    head.isSliced()
-                            || store.admits(placement.key(), object.written(), fetchNanos, cost);
+            isAdmitted = head.isSliced() || store.admits(placement.key(), object.written(), cost);
             isPublished = isAdmitted && fillStore.publish(object, placement, purgeGuard);
         });
     }

@@ -77,6 +77,7 @@ sealed interface FillState {
      * @param outcome {@code HIT} if no request was sent, {@code PEER} if the response came from a
      *     peer's cache, and {@code MISS} otherwise
      * @param isRefused whether the response was not stored for a reason that is likely to persist
+     * @param bodyBytes the number of body bytes that arrived
      */
-    record Closed(Outcome outcome, boolean isRefused) implements FillState {}
+    record Closed(Outcome outcome, boolean isRefused, long bodyBytes) implements FillState {}
 }

@@ -1,6 +1,7 @@
 package io.neurocache.edge.model.config;
 
 import io.neurocache.base.Check;
+import io.neurocache.base.FetchCost;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.Tokens;
 import io.neurocache.edge.http.address.OriginAddress;
@@ -54,7 +55,7 @@ public record OriginGroup(
                         responseTimeout,
                         null,
                         OriginRules.Http2.AUTO,
-                        OriginCost.NONE);
+                        FetchCost.DEFAULT);
         var site = new OriginSite("", List.of(), "", Fields.EMPTY, tls);
         return new OriginGroup(List.of(address), connectTimeout, responseTimeout, "", rules, site);
     }

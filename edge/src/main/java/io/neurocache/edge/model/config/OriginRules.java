@@ -1,6 +1,7 @@
 package io.neurocache.edge.model.config;
 
 import io.neurocache.base.Check;
+import io.neurocache.base.FetchCost;
 import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -24,7 +25,7 @@ public record OriginRules(
         Duration headTimeout,
         @Nullable S3Access s3,
         Http2 http2,
-        OriginCost cost) {
+        FetchCost cost) {
     public static final int MAX_WEIGHT = 1000;
 
     /**

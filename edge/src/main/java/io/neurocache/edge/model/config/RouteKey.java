@@ -1,6 +1,7 @@
 package io.neurocache.edge.model.config;
 
 import io.neurocache.base.Check;
+import io.neurocache.base.FetchCost;
 import io.neurocache.edge.http.Tokens;
 import io.neurocache.edge.http.UrlText;
 import io.neurocache.edge.http.address.AddressRange;
@@ -155,10 +156,10 @@ public final class RouteKey<T> {
                     .shownAs(S3Access::region)
                     .scope(Scope.BESIDE_ORIGIN);
 
-    public static final RouteKey<OriginCost> PRICE =
-            of("price", OriginCost::read)
-                    .byDefault(OriginCost.NONE)
-                    .shownAs(OriginCost::describePrices)
+    public static final RouteKey<FetchCost> PRICE =
+            of("price", PriceSetting::read)
+                    .byDefault(FetchCost.DEFAULT)
+                    .shownAs(PriceSetting::describe)
                     .scope(Scope.BESIDE_ORIGIN);
 
     public static final RouteKey<List<AddressRange>> ALLOW =

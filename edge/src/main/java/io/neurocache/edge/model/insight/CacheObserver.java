@@ -61,6 +61,14 @@ public interface CacheObserver {
     default void forwarded(String key, Route route, long tookMillis, boolean isCacheable) {}
 
     /**
+     * Called at the end of a fetch that was reported to {@link #forwarded} as cacheable, unless the
+     * response had no body.
+     *
+     * @param bodyBytes the number of body bytes that arrived, even if the transfer was cut short
+     */
+    default void transferred(String key, Route route, long bodyBytes) {}
+
+    /**
      * Called when this edge has caused an origin request on behalf of another edge's client. The
      * other edge reports the same request through {@link #forwarded}.
      */

@@ -42,13 +42,15 @@ public interface CacheRefresher {
      * @param staleMillis the length of the stale-while-revalidate window, which is included in both
      *     {@code freshMillis} and {@code lifetimeMillis}
      * @param variant the {@linkplain SelectedVariant#id ID} of the variant that was refreshed
+     * @param bodyBytes the number of body bytes that were transferred, which is 0 for a 304
      */
     record Result(
             Outcome source,
             long freshMillis,
             long lifetimeMillis,
             long staleMillis,
-            long variant) {}
+            long variant,
+            long bodyBytes) {}
 
     /** Returns the hash that the storage layer uses for a key. */
     long keyHash(String key);
@@ -60,6 +62,9 @@ public interface CacheRefresher {
      *     variant is not stored, the newest variant is used.
      */
     State state(String key, long variant);
+
+    /** Returns the size of a variant's body, or 0 if it is not stored or may not be refreshed. */
+    long bodyBytes(String key, long variant);
 
     /**
      * Returns the keys of up to {@code count} media segments that follow {@code key} in a cached

@@ -1,6 +1,6 @@
 package io.neurocache.edge.model.insight;
 
-import io.neurocache.edge.model.config.OriginCost;
+import io.neurocache.base.FetchCost;
 
 /**
  * Decides which objects are admitted to the cache and which are evicted when space runs out.
@@ -22,11 +22,9 @@ public interface EvictionPolicy {
      * to make room. This is called once per fetch, before {@link #added}.
      *
      * @param bytes the size of the object's body
-     * @param fetchNanos the duration of the fetch, which is the time that a hit would save
-     * @param cost the price of fetching from the object's origin. A hit would save this cost as
-     *     well.
+     * @param cost the cost of fetching from the object's origin, which each hit would save
      */
-    boolean admit(long keyHash, long bytes, long fetchNanos, OriginCost cost);
+    boolean admit(long keyHash, long bytes, FetchCost cost);
 
     /**
      * Records that an object was added to the cache.

@@ -2,11 +2,11 @@ package io.neurocache.edge.client.pool;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.neurocache.base.FetchCost;
 import io.neurocache.edge.client.Caller;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.address.OriginAddress;
-import io.neurocache.edge.model.config.OriginCost;
 import io.neurocache.edge.model.config.OriginGroup;
 import io.neurocache.edge.model.config.OriginRules;
 import io.neurocache.edge.model.config.OriginRules.Balance;
@@ -30,7 +30,13 @@ class LoadBalancerTest {
         Duration second = Duration.ofSeconds(1);
         OriginRules rules =
                 new OriginRules(
-                        balance, weights, 0, second, null, OriginRules.Http2.AUTO, OriginCost.NONE);
+                        balance,
+                        weights,
+                        0,
+                        second,
+                        null,
+                        OriginRules.Http2.AUTO,
+                        FetchCost.DEFAULT);
         return new OriginGroup(List.of(addresses), second, second, "", rules, OriginSite.NONE);
     }
 

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.socket.nio.NioSocketChannel;
+import io.neurocache.base.FetchCost;
 import io.neurocache.edge.client.OriginCall;
 import io.neurocache.edge.client.OriginFailure.Kind;
 import io.neurocache.edge.client.OriginOptions;
@@ -17,7 +18,6 @@ import io.neurocache.edge.client.PoolCounters;
 import io.neurocache.edge.client.transport.OriginTls;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.address.OriginAddress;
-import io.neurocache.edge.model.config.OriginCost;
 import io.neurocache.edge.model.config.OriginGroup;
 import io.neurocache.edge.model.config.OriginRules;
 import io.neurocache.edge.model.config.OriginSite;
@@ -250,7 +250,7 @@ class OriginFailoverIT {
                         Duration.ofMinutes(1),
                         null,
                         OriginRules.Http2.AUTO,
-                        OriginCost.NONE);
+                        FetchCost.DEFAULT);
         try (FakeOrigin first = FakeOrigin.start(this::silent);
                 FakeOrigin second = FakeOrigin.start(FakeOrigin.ok("second"))) {
             OriginGroup both = group(one, first.address(), second.address());
@@ -288,7 +288,7 @@ class OriginFailoverIT {
                         Duration.ofMinutes(1),
                         access,
                         OriginRules.Http2.AUTO,
-                        OriginCost.NONE);
+                        FetchCost.DEFAULT);
         try (FakeOrigin origin = FakeOrigin.start(FakeOrigin.ok("x"))) {
             OriginAddress bucket =
                     new OriginAddress(false, "127.0.0.1", origin.address().port(), "/bucket");

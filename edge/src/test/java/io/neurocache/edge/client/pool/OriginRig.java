@@ -8,12 +8,12 @@ import io.netty.channel.epoll.Epoll;
 import io.netty.channel.epoll.EpollSocketChannel;
 import io.netty.channel.socket.SocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
+import io.neurocache.base.FetchCost;
 import io.neurocache.edge.client.OriginOptions;
 import io.neurocache.edge.client.PoolCounters;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.address.OriginAddress;
-import io.neurocache.edge.model.config.OriginCost;
 import io.neurocache.edge.model.config.OriginGroup;
 import io.neurocache.edge.model.config.OriginRules;
 import io.neurocache.edge.model.config.OriginSite;
@@ -90,7 +90,7 @@ final class OriginRig implements AutoCloseable {
                 OriginRules.DEFAULT_HEAD_TIMEOUT,
                 null,
                 http2,
-                OriginCost.NONE);
+                FetchCost.DEFAULT);
     }
 
     /** Creates a group whose first healthy address gets all requests. */

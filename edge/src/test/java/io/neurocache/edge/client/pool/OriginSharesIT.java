@@ -3,10 +3,10 @@ package io.neurocache.edge.client.pool;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.neurocache.base.FetchCost;
 import io.neurocache.edge.client.OriginCall;
 import io.neurocache.edge.client.OriginOptions;
 import io.neurocache.edge.client.OriginStats;
-import io.neurocache.edge.model.config.OriginCost;
 import io.neurocache.edge.model.config.OriginGroup;
 import io.neurocache.edge.model.config.OriginRules;
 import io.neurocache.edge.model.config.OriginSite;
@@ -133,7 +133,7 @@ class OriginSharesIT {
                             minute,
                             null,
                             OriginRules.Http2.OFF,
-                            OriginCost.NONE);
+                            FetchCost.DEFAULT);
             Duration timeout = Duration.ofMillis(300);
             group =
                     new OriginGroup(
@@ -177,7 +177,7 @@ class OriginSharesIT {
                         minute,
                         null,
                         OriginRules.Http2.OFF,
-                        OriginCost.NONE);
+                        FetchCost.DEFAULT);
         group = new OriginGroup(group.addresses(), minute, minute, "", rules, OriginSite.NONE);
         for (int i = 0; i < 9; i++) {
             send("greedy", "/upload");

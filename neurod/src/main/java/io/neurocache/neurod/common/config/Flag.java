@@ -63,15 +63,12 @@ enum Flag {
             "DIR:SIZE,...",
             "Directory and cache size for each cache disk, such as /mnt/a:2t,/mnt/b:2t. Cannot be"
                     + " combined with --slab-size."),
-    EVICTION("POLICY", "Eviction policy: lru, s3fifo or ppo (learned). Default: ppo."),
-    OBJECTIVE(
-            "GOAL",
-            "What the learned eviction policy optimizes: hits (hit ratio), bytes (origin traffic),"
-                    + " time (waiting time for visitors) or money (origin fees). Default: hits."),
+    EVICTION("POLICY", "Eviction policy: lru, s3fifo or ppo. Default: ppo."),
+
     PREFETCH_BUDGET(
             "PCT",
-            "Maximum percentage of extra origin requests that prefetching may cause. Default:"
-                    + " 25%%."),
+            "Maximum percentage that prefetching may add to an origin's requests and to their cost."
+                    + " Default: 25%%."),
     EDGE_LISTEN(
             "ADDRESS",
             "Address to listen on for the HTTP API and requests from peers. Default: the address in"

@@ -109,11 +109,26 @@ public final class Options {
      */
     public static Options parse(List<String> args, Map<String, String> environment) {
         Options options = new Options(environment);
+        options.rejectObjective(args);
         options.line.parseArgs(args.toArray(String[]::new));
         for (Flag flag : Flag.values()) {
             options.values.put(flag, options.read(flag));
         }
         return options;
+    }
+
+    /**
+     * Explains what has replaced {@code --objective}, so that its variable is not silently ignored.
+     */
+    private void rejectObjective(List<String> args) {
+        boolean hasFlag = args.stream().anyMatch(arg -> arg.matches("--objective(=.*)?"));
+        if (hasFlag || !environment("NEURO_OBJECTIVE").isEmpty()) {
+            throw new ParameterException(
+                    line,
+                    (hasFlag ? "--objective" : "NEURO_OBJECTIVE")
+                            + " has been removed because eviction now counts both requests and"
+                            + " bytes; to change their weights, set \"price\" in origins.yaml");
+        }
     }
 
     private List<Value> read(Flag flag) {

@@ -3,10 +3,8 @@ package io.neurocache.neurod.common.config;
 import io.neurocache.edge.http.address.HostPort;
 import io.neurocache.edge.model.config.Limits;
 import io.neurocache.edge.model.config.RouteKey;
-import io.neurocache.edge.model.config.Routes;
 import io.neurocache.edge.model.config.Units;
 import io.neurocache.edge.model.tls.CertificateSource;
-import io.neurocache.predict.eviction.Objective;
 import io.neurocache.raft.auth.ClusterTls;
 import io.neurocache.raft.auth.PortSecurity;
 import io.neurocache.raft.auth.SecurityFiles;
@@ -56,7 +54,6 @@ public record Settings(
         Path dataDirectory,
         List<SlabConfig.Disk> disks,
         Eviction eviction,
-        Objective objective,
         PrefetchBudget prefetchBudget,
         HostPort raftListen,
         SecurityFiles raftSecurity,
@@ -100,26 +97,6 @@ public record Settings(
      */
     public static Settings read(Options options) throws ConfigException {
         return new SettingsReader(options).read();
-    }
-
-    /**
-     * Returns an error message if the given origins.yaml conflicts with this node's settings, and
-     * an empty string otherwise.
-     */
-    public String reject(Origins origins) {
-        List<Routes.Listed> routes = origins.routes().all();
-        boolean hasPrice =
-                routes.stream().anyMatch(each -> !each.route().get(RouteKey.PRICE).isFree());
-        if (objective != Objective.MONEY || hasPrice) {
-            return "";
-        }
-        String problem = "--objective money requires an origin with a price; ";
-        if (routes.isEmpty()) {
-            return problem + "add an origin to origins.yaml with \"price: 0.09\" (per GB)";
-        }
-        var withOrigin = routes.stream().filter(each -> each.rule().has(RouteKey.ORIGIN));
-        int line = withOrigin.findFirst().orElse(routes.getFirst()).rule().source().line();
-        return problem + "add \"price: 0.09\" (per GB) to the origin on line " + line;
     }
 
     /**
@@ -189,10 +166,7 @@ public record Settings(
     private Origins parseClusterOrigins(String text, ConfigErrors errors) throws ConfigException {
         String name = OriginsFile.SHARED.toString();
         Origins parsed = OriginsFile.parseShared(text, sharedFiles, errors);
-        String rejection = reject(parsed);
-        if (!rejection.isEmpty()) {
-            errors.add(name, rejection);
-        }
+
         errors.rename(name, CLUSTER_ORIGINS);
         errors.throwIfAny();
         return parsed;
@@ -313,7 +287,7 @@ public record Settings(
         line.append(" data-dir=").append(dataDirectory);
         line.append(" slab-size=").append(Units.formatSize(slabBytes()));
         line.append(" eviction=").append(eviction.label());
-        line.append(" objective=").append(Units.label(objective));
+
         line.append(" prefetch-budget=").append(prefetchBudget);
 
         line.append(" nodes=").append(Math.max(1, nodes.size()));

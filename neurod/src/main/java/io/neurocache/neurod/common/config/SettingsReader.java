@@ -11,7 +11,6 @@ import io.neurocache.edge.model.config.Limits;
 import io.neurocache.edge.model.config.Units;
 import io.neurocache.edge.model.config.Zones;
 import io.neurocache.edge.model.tls.CertificateSource;
-import io.neurocache.predict.eviction.Objective;
 import io.neurocache.raft.auth.SecurityFiles;
 import io.neurocache.raft.auth.TlsFiles;
 import io.neurocache.slab.SlabConfig;
@@ -108,7 +107,6 @@ final class SettingsReader {
                         dataDirectory,
                         disks,
                         eviction,
-                        objective(eviction),
                         value(Flag.PREFETCH_BUDGET, PrefetchBudget::parse, PrefetchBudget.DEFAULT),
                         ports.raft(),
                         raftSecurity,
@@ -128,11 +126,7 @@ final class SettingsReader {
                         readAt,
                         join,
                         options);
-        String rejection = settings.reject(origins);
-        if (hasOrigins && !rejection.isEmpty()) {
-            String source = options.source(Flag.ORIGINS);
-            errors.add(Objects.toString(activeOrigins, source), rejection);
-        }
+
         errors.throwIfAny();
         return settings;
     }
@@ -241,13 +235,6 @@ final class SettingsReader {
             reject(Flag.DATA_DIR, String.valueOf(e.getMessage()));
             return Identity.first(id);
         }
-    }
-
-    private Objective objective(Eviction eviction) {
-        if (options.has(Flag.OBJECTIVE) && eviction != Eviction.PPO) {
-            reject(Flag.OBJECTIVE, "applies only to --eviction ppo");
-        }
-        return choice(Flag.OBJECTIVE, Objective.HITS);
     }
 
     private int id(Nodes nodes, @Nullable Path nodesFile) {

@@ -3,7 +3,6 @@ package io.neurocache.neurod.monitoring.events;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.neurocache.base.Histogram;
 import io.neurocache.edge.Edge;
-import io.neurocache.edge.model.config.Units;
 import io.neurocache.edge.model.exchange.Outcome;
 import io.neurocache.edge.model.insight.RouteTraffic;
 import io.neurocache.neurod.monitoring.events.journal.EventBody;
@@ -215,7 +214,7 @@ final class CacheEvents {
 
     private void policy() {
         Optional<GuardStats> guard = eviction.guardStats();
-        String action = guard.map(stats -> Units.label(stats.live())).orElse(eviction.label());
+        String action = guard.map(stats -> stats.live().label()).orElse(eviction.label());
         if (action.equals(lastPolicy)) {
             return;
         }

@@ -392,8 +392,8 @@ final class Metrics {
         predict.json(
                 "policy_live",
                 "Policy that currently makes eviction decisions when a learned policy is"
-                        + " configured: learned, or one of the fallbacks s3fifo and lru.",
-                s -> s.guard(guard -> Sample.lower(guard.live())));
+                        + " configured: ppo, or one of the fallbacks s3fifo and lru.",
+                s -> s.guard(guard -> guard.live().label()));
         predict.counter(
                 "policy_fallbacks",
                 "Number of times eviction fell back from the learned policy to S3-FIFO or LRU.",
@@ -408,16 +408,17 @@ final class Metrics {
                 s -> s.guard(GuardStats::modelResets));
         predict.gauge(
                 "policy_hit_ratio",
-                "Hit ratio of the active eviction policy on a sample of keys. It is not reported"
-                        + " until the first eviction.",
+                "Hit ratio of the active eviction policy on a sample of keys, with each request"
+                        + " weighted by the cost of a fetch. It is not reported until the first"
+                        + " eviction.",
                 s -> s.compared(GuardStats::liveHitRatio));
         predict.gauge(
                 "policy_hit_ratio_s3fifo",
-                "Hit ratio that S3-FIFO would achieve on the sampled keys.",
+                "Cost-weighted hit ratio that S3-FIFO would achieve on the sampled keys.",
                 s -> s.compared(GuardStats::s3fifoHitRatio));
         predict.gauge(
                 "policy_hit_ratio_lru",
-                "Hit ratio that LRU would achieve on the sampled keys.",
+                "Cost-weighted hit ratio that LRU would achieve on the sampled keys.",
                 s -> s.compared(GuardStats::lruHitRatio));
     }
 

@@ -5,7 +5,6 @@ import io.neurocache.edge.model.insight.ObjectWords;
 import io.neurocache.neurod.common.config.Eviction;
 import io.neurocache.predict.eviction.EvictionAdvisor;
 import io.neurocache.predict.eviction.GuardStats;
-import io.neurocache.predict.eviction.Objective;
 import io.neurocache.predict.eviction.Policy;
 import io.neurocache.predict.eviction.PolicyConfig;
 import io.neurocache.predict.eviction.ValueTables;
@@ -35,7 +34,7 @@ public final class EvictionManager {
     private static final Duration SAVE_PERIOD = Duration.ofMinutes(5);
 
     private final Eviction eviction;
-    private final Objective objective;
+
     private final long slabBytes;
     private final Path file;
     private volatile String saveFailure = "";
@@ -50,9 +49,9 @@ public final class EvictionManager {
      * @param file the file for the learned state, which is created by the first save and takes 36
      *     KB
      */
-    public EvictionManager(Eviction eviction, Objective objective, long slabBytes, Path file) {
+    public EvictionManager(Eviction eviction, long slabBytes, Path file) {
         this.eviction = eviction;
-        this.objective = objective;
+
         this.slabBytes = slabBytes;
         this.file = file;
     }
@@ -73,7 +72,7 @@ public final class EvictionManager {
                     policy.learned().ifPresent(learned -> saved.ifPresent(learned::restore));
                     return policy;
                 };
-        PolicyEviction adapter = new PolicyEviction(words, objective, slabBytes, shards, policies);
+        PolicyEviction adapter = new PolicyEviction(words, slabBytes, shards, policies);
         running = Optional.of(adapter);
         return adapter;
     }

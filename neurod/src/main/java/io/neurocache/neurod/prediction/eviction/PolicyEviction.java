@@ -1,13 +1,12 @@
 package io.neurocache.neurod.prediction.eviction;
 
+import io.neurocache.base.FetchCost;
 import io.neurocache.base.OffHeapTable;
-import io.neurocache.edge.model.config.OriginCost;
 import io.neurocache.edge.model.insight.EvictionPolicy;
 import io.neurocache.edge.model.insight.ObjectWords;
 import io.neurocache.edge.model.insight.ReadBuffer;
 import io.neurocache.predict.eviction.EvictionAdvisor;
 import io.neurocache.predict.eviction.GuardStats;
-import io.neurocache.predict.eviction.Objective;
 import io.neurocache.predict.eviction.Policy;
 import io.neurocache.predict.eviction.PolicyConfig;
 import io.neurocache.predict.eviction.SlabPolicy;
@@ -71,7 +70,7 @@ public final class PolicyEviction implements EvictionPolicy {
     private static final int WHOLE_SIZE_PART = 16;
 
     private final ObjectWords words;
-    private final Objective objective;
+
     private final Shard[] shards;
     private final long maxWholeBytes;
 
@@ -88,12 +87,11 @@ public final class PolicyEviction implements EvictionPolicy {
      */
     public PolicyEviction(
             ObjectWords words,
-            Objective objective,
             long slabBytes,
             int shardCount,
             Function<PolicyConfig, Policy> policies) {
         this.words = words;
-        this.objective = objective;
+
         this.shards = new Shard[shardCount];
         this.maxWholeBytes = slabBytes / shardCount / WHOLE_SIZE_PART;
         Arrays.setAll(shards, index -> new Shard(index, slabBytes / shardCount, policies));
@@ -133,10 +131,10 @@ public final class PolicyEviction implements EvictionPolicy {
     }
 
     @Override
-    public boolean admit(long keyHash, long bytes, long fetchNanos, OriginCost cost) {
-        float missCost = objective.missCost(fetchNanos / 1e6, cost.priceOfMillionFetches(bytes));
+    public boolean admit(long keyHash, long bytes, FetchCost cost) {
+        float priceFactor = cost.priceFactor(bytes);
         Shard shard = shardOfKey(keyHash);
-        return shard.locked(() -> shard.inSlab.admit(keyHash, inShard(bytes), missCost));
+        return shard.locked(() -> shard.inSlab.admit(keyHash, inShard(bytes), priceFactor));
     }
 
     @Override
@@ -236,7 +234,7 @@ public final class PolicyEviction implements EvictionPolicy {
         private int firstFree = 1;
 
         Shard(int index, long bytes, Function<PolicyConfig, Policy> policies) {
-            policy = policies.apply(new PolicyConfig(bytes, objective, 1));
+            policy = policies.apply(new PolicyConfig(bytes, 1));
             inSlab = new SlabPolicy(policy, bytes);
             firstPlace = (long) index << Integer.SIZE;
         }

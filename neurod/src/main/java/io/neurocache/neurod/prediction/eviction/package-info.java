@@ -2,7 +2,7 @@
  * Connects the eviction policies of {@code predict} to the edge.
  *
  * <pre>{@code
- * EvictionManager eviction = new EvictionManager(Eviction.PPO, Objective.HITS, slabBytes, file);
+ * EvictionManager eviction = new EvictionManager(Eviction.PPO, slabBytes, file);
  * Edge edge = Edge.open(config, slab, eviction::open, origins, cluster, catalog, observers);
  * }</pre>
  */

@@ -1,16 +1,18 @@
 package io.neurocache.neurod.common.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.neurocache.base.FetchCost;
 import io.neurocache.edge.http.address.HostPort;
 import io.neurocache.edge.model.config.Limit;
+import io.neurocache.edge.model.config.RouteKey;
 import io.neurocache.edge.model.config.Routes;
 import io.neurocache.edge.model.tls.CertificateSource;
-import io.neurocache.predict.eviction.Objective;
 import io.neurocache.raft.auth.TestAuthority;
 import io.neurocache.raft.auth.TlsFiles;
 import io.neurocache.slab.SlabConfig;
@@ -53,11 +55,12 @@ final class SettingsTest {
     }
 
     @Test
-    void onlyTheLearnedPolicyHasAnObjective() throws Exception {
-        flag("--objective", "time");
-        assertEquals(Objective.TIME, read().objective());
-        flag("--eviction", "lru");
-        assertEquals(List.of("--objective: applies only to --eviction ppo"), errors());
+    void removedObjectiveNamesItsReplacement() {
+        assertThatThrownBy(() -> Options.parse(List.of("--objective", "time"), Map.of()))
+                .hasMessageStartingWith("--objective has been removed")
+                .hasMessageContaining("price");
+        assertThatThrownBy(() -> Options.parse(List.of(), Map.of("NEURO_OBJECTIVE", "bytes")))
+                .hasMessageStartingWith("NEURO_OBJECTIVE has been removed");
     }
 
     @Test
@@ -96,34 +99,22 @@ final class SettingsTest {
     }
 
     @Test
-    void moneyObjectiveRequiresAnOriginPrice() throws Exception {
+    void omittedPricesKeepTheirDefaultsAndInvalidPricesAreRejected() throws Exception {
         String sites = "sites:\n  - hosts: a.example\n    origin: http://b\n";
         Path origins = file("origins.yaml", sites);
-        flag("--objective", "money");
         flag("--origins", origins.toString());
-        String problem = "--objective money requires an origin with a price; ";
-        assertEquals(
-                List.of(
-                        origins
-                                + ": "
-                                + problem
-                                + "add \"price: 0.09\" (per GB) to the origin on line 2"),
-                errors());
-        file("origins.yaml", sites + "    price: 0.09\n");
-        assertEquals(Objective.MONEY, read().objective());
+        file("origins.yaml", sites + "    price: 0\n");
+        assertThat(read().origins().routes().all())
+                .extracting(each -> each.route().get(RouteKey.PRICE))
+                .contains(new FetchCost(0, 2.25));
+        file("origins.yaml", sites + "    price: { gb: 0, million-requests: 0 }\n");
+        assertThat(errors()).singleElement().asString().endsWith("must not both be 0");
         file("origins.yaml", sites + "    price: 9 cents\n");
         assertEquals(
                 List.of(
                         origins
                                 + ":4:12: price \"9 cents\": must be a price between 0 and 999999,"
                                 + " such as 0.09"),
-                errors());
-        flags.remove("--origins");
-        assertEquals(
-                List.of(
-                        "--origins: "
-                                + problem
-                                + "add an origin to origins.yaml with \"price: 0.09\" (per GB)"),
                 errors());
     }
 
@@ -427,10 +418,7 @@ final class SettingsTest {
         String line = read().describe();
 
         assertThat(line).startsWith("id=1 data-dir=/home/me/");
-        assertThat(line)
-                .contains(
-                        " slab-size=1GiB eviction=ppo objective=hits prefetch-budget=25%"
-                                + " nodes=1 ");
+        assertThat(line).contains(" slab-size=1GiB eviction=ppo prefetch-budget=25%" + " nodes=1 ");
         assertThat(line).contains(" raft-listen=127.0.0.1:7000 raft-security=mtls-or-anonymous ");
         assertThat(line).contains(" edge-listen=127.0.0.1:8080 ");
         assertThat(line).contains(" idle-timeout=1m ");

@@ -7,12 +7,12 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.neurocache.base.FetchCost;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.UrlPath;
 import io.neurocache.edge.http.address.OriginAddress;
 import io.neurocache.edge.http.rules.StorePolicy.Caching;
-import io.neurocache.edge.model.config.OriginCost;
 import io.neurocache.edge.model.config.OriginRules;
 import io.neurocache.edge.model.config.OriginRules.Balance;
 import io.neurocache.edge.model.config.OriginRules.Http2;
@@ -608,7 +608,7 @@ final class SitesReaderTest {
                         """);
 
         Duration five = Duration.ofSeconds(5);
-        OriginCost price = new OriginCost(.09, .4);
+        FetchCost price = new FetchCost(.09, .4);
         assertEquals(
                 new OriginRules(Balance.URL, List.of(3, 1), 100, five, null, Http2.AUTO, price),
                 match(routes, "a.example", "p").originGroup().rules());
@@ -623,7 +623,7 @@ final class SitesReaderTest {
                         five,
                         new S3Access("eu-central-1", "id", "secret", ""),
                         Http2.OFF,
-                        OriginCost.NONE),
+                        FetchCost.DEFAULT),
                 match(routes, "a.example", "files/x").originGroup().rules());
     }
 

@@ -7,7 +7,6 @@ import io.neurocache.edge.model.exchange.Outcome;
 import io.neurocache.edge.testing.EndedResponse;
 import io.neurocache.neurod.common.config.Eviction;
 import io.neurocache.neurod.prediction.eviction.EvictionManager;
-import io.neurocache.predict.eviction.Objective;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -29,11 +28,7 @@ class CacheEventsTest {
     @BeforeEach
     void open() throws IOException {
         EvictionManager eviction =
-                new EvictionManager(
-                        Eviction.PPO,
-                        Objective.HITS,
-                        TestEdge.SLAB_BYTES,
-                        folder.resolve("values"));
+                new EvictionManager(Eviction.PPO, TestEdge.SLAB_BYTES, folder.resolve("values"));
         edge = TestEdge.open(folder, eviction);
         events = new CacheEvents(edge, () -> TestEdge.metrics(metrics), eviction, recorder);
     }

@@ -24,7 +24,6 @@ import io.neurocache.neurod.monitoring.events.journal.EventBody;
 import io.neurocache.neurod.monitoring.events.journal.EventText;
 import io.neurocache.neurod.monitoring.health.Problem;
 import io.neurocache.neurod.prediction.eviction.EvictionManager;
-import io.neurocache.predict.eviction.Objective;
 import io.neurocache.raft.ByteString;
 import io.neurocache.raft.auth.PortSecurity;
 import io.neurocache.raft.server.RaftServerConfig;
@@ -87,11 +86,7 @@ class NodeEventsTest {
         List<String> lines = List.of();
         EventLoop loop = new DefaultEventLoop();
         EvictionManager eviction =
-                new EvictionManager(
-                        Eviction.PPO,
-                        Objective.HITS,
-                        TestEdge.SLAB_BYTES,
-                        folder.resolve("values"));
+                new EvictionManager(Eviction.PPO, TestEdge.SLAB_BYTES, folder.resolve("values"));
         Path journal = folder.resolve("events");
         try (Edge edge = TestEdge.open(folder, eviction);
                 NodeEvents events =

@@ -4,12 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.neurocache.edge.model.config.OriginCost;
+import io.neurocache.base.FetchCost;
 import io.neurocache.edge.model.insight.EvictionPolicy;
 import io.neurocache.neurod.common.config.Eviction;
-import io.neurocache.predict.eviction.Objective;
 import io.neurocache.predict.eviction.ValueTables;
 import io.neurocache.predict.model.ValueTablesFile;
 import io.neurocache.testing.TestSize;
@@ -21,19 +19,19 @@ import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests how the learned state survives restarts, and what the objectives change. */
+/** Tests how the learned state survives restarts, and what prices change. */
 class EvictionManagerTest {
     private static final long SLAB_BYTES = 10_000;
 
     @TempDir Path folder = Path.of("");
 
     private EvictionManager manager(Eviction eviction) {
-        return new EvictionManager(eviction, Objective.HITS, SLAB_BYTES, folder.resolve("values"));
+        return new EvictionManager(eviction, SLAB_BYTES, folder.resolve("values"));
     }
 
     private static void load(EvictionPolicy policy, int requests) {
         for (int i = 0; i < requests; i++) {
-            policy.admit(hash(i % 50), 100, 1, OriginCost.NONE);
+            policy.admit(hash(i % 50), 100, FetchCost.DEFAULT);
         }
     }
 
@@ -71,35 +69,28 @@ class EvictionManagerTest {
     }
 
     /**
-     * Of 200 objects that are equally popular, 100 fit. Half of them take long to fetch, and those
-     * of the others are from a dear origin.
+     * Of 200 objects that are equally popular, 100 fit. The odd and the even objects come from
+     * different origins.
      */
     @Test
-    void keepsObjectsFavoredByTheObjective() {
-        assertThat(slowObjectsKept(Objective.TIME)).isGreaterThan(90);
-        int withoutCosts = slowObjectsKept(Objective.HITS);
-        assertTrue(withoutCosts > 30 && withoutCosts < 70, withoutCosts + " slow objects");
-        assertThat(slowObjectsKept(Objective.MONEY)).isLessThan(10);
+    void keepsTheObjectsOfTheMoreExpensiveOrigin() {
+        assertThat(oddObjectsKept(new FetchCost(.09, 20))).isGreaterThan(90);
+        assertThat(oddObjectsKept(FetchCost.DEFAULT)).isBetween(31, 69);
+        assertThat(oddObjectsKept(new FetchCost(.09, .25))).isLessThan(10);
     }
 
-    private int slowObjectsKept(Objective objective) {
-        EvictionPolicy policy =
-                new EvictionManager(Eviction.PPO, objective, SLAB_BYTES, folder.resolve("none"))
-                        .open(new MapWords());
-        return oddObjectsKept(policy, new OriginCost(.01, 0), new OriginCost(.09, 0));
-    }
-
-    private static int oddObjectsKept(EvictionPolicy policy, OriginCost odd, OriginCost even) {
+    private int oddObjectsKept(FetchCost odd) {
+        EvictionPolicy policy = manager(Eviction.PPO).open(new MapWords());
         BitSet cached = new BitSet();
         SplittableRandom random = new SplittableRandom(3);
         for (int i = 0; i < TestSize.of(12_000, 40_000); i++) {
             int key = 1 + random.nextInt(200);
             boolean isOdd = key % 2 == 1;
-            long fetchNanos = isOdd ? 200_000_000 : 2_000_000;
-            OriginCost cost = isOdd ? odd : even;
+
+            FetchCost cost = isOdd ? odd : FetchCost.DEFAULT;
             if (cached.get(key)) {
                 policy.hit(key);
-            } else if (policy.admit(hash(key), 100, fetchNanos, cost)) {
+            } else if (policy.admit(hash(key), 100, cost)) {
                 while (cached.cardinality() >= 100) {
                     int victim = policy.victim();
                     cached.clear(victim);
@@ -135,8 +126,7 @@ class EvictionManagerTest {
     @Test
     void keepsWorkingIfTheStateCannotBeSaved() {
         EvictionManager manager =
-                new EvictionManager(
-                        Eviction.PPO, Objective.HITS, SLAB_BYTES, folder.resolve("none/values"));
+                new EvictionManager(Eviction.PPO, SLAB_BYTES, folder.resolve("none/values"));
         EvictionPolicy policy = manager.open(new MapWords());
         manager.save();
         load(policy, 100);

@@ -3,12 +3,11 @@ package io.neurocache.neurod.prediction.eviction;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.neurocache.base.FetchCost;
 import io.neurocache.base.OffHeapTable;
-import io.neurocache.edge.model.config.OriginCost;
 import io.neurocache.edge.model.insight.EvictionPolicy;
 import io.neurocache.edge.model.insight.ObjectWords;
 import io.neurocache.neurod.common.config.Eviction;
-import io.neurocache.predict.eviction.Objective;
 import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
@@ -37,10 +36,7 @@ final class FullCache {
         this.objects = objects;
         EvictionManager manager =
                 new EvictionManager(
-                        eviction,
-                        Objective.HITS,
-                        (long) objects * SLAB_BYTES_PER_OBJECT,
-                        Path.of("no such file"));
+                        eviction, (long) objects * SLAB_BYTES_PER_OBJECT, Path.of("no such file"));
         policy = manager.open(new SlabWords(objects));
     }
 
@@ -100,7 +96,7 @@ final class FullCache {
     private void replaceSome() {
         for (int i = 0; i < objects / 10; i++) {
             long hash = random.nextLong();
-            if (policy.admit(hash, OBJECT_BYTES, 1, OriginCost.NONE)) {
+            if (policy.admit(hash, OBJECT_BYTES, FetchCost.DEFAULT)) {
                 int id = policy.victim();
                 policy.removed(id);
                 policy.added(id, hash, OBJECT_BYTES);

@@ -3,9 +3,8 @@ package io.neurocache.neurod.prediction.eviction;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.neurocache.edge.model.config.OriginCost;
+import io.neurocache.base.FetchCost;
 import io.neurocache.edge.model.insight.EvictionPolicy;
-import io.neurocache.predict.eviction.Objective;
 import io.neurocache.predict.eviction.PolicyKind;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -21,7 +20,7 @@ import org.junit.jupiter.api.Test;
 /** Tests every policy behind its lock, with ids like those of a slab: sparse and reused. */
 class PolicyEvictionProperties {
     private static PolicyEviction eviction(PolicyKind kind, long bytes, int shards) {
-        return new PolicyEviction(new MapWords(), Objective.HITS, bytes, shards, kind::create);
+        return new PolicyEviction(new MapWords(), bytes, shards, kind::create);
     }
 
     @Property(tries = 200)
@@ -74,7 +73,7 @@ class PolicyEvictionProperties {
         Map<Integer, Long> cached = new HashMap<>();
         long largest = 0;
         for (int i = 1; i <= 1_000; i++) {
-            if (!eviction.admit(i * 0x9E3779B97F4A7C15L, 30, 1, OriginCost.NONE)) {
+            if (!eviction.admit(i * 0x9E3779B97F4A7C15L, 30, FetchCost.DEFAULT)) {
                 continue;
             }
             for (int victim = eviction.surplus(i * 0x9E3779B97F4A7C15L, 30);

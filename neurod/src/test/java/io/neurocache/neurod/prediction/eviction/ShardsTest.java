@@ -3,10 +3,9 @@ package io.neurocache.neurod.prediction.eviction;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.neurocache.base.FetchCost;
 import io.neurocache.base.Hashes;
-import io.neurocache.edge.model.config.OriginCost;
 import io.neurocache.edge.model.insight.EvictionPolicy;
-import io.neurocache.predict.eviction.Objective;
 import io.neurocache.predict.eviction.Policy;
 import io.neurocache.predict.eviction.PolicyKind;
 import java.lang.reflect.Proxy;
@@ -43,7 +42,6 @@ class ShardsTest {
         EvictionPolicy policy =
                 new PolicyEviction(
                         new MapWords(),
-                        Objective.HITS,
                         1 << 20,
                         2,
                         config -> {
@@ -82,7 +80,7 @@ class ShardsTest {
     }
 
     private static boolean admit(EvictionPolicy policy, long hash) {
-        return policy.admit(hash, OBJECT_BYTES, 1, OriginCost.NONE);
+        return policy.admit(hash, OBJECT_BYTES, FetchCost.DEFAULT);
     }
 
     @ParameterizedTest
@@ -100,12 +98,11 @@ class ShardsTest {
     void keepsAnObjectLargerThanAShardIfThereIsRoom(PolicyKind kind, int part) {
         long slabBytes = 16L << 30;
         long bytes = slabBytes / part;
-        EvictionPolicy policy =
-                new PolicyEviction(new MapWords(), Objective.HITS, slabBytes, 16, kind::create);
+        EvictionPolicy policy = new PolicyEviction(new MapWords(), slabBytes, 16, kind::create);
         for (int id = 1; id <= 200; id++) {
             long hash = Hashes.mix(id);
             long size = id == 100 ? bytes : OBJECT_BYTES;
-            assertTrue(policy.admit(hash, size, 1, OriginCost.NONE), "object " + id);
+            assertTrue(policy.admit(hash, size, FetchCost.DEFAULT), "object " + id);
             assertEquals(EvictionPolicy.NONE, policy.surplus(hash, size), "object " + id);
             policy.added(id, hash, size);
         }
@@ -114,12 +111,7 @@ class ShardsTest {
     /** Popularity follows Zipf's law. An object's id is its key. */
     private static double hitRatio(PolicyKind kind, int shards) {
         EvictionPolicy policy =
-                new PolicyEviction(
-                        new MapWords(),
-                        Objective.HITS,
-                        5_000L * OBJECT_BYTES,
-                        shards,
-                        kind::create);
+                new PolicyEviction(new MapWords(), 5_000L * OBJECT_BYTES, shards, kind::create);
         SplittableRandom random = new SplittableRandom(1);
         BitSet cached = new BitSet();
         int hits = 0;

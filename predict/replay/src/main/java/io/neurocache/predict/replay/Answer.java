@@ -1,6 +1,5 @@
 package io.neurocache.predict.replay;
 
-import io.neurocache.predict.eviction.Objective;
 import io.neurocache.predict.trace.Trace;
 import java.io.PrintStream;
 import java.util.ArrayList;
@@ -109,25 +108,24 @@ final class Answer {
     private String result() {
         List<String> shares = new ArrayList<>();
         for (ReplayRow row : ofBestSize) {
-            String of = shares.isEmpty() ? ' ' + unit(options.goal) : "";
-            String would = shares.isEmpty() ? " would have " + verb(options.goal) : "";
+            String of = shares.isEmpty() ? " of the origin cost" : "";
+            String would = shares.isEmpty() ? " would have saved" : "";
             shares.add(format("%s%s %.1f %%%s", row.policy().label(), would, percent(row), of));
         }
         return "With a cache of " + size(best.capacity()) + ", " + String.join(", ", shares) + '.';
     }
 
-    /** Returns the verb to use with {@link #unit}, as in "served 80% of the requests". */
-    static String verb(Objective goal) {
-        return goal.hasCosts() ? "saved" : "served";
-    }
-
-    static String unit(Objective goal) {
-        return switch (goal) {
-            case HITS -> "of the requests";
-            case BYTES -> "of the traffic";
-            case TIME -> "of the time that visitors waited";
-            case MONEY -> "of the origin fees";
-        };
+    /**
+     * Breaks down a policy's savings, so that a gain in one quantity cannot hide a loss in another.
+     */
+    private String savings(ReplayRow row) {
+        return format(
+                        "With %s, the cache served %.1f %% of the requests",
+                        row.policy().label(), 100 * row.objectHit())
+                + (trace.sized() ? format(" and %.1f %% of the bytes", 100 * row.byteHit()) : "")
+                + (trace.timed()
+                        ? format(", and saved %.1f %% of the waiting time.", 100 * row.savedTime())
+                        : ".");
     }
 
     private String reason() {
@@ -148,7 +146,7 @@ final class Answer {
                 best.monthlyCost(),
                 best.policy().label(),
                 others,
-                options.prices().fetches((double) trace.allRequests(), bytes) * months(trace));
+                options.prices().fetch().of((double) trace.allRequests(), bytes) * months(trace));
     }
 
     private boolean hasChoice() {
@@ -185,6 +183,7 @@ final class Answer {
 
     private List<String> notes() {
         List<String> notes = new ArrayList<>();
+        ofBestSize.forEach(row -> notes.add(savings(row)));
         notes.add(misses());
         if (options.lifetime().budget() > 0) {
             long missed = Math.round((1 - best.objectHit()) * trace.allRequests());
@@ -211,11 +210,7 @@ final class Answer {
                         + "Add $body_bytes_sent (nginx), %b (Apache, Varnish) or sc-bytes (IIS) to"
                         + " the log format to see sizes and costs.");
         }
-        if (options.goal != Objective.MONEY && !Double.isNaN(best.monthlyCost())) {
-            notes.add(
-                    "The policies did not optimize for cost in this run. If you pay for traffic,"
-                            + " try --objective money.");
-        }
+
         notes.add(
                 "These results assume that all replayed responses are cacheable and never change."
                         + (options.lifetime().expires()
@@ -234,7 +229,9 @@ final class Answer {
                                 + " are the prices per GiB of cache\n"
                                 + "per month (the first GiB is free), per GB of origin traffic, and"
                                 + " per million origin requests.",
-                            prices.cache(), prices.gb(), prices.millionRequests()));
+                            prices.cache(),
+                            prices.fetch().perGb(),
+                            prices.fetch().perMillionRequests()));
         }
         return notes;
     }

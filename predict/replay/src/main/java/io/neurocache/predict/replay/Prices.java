@@ -1,6 +1,7 @@
 package io.neurocache.predict.replay;
 
 import io.neurocache.base.Check;
+import io.neurocache.base.FetchCost;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -11,12 +12,11 @@ import java.util.regex.Pattern;
  *
  * @param cache the monthly price per GiB of cache. The first GiB is treated as free because every
  *     node has that much by default.
- * @param gb the price per gigabyte transferred from origins
- * @param millionRequests the price per million origin requests
+ * @param fetch the cost of fetching from the origins
  */
-record Prices(double cache, double gb, double millionRequests) {
-    /** Typical cloud prices in US dollars for memory, data transfer and object storage requests. */
-    static final Prices DEFAULT = new Prices(3, 0.09, 0.40);
+record Prices(double cache, FetchCost fetch) {
+    /** A typical cloud price for memory in US dollars, and a node's default cost of a fetch. */
+    static final Prices DEFAULT = new Prices(3, FetchCost.DEFAULT);
 
     private static final double FREE_GIB = 1;
     private static final List<String> NAMES = List.of("cache", "gb", "million-requests");
@@ -30,7 +30,9 @@ record Prices(double cache, double gb, double millionRequests) {
      * @throws IllegalArgumentException if the list is malformed
      */
     static Prices parse(String text) {
-        double[] prices = {DEFAULT.cache, DEFAULT.gb, DEFAULT.millionRequests};
+        double[] prices = {
+            DEFAULT.cache, DEFAULT.fetch.perGb(), DEFAULT.fetch.perMillionRequests()
+        };
         for (String part : text.isEmpty() ? new String[0] : text.split(",", -1)) {
             Matcher price = PRICE.matcher(part);
             Check.argument(
@@ -39,11 +41,7 @@ record Prices(double cache, double gb, double millionRequests) {
                             .formatted(part));
             prices[NAMES.indexOf(price.group(1))] = Double.parseDouble(price.group(2));
         }
-        return new Prices(prices[0], prices[1], prices[2]);
-    }
-
-    double fetches(double requests, double bytes) {
-        return requests / 1e6 * millionRequests + bytes / 1e9 * gb;
+        return new Prices(prices[0], new FetchCost(prices[1], prices[2]));
     }
 
     /** Returns the monthly price of a cache with the given capacity. */

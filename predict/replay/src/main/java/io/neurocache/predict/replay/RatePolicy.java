@@ -1,6 +1,6 @@
 package io.neurocache.predict.replay;
 
-import io.neurocache.predict.eviction.Objective;
+import io.neurocache.base.FetchCost;
 import io.neurocache.predict.eviction.Policy;
 import io.neurocache.predict.eviction.PolicyConfig;
 import io.neurocache.predict.forecast.History;
@@ -14,14 +14,13 @@ import java.util.function.DoubleSupplier;
 /**
  * A simple frequency-based eviction policy that serves as the {@code rate} baseline in replays. It
  * counts the visits to every key, whether cached or not, using counters that decay with a half-life
- * of three days. The policy keeps the objects with the most visits per byte, and rejects a new
- * object that would displace a higher-ranked object. It is unsuitable for production because it
- * remembers every key forever.
+ * of three days. The policy keeps the objects whose visits save the most fetch cost per byte, and
+ * rejects a new object that would displace a higher-ranked object. It is unsuitable for production
+ * because it remembers every key forever.
  */
 final class RatePolicy implements Policy {
     private static final double MEAN_LIFE_SECONDS = 3 * 86_400 / Math.log(2);
 
-    private final Objective objective;
     private final DoubleSupplier clock;
     private final Map<Long, Entry> byHash = new HashMap<>();
     private final Map<Integer, Entry> byId = new HashMap<>();
@@ -57,15 +56,15 @@ final class RatePolicy implements Policy {
 
     /** Creates the policy. The clock must return the current time in seconds. */
     RatePolicy(PolicyConfig config, DoubleSupplier clock) {
-        this.objective = config.objective();
+
         this.clock = clock;
         setCapacity(config.capacity());
     }
 
     @Override
-    public boolean admit(long hash, long bytes, float cost) {
+    public boolean admit(long hash, long bytes, float priceFactor) {
         Entry entry = entry(hash);
-        entry.weight = objective == Objective.BYTES ? 1 : (double) cost / bytes;
+        entry.weight = priceFactor * FetchCost.DEFAULT.of(1, (double) bytes) / bytes;
         entry.request(clock.getAsDouble());
         long missing = Math.min(bytes, bytes - freeBytes);
         for (Entry victim : cached) {

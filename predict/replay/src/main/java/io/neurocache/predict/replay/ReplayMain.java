@@ -1,6 +1,5 @@
 package io.neurocache.predict.replay;
 
-import io.neurocache.predict.eviction.Objective;
 import io.neurocache.predict.trace.Trace;
 import io.neurocache.predict.trace.TraceReader;
 import java.io.IOException;
@@ -47,20 +46,13 @@ public record ReplayMain(
             options.output.write(ReplayRow.HEADER, cells, out);
         }
         if (options.plot != null) {
-            Files.writeString(options.plot, SizePlot.svg(rows, options.goal));
+            Files.writeString(options.plot, SizePlot.svg(rows));
         }
         return Program.OK;
     }
 
     private List<ReplayRow> rows(Trace trace) throws IOException {
-        if (options.goal == Objective.TIME && !trace.timed()) {
-            throw new IOException(
-                    trace.name()
-                            + " has no origin response times, which --objective time requires: add"
-                            + " $upstream_response_time (nginx), %D (Apache),"
-                            + " %{Varnish:time_firstbyte}x (Varnish) or time-taken (IIS) to the log"
-                            + " format");
-        }
+
         if (options.lifetime().expires() && trace.seconds() == 0) {
             throw new IOException(trace.name() + " has no timestamps, which --ttl requires");
         }

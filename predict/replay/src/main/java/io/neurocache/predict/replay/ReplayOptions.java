@@ -2,7 +2,6 @@ package io.neurocache.predict.replay;
 
 import io.neurocache.base.Check;
 import io.neurocache.predict.accesslog.LogFormat;
-import io.neurocache.predict.eviction.Objective;
 import java.nio.file.Path;
 import java.util.Iterator;
 import java.util.List;
@@ -25,7 +24,7 @@ import picocli.CommandLine.Parameters;
             "Examples:",
             "  neurod replay /var/log/nginx/access.log*",
             "  neurod replay access.log --sizes 8GiB --plot sizes.svg",
-            "  neurod replay access.log --ttl 10m --objective time",
+            "  neurod replay access.log --ttl 10m",
             "  neurod replay access.log --price cache=1.5,gb=0.05",
             "  zstdcat logs/*.zst | neurod replay -",
             "",
@@ -80,8 +79,8 @@ final class ReplayOptions {
             names = "--prefetch-budget",
             paramLabel = "SHARE",
             description =
-                    "Maximum percentage of extra origin requests that prefetching may cause."
-                            + " Applies only with --ttl. Default: 25%%.")
+                    "Maximum percentage that prefetching may add to the origin's requests and to"
+                            + " their cost. Applies only with --ttl. Default: 25%%.")
     private String budget = "25%";
 
     @Option(
@@ -93,13 +92,9 @@ final class ReplayOptions {
                         + " shipped.")
     String model = SHIPPED;
 
-    @Option(
-            names = "--objective",
-            paramLabel = "GOAL",
-            description =
-                    "What to optimize: hits (hit ratio), bytes (origin traffic), time (waiting time"
-                            + " for visitors) or money (origin fees). Default: hits.")
-    Objective goal = Objective.HITS;
+    /** A former option, which is parsed only so that {@link #check} can name its replacement. */
+    @Option(names = "--objective", hidden = true)
+    private @Nullable String objective;
 
     @Option(
             names = "--price",
@@ -107,7 +102,7 @@ final class ReplayOptions {
             description =
                     "Prices per GiB of cache per month, per GB of origin traffic, and per million"
                             + " origin requests, in any currency. Default:"
-                            + " cache=3,gb=0.09,million-requests=0.40.")
+                            + " cache=3,gb=0.09,million-requests=2.25.")
     private String prices = "";
 
     @Option(
@@ -156,6 +151,10 @@ final class ReplayOptions {
      * @throws IllegalArgumentException if an option is invalid
      */
     void check() {
+        Check.argument(
+                objective == null,
+                "--objective has been removed because eviction now counts both requests and bytes;"
+                        + " to change their weights, use --price");
         sizes();
         contenders();
         lifetime();

@@ -14,11 +14,10 @@ enum ReplayPolicy {
     S3FIFO,
     GDSF,
     PPO,
-    /** The learned policy without advice from the PPO agent. */
-    LEARNED,
+
     /**
-     * Like {@link #LEARNED}, but without the guard that falls back to a conventional policy when
-     * the model performs poorly.
+     * Like {@link #PPO}, but without the agent and without the guard that falls back to a
+     * conventional policy when the model performs poorly.
      */
     UNGUARDED,
     RATE,
@@ -32,7 +31,7 @@ enum ReplayPolicy {
 
     /** Returns whether this policy exists only for comparison and cannot be selected on a node. */
     boolean isReference() {
-        return compareTo(LEARNED) >= 0;
+        return this != LRU && this != S3FIFO && this != PPO;
     }
 
     /**
@@ -51,6 +50,7 @@ enum ReplayPolicy {
         if (label.equals("all")) {
             return List.of(values());
         }
+        Check.argument(!label.equals("learned"), "the learned policy is now called ppo");
         Check.argument(
                 labels().contains(label),
                 "unknown policy \"%s\": expected all, or one or more of %s"

@@ -15,8 +15,9 @@ import java.util.stream.Stream;
  * @param capacity the cache size in bytes, or in objects if the trace has no sizes
  * @param objectHit the fraction of requests that were hits
  * @param byteHit the fraction of requested bytes that were served from the cache
- * @param saved the fraction of requests, bytes, waiting time or money that the cache saved,
- *     depending on the objective
+ * @param saved the fraction of the cost of fetching every response that the cache saved
+ * @param savedTime the fraction of the origins' response time that the cache saved, or 0 if the
+ *     trace has no response times
  * @param monthlyCost the monthly cost of the cache and its misses, or NaN if the trace has no sizes
  *     or spans less than an hour
  * @param misses the fraction of all requests that missed, broken down by cause
@@ -33,6 +34,7 @@ record ReplayRow(
         double objectHit,
         double byteHit,
         double saved,
+        double savedTime,
         double monthlyCost,
         Map<Miss, Double> misses,
         long originRequests,

@@ -1,5 +1,6 @@
 package io.neurocache.predict.replay;
 
+import io.neurocache.base.FetchCost;
 import io.neurocache.predict.eviction.EvictionAdvisor;
 import io.neurocache.predict.eviction.Policy;
 import io.neurocache.predict.eviction.PolicyConfig;
@@ -27,7 +28,6 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Queue;
-import java.util.function.IntToDoubleFunction;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -159,9 +159,9 @@ final class SiteReplay implements WarmedCache {
     }
 
     private Simulation simulation(boolean isBySize) throws IOException {
-        PolicyConfig config = new PolicyConfig(sampled(), options.goal, options.seed);
+        PolicyConfig config = new PolicyConfig(sampled(), options.seed);
         return switch (policy) {
-            case LRU, S3FIFO, GDSF, LEARNED, UNGUARDED ->
+            case LRU, S3FIFO, GDSF, UNGUARDED ->
                     cache(PolicyKind.valueOf(policy.name()).create(config));
             case PPO -> {
                 Policy guarded = PolicyKind.LEARNED.create(config);
@@ -178,10 +178,7 @@ final class SiteReplay implements WarmedCache {
     }
 
     private Simulation cache(Policy eviction) throws IOException {
-        IntToDoubleFunction cost =
-                key ->
-                        options.goal.missCost(
-                                trace.millis(key), prices.fetches(1e6, 1e6 * trace.size(key)));
+        FetchCost cost = prices.fetch();
         if (!isNode) {
             return new PolicySimulation(trace, new ShadowCache(eviction, sampled()), cost, 0);
         }
@@ -241,7 +238,12 @@ final class SiteReplay implements WarmedCache {
         String name = trace.keyName(trace.key(i));
         keys.put(name, trace.key(i));
         return new Request(
-                name, "", client(i), Request.Role.guess(name, hasReferrer), trace.isCrawler(i));
+                name,
+                "",
+                client(i),
+                Request.Role.guess(name, hasReferrer),
+                trace.isCrawler(i),
+                prices.fetch());
     }
 
     /**
@@ -270,6 +272,9 @@ final class SiteReplay implements WarmedCache {
             warmer.forwarded(request.key(), request.origin(), source == Source.ORIGIN, now);
         }
         warmer.served(request, response(key, source), now);
+        if (source == Source.ORIGIN && miss != Miss.EXPIRED) {
+            warmer.transferred(request.key(), request.origin(), trace.size(key));
+        }
         return miss;
     }
 
@@ -277,12 +282,13 @@ final class SiteReplay implements WarmedCache {
         for (String name = wanted.poll(); name != null; name = wanted.poll()) {
             int key = key(name);
             prefetches++;
+            long bytes = cache.holds(key) ? 0 : trace.size(key);
+            missedBytes += bytes;
             if (!cache.holds(key)) {
-                missedBytes += trace.size(key);
                 serve(key);
             }
             expires[key] = now + lifetime.seconds();
-            warmer.fetched(name, response(key, Source.ORIGIN), now);
+            warmer.fetched(name, response(key, Source.ORIGIN), bytes, now);
         }
     }
 
@@ -322,6 +328,11 @@ final class SiteReplay implements WarmedCache {
     }
 
     @Override
+    public long bodyBytes(String name, long variant) {
+        return trace.size(key(name));
+    }
+
+    @Override
     public void fetch(String name, long variant, Reason reason, double worth) {
         wanted.add(name);
     }
@@ -345,14 +356,8 @@ final class SiteReplay implements WarmedCache {
         double fetches = missed + prefetches / trace.sampling();
         double fetchedBytes = missedBytes / trace.sampling();
 
-        double charge = prices.fetches(fetches, fetchedBytes);
-        double saved =
-                switch (options.goal) {
-                    case HITS -> share(missed, allRequests);
-                    case BYTES -> share(fetchedBytes, allBytes);
-                    case TIME -> share(missedMillis, trace.total(trace::millis));
-                    case MONEY -> share(charge, prices.fetches(allRequests, allBytes));
-                };
+        double charge = prices.fetch().of(fetches, fetchedBytes);
+        double saved = share(charge, prices.fetch().of(allRequests, allBytes));
         return new ReplayRow(
                 trace.name(),
                 policy,
@@ -362,6 +367,7 @@ final class SiteReplay implements WarmedCache {
                 share(missed, allRequests),
                 share(fetchedBytes, allBytes),
                 saved,
+                share(missedMillis, trace.total(trace::millis)),
                 charge * Answer.months(trace) + prices.cacheOf(capacity),
                 shares,
                 Math.round(fetches),

@@ -1,6 +1,5 @@
 package io.neurocache.predict.replay;
 
-import io.neurocache.predict.eviction.Objective;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Formatter;
@@ -8,7 +7,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.function.ToDoubleFunction;
 
 /**
  * Draws an SVG chart of savings or cost against cache size. Each trace gets a panel that has one
@@ -44,25 +42,21 @@ final class SizePlot {
             """;
 
     private static final int COLORS = 6;
+    private static final String UNIT = "% of the origin cost saved";
 
     private final Formatter svg = new Formatter(Locale.ROOT);
-    private final ToDoubleFunction<ReplayRow> value;
-    private final String unit;
 
-    private SizePlot(Objective goal, boolean isPriced) {
-        boolean showsCost = goal == Objective.MONEY && isPriced;
-        value = showsCost ? ReplayRow::monthlyCost : row -> 100 * row.saved();
-        unit =
-                showsCost
-                        ? "monthly cache and origin costs"
-                        : "% " + Answer.unit(goal) + ' ' + Answer.verb(goal);
+    private SizePlot() {}
+
+    private static double percent(ReplayRow row) {
+        return 100 * row.saved();
     }
 
-    static String svg(List<ReplayRow> rows, Objective goal) {
+    static String svg(List<ReplayRow> rows) {
         Map<String, List<ReplayRow>> panels = new LinkedHashMap<>();
         rows.forEach(row -> panels.computeIfAbsent(row.trace(), _ -> new ArrayList<>()).add(row));
-        boolean isPriced = rows.stream().noneMatch(row -> Double.isNaN(row.monthlyCost()));
-        return new SizePlot(goal, isPriced).draw(panels);
+
+        return new SizePlot().draw(panels);
     }
 
     private String draw(Map<String, List<ReplayRow>> panels) {
@@ -72,7 +66,7 @@ final class SizePlot {
                         + " height=\"%2$d\" role=\"img\" aria-labelledby=\"title\">%n<title"
                         + " id=\"title\">Cache size and %s</title>%n%s<rect width=\"100%%\""
                         + " height=\"100%%\" rx=\"8\" style=\"fill:var(--page)\"/>%n",
-                WIDTH, height, escaped(unit), STYLE);
+                WIDTH, height, escaped(UNIT), STYLE);
         int top = 0;
         for (Map.Entry<String, List<ReplayRow>> panel : panels.entrySet()) {
             svg.format("<g transform=\"translate(0,%d)\">%n", top);
@@ -94,7 +88,7 @@ final class SizePlot {
         Panel(String title, List<ReplayRow> rows) {
             this.title = title;
             this.rows = rows;
-            double most = rows.stream().mapToDouble(value).max().orElse(1);
+            double most = rows.stream().mapToDouble(SizePlot::percent).max().orElse(1);
             // Choose a grid spacing of 1, 2 or 5 times a power of ten.
             double power = Math.pow(10, Math.floor(Math.log10(Math.max(most, 1e-6) / GRID_LINES)));
             double step = power;
@@ -122,7 +116,7 @@ final class SizePlot {
             svg.format(
                     "<text x=\"%d\" y=\"26\" class=\"name\">%s</text>"
                             + "<text x=\"%1$d\" y=\"45\" class=\"soft\">%s</text>%n",
-                    LEFT, escaped(title), escaped(unit));
+                    LEFT, escaped(title), escaped(UNIT));
             for (int step = 0; step <= GRID_LINES; step++) {
                 double shown = max * step / GRID_LINES;
                 svg.format(
@@ -146,7 +140,7 @@ final class SizePlot {
                 line.sort(Comparator.comparingLong(ReplayRow::capacity));
                 line(line, color);
                 ReplayRow last = line.getLast();
-                labels.add(new Label(last.policy().label(), y(value.applyAsDouble(last)), color++));
+                labels.add(new Label(last.policy().label(), y(percent(last)), color++));
             }
             labels(labels);
         }
@@ -162,19 +156,18 @@ final class SizePlot {
                     "<polyline fill=\"none\" stroke-width=\"2.5\"%s style=\"stroke:var(--c%d)\""
                             + " points=\"",
                     color < COLORS ? "" : " stroke-dasharray=\"6 3\"", color % COLORS);
-            line.forEach(row ->
-                    svg.format("%.1f,%.1f ", x(row.capacity()), y(value.applyAsDouble(row))));
+            line.forEach(row -> svg.format("%.1f,%.1f ", x(row.capacity()), y(percent(row))));
             svg.format("\"/>%n");
             for (ReplayRow row : line) {
                 svg.format(
                         "<circle cx=\"%.1f\" cy=\"%.1f\" r=\"4\" style=\"fill:var(--c%d)\">"
                                 + "<title>%s, %s: %s</title></circle>%n",
                         x(row.capacity()),
-                        y(value.applyAsDouble(row)),
+                        y(percent(row)),
                         color % COLORS,
                         row.policy().label(),
                         label(row.capacity()),
-                        number(value.applyAsDouble(row)));
+                        number(percent(row)));
             }
         }
 

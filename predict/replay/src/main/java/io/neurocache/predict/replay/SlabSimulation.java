@@ -1,5 +1,6 @@
 package io.neurocache.predict.replay;
 
+import io.neurocache.base.FetchCost;
 import io.neurocache.predict.eviction.Policy;
 import io.neurocache.predict.eviction.SlabPolicy;
 import io.neurocache.predict.trace.Trace;
@@ -8,7 +9,6 @@ import io.neurocache.slab.Slab;
 import io.neurocache.slab.SlabWriter;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.util.function.IntToDoubleFunction;
 
 /**
  * Simulates a node's cache by running an eviction policy against a real {@link Slab}, the node's
@@ -36,17 +36,17 @@ final class SlabSimulation implements Simulation, ObjectListener {
 
     private final Trace trace;
     private final SlabPolicy policy;
-    private final IntToDoubleFunction missCost;
+    private final FetchCost fetchCost;
     private final Slab slab;
 
     /** The key that is being stored. */
     private int storing;
 
-    SlabSimulation(Trace trace, Policy policy, long slabBytes, IntToDoubleFunction missCost)
+    SlabSimulation(Trace trace, Policy policy, long slabBytes, FetchCost fetchCost)
             throws IOException {
         this.trace = trace;
         this.policy = new SlabPolicy(policy, slabBytes);
-        this.missCost = missCost;
+        this.fetchCost = fetchCost;
         this.slab = Slab.temporary(slabBytes, (full, _) -> evict(full, this.policy.victim()));
         slab.addListener(this);
     }
@@ -76,8 +76,8 @@ final class SlabSimulation implements Simulation, ObjectListener {
     }
 
     private boolean admits(int key) {
-        float cost = (float) missCost.applyAsDouble(key);
-        if (!policy.admit(trace.keyHash(key), trace.size(key), cost)) {
+        float priceFactor = fetchCost.priceFactor(trace.size(key));
+        if (!policy.admit(trace.keyHash(key), trace.size(key), priceFactor)) {
             return false;
         }
         int evicted = 0;

@@ -1,7 +1,7 @@
 package io.neurocache.predict.replay;
 
+import io.neurocache.base.FetchCost;
 import io.neurocache.predict.accesslog.LogEntry;
-import io.neurocache.predict.eviction.Objective;
 import io.neurocache.predict.eviction.PolicyConfig;
 import io.neurocache.predict.eviction.PolicyKind;
 import io.neurocache.predict.eviction.ShadowCache;
@@ -56,9 +56,9 @@ final class AdversarialLoad {
     }
 
     static PolicySimulation simulation(Trace trace, PolicyKind kind, long capacity) {
-        PolicyConfig config = new PolicyConfig(capacity, Objective.HITS, 1);
+        PolicyConfig config = new PolicyConfig(capacity, 1);
         return new PolicySimulation(
-                trace, new ShadowCache(kind.create(config), capacity), _ -> 1, 0);
+                trace, new ShadowCache(kind.create(config), capacity), FetchCost.DEFAULT, 0);
     }
 
     private static Trace universe(int keys) {

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
-import io.neurocache.predict.eviction.Objective;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -37,13 +36,12 @@ class AnswerTest {
     private static final String COMBINED =
             "192.0.2.1 - - [%02d/Oct/2025:%02d:%02d:00 +0000] \"GET /%d HTTP/1.1\" 200 %d\n";
 
-    private String answer(
-            Path log, Objective goal, String sizes, String prices, Optional<Path> plot) {
+    private String answer(Path log, String sizes, String prices, Optional<Path> plot) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         ByteArrayOutputStream err = new ByteArrayOutputStream();
         List<String> options =
                 new ArrayList<>(List.of(log.toString(), "--policies=lru,gdsf", "--model=rate"));
-        options.addAll(List.of("--objective=" + goal, "--sizes", sizes, "--price", prices));
+        options.addAll(List.of("--sizes", sizes, "--price", prices));
         plot.ifPresent(svg -> options.add("--plot=" + svg));
         assertEquals(
                 Program.OK,
@@ -58,13 +56,13 @@ class AnswerTest {
     @Test
     void recommendsTheSmallestCacheThatFitsEverything() throws IOException {
         Path plot = folder.resolve("sizes.svg");
-        String answer = answer(loop(COMBINED), Objective.HITS, "", "", Optional.of(plot));
+        String answer = answer(loop(COMBINED), "", "", Optional.of(plot));
         assertThat(answer)
                 .startsWith("access: 4,000 requests in 9 days for 40 objects totaling 40 MiB");
         assertThat(answer)
                 .contains(
-                        "With a cache of 64 MiB, lru would have served 99.0 % of the requests, gdsf"
-                                + " 99.0 %.");
+                        "With a cache of 64 MiB, lru would have saved 99.0 % of the origin cost,"
+                                + " gdsf 99.0 %.");
         assertThat(answer)
                 .contains("64 MiB   99.0    99.0              0.1        0.01  lru       <- best");
         assertThat(answer).contains("1.0 % of the requests were for new objects");
@@ -77,9 +75,8 @@ class AnswerTest {
     @Test
     void pricesDetermineTheRecommendation() throws IOException {
         Path log = loop(COMBINED);
-        String answer =
-                answer(log, Objective.MONEY, "", "gb=100,million-requests=0", Optional.empty());
-        assertThat(answer).contains("lru would have saved 99.0 % of the origin fees");
+        String answer = answer(log, "", "gb=100,million-requests=0", Optional.empty());
+        assertThat(answer).contains("lru would have saved 99.0 % of the origin cost");
         assertThat(answer)
                 .contains(
                         "most cost-effective. Monthly cache and origin costs would be 12.59 with"
@@ -88,9 +85,10 @@ class AnswerTest {
 
     @Test
     void makesNoRecommendationForASingleSize() throws IOException {
-        String answer = answer(loop(COMBINED), Objective.BYTES, "16MiB", "", Optional.empty());
+        String answer = answer(loop(COMBINED), "16MiB", "", Optional.empty());
         assertThat(answer)
-                .contains("With a cache of 16 MiB, lru would have served 0.0 % of the traffic");
+                .contains(
+                        "With lru, the cache served 0.0 % of the requests and 0.0 % of the bytes.");
         assertThat(answer).doesNotContain("best", "cost-effective");
         assertThat(answer).contains("full after less than 1 % of the log.");
     }
@@ -98,8 +96,8 @@ class AnswerTest {
     @Test
     void explainsHowToAddMissingSizes() throws IOException {
         Path log = loop(COMBINED.replace("%d\n", "-\n"));
-        String answer = answer(log, Objective.HITS, "", "", Optional.empty());
-        assertThat(answer).contains("With a cache of 64 objects, lru would have served 99.0 %");
+        String answer = answer(log, "", "", Optional.empty());
+        assertThat(answer).contains("With a cache of 64 objects, lru would have saved 99.0 %");
         assertThat(answer).contains("Add $body_bytes_sent (nginx)");
     }
 

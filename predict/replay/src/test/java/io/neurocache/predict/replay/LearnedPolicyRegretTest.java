@@ -2,7 +2,7 @@ package io.neurocache.predict.replay;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.neurocache.predict.eviction.Objective;
+import io.neurocache.base.FetchCost;
 import io.neurocache.predict.eviction.PolicyConfig;
 import io.neurocache.predict.eviction.PolicyKind;
 import io.neurocache.predict.eviction.ShadowCache;
@@ -44,10 +44,13 @@ class LearnedPolicyRegretTest {
 
     /** Returns the hits per window of the trace. */
     private static long[] hits(Trace trace, PolicyKind kind) {
-        PolicyConfig config = new PolicyConfig(CAPACITY, Objective.HITS, 1);
+        PolicyConfig config = new PolicyConfig(CAPACITY, 1);
         Simulation simulation =
                 new PolicySimulation(
-                        trace, new ShadowCache(kind.create(config), CAPACITY), _ -> 1, 0);
+                        trace,
+                        new ShadowCache(kind.create(config), CAPACITY),
+                        FetchCost.DEFAULT,
+                        0);
         long[] hits = new long[REQUESTS / WINDOW];
         for (int i = 0; i < REQUESTS; i++) {
             hits[i / WINDOW] += simulation.request(trace.key(i)) ? 1 : 0;

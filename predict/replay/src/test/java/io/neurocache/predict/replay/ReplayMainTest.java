@@ -152,7 +152,7 @@ class ReplayMainTest {
         Files.writeString(trace, csv);
         assertEquals(
                 0,
-                run(trace.toString(), "--sizes=20", "--policies=ppo,learned", "-o=csv"),
+                run(trace.toString(), "--sizes=20", "--policies=ppo,unguarded", "-o=csv"),
                 err::toString);
         assertNotEquals(misses(1, 1_000), misses(2, 1_000));
     }
@@ -192,7 +192,9 @@ class ReplayMainTest {
             value = {
                 "--sizes|many|is not a valid cache size",
                 "--policies|best|unknown policy",
-                "--objective|cpu|--objective must be one of hits, bytes, time, money, not",
+                "--objective|bytes|--objective has been removed",
+                "--policies|learned|the learned policy is now called ppo",
+                "--price|gb=0,million-requests=0|must not both be 0",
                 "--price|gb|--price must be a list such as cache=3",
                 "--log-format|%h %b|the log format has no URL: add",
                 "--ttl|10|--ttl must be a duration such as 30s",

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.neurocache.predict.eviction.Objective;
+import io.neurocache.base.FetchCost;
 import io.neurocache.predict.eviction.Policy;
 import io.neurocache.predict.eviction.PolicyConfig;
 import io.neurocache.predict.eviction.PolicyKind;
@@ -27,13 +27,14 @@ class WarmRestartTest {
     @TempDir Path folder = Path.of("");
 
     private static Policy policy() {
-        PolicyConfig config = new PolicyConfig(CAPACITY, Objective.HITS, 1);
+        PolicyConfig config = new PolicyConfig(CAPACITY, 1);
         return PolicyKind.LEARNED.create(config);
     }
 
     private static BitSet hits(Policy policy, Trace trace) {
         Simulation cache =
-                new PolicySimulation(trace, new ShadowCache(policy, CAPACITY), _ -> 1, 0);
+                new PolicySimulation(
+                        trace, new ShadowCache(policy, CAPACITY), FetchCost.DEFAULT, 0);
         BitSet hits = new BitSet();
         for (int i = 0; i < trace.requests(); i++) {
             hits.set(i, cache.request(trace.key(i)));
