@@ -114,7 +114,7 @@ function Curve({ values, x, y }: { values: (number | null)[]; x: Scale; y: Scale
     const across = (_: number | null, i: number) => x(i + 0.5);
     const up = (value: number | null) => y(value ?? 0);
     const isKnown = (value: number | null | undefined) => typeof value === "number";
-    // A value without neighbors has no line to be part of, so it is drawn as a dot.
+    // Draw an isolated value as a dot, because a line needs two points.
     const isAlone = (value: number | null, i: number) =>
         isKnown(value) && !isKnown(values[i - 1]) && !isKnown(values[i + 1]);
     return (

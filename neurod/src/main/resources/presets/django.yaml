@@ -15,7 +15,7 @@ recognize:
       Set-Cookie: '^csrftoken=[A-Za-z0-9]{32,64};'
       Vary: '\bCookie\b'
 
-# The lifetime is short, because a view can show anything and usually does not specify a lifetime.
+# The lifetime is short, because Django views often show live data without any caching headers.
 default-ttl: 10s
 # The usual list of tracking parameters includes pk_*, which in Django often means a primary key.
 ignore-query: [utm_*, gclid, gbraid, wbraid, gad_*, fbclid, msclkid, srsltid]

@@ -18,7 +18,7 @@ request-headers:
   { X-Middleware-Subrequest: "", X-Now-Route-Matches: "", X-Matched-Path: "",
     X-Invoke-Status: "", X-Invoke-Path: "", X-Invoke-Query: "", X-Invoke-Error: "" }
 # Nothing in a response shows reliably that revalidatePath or revalidateTag has replaced a page, so
-# the node has to ask. Next.js answers from its own cache, usually with status 304.
+# the node must revalidate. Next.js answers from its own cache, usually with status 304.
 max-ttl: 10s
 routes:
   - { path: "_next/{static/**,image}", max-ttl: 365d }

@@ -337,9 +337,8 @@ public final class Edge extends EdgeCore {
     }
 
     /**
-     * Gives {@code sink} each site's name and the totals for the origin requests that were sent for
-     * that site since this method was last called. Each request is reported exactly once, even if
-     * several threads call this method.
+     * Passes each site's name and origin request totals to {@code sink}, and resets the totals.
+     * Each request is reported exactly once, even if several threads call this method.
      */
     public void drainOriginWork(BiConsumer<String, OriginWork> sink) {
         sockets.origins().drainWork(sink);

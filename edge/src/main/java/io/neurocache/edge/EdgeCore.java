@@ -378,7 +378,7 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
         return counters;
     }
 
-    /** Returns the applications' purges that were recently refused under the current routes. */
+    /** Returns the purge requests that were recently refused under the current routes. */
     public List<RefusedPurges.Refusal> refusedPurges() {
         return refusedPurges.recent();
     }

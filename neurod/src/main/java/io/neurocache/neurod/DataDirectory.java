@@ -62,9 +62,9 @@ public final class DataDirectory implements AutoCloseable {
     private static final String RAFT = "raft";
 
     /**
-     * The subdirectory into which a snapshot can be restored while the node is running. It exists
-     * because some environments offer no shell once the node has stopped. The node switches to the
-     * restored data the next time it starts.
+     * The subdirectory into which a snapshot can be restored while the node is running. This is
+     * needed in containers, where the operator cannot run a command once the node has stopped. The
+     * node switches to the restored data the next time it starts.
      */
     private static final String RESTORED = "restored";
 
@@ -73,9 +73,9 @@ public final class DataDirectory implements AutoCloseable {
                     + " docs/guides/upgrade.md)";
 
     /**
-     * The entries that are allowed in a data directory that has no version file yet. They can come
-     * from an interrupted first start, the file system itself, {@code neuroctl snapshot restore},
-     * or a secret that was copied from a backup.
+     * The files that may already exist in an uninitialized data directory. They can come from an
+     * interrupted first start, the file system itself, {@code neuroctl snapshot restore}, or a
+     * secret that was copied from a backup.
      */
     private static final Set<String> IGNORED_FILES =
             Set.of(LOCK_FILE, VERSION_FILE + ".tmp", "lost+found", RAFT, Settings.SECRET_FILE);
@@ -181,10 +181,11 @@ public final class DataDirectory implements AutoCloseable {
     }
 
     /**
-     * Brings the directory into line with the node's {@link Identity}. If the identity has a
-     * pending reset, this method deletes the previous identity's data. The reset is cleared last,
-     * so that the work is repeated if the node crashes partway through. A node that expects peers
-     * but has no Raft data is put into the waiting state, in which it looks for its cluster.
+     * Prepares the directory at startup by completing any pending snapshot restore or change of the
+     * node's {@link Identity} (its ID and cluster membership). If the identity has changed, the
+     * previous cluster's data is deleted. The change is marked as complete last, so that it is
+     * repeated after a crash. A node that has peers but no Raft data waits to join their cluster
+     * instead of starting a new one.
      *
      * @return whether the settings must be reread
      */
@@ -226,7 +227,7 @@ public final class DataDirectory implements AutoCloseable {
 
     /**
      * Replaces the node's data with a restored snapshot. The restored files are moved last, so that
-     * the work is repeated if the node crashes partway through.
+     * the restore starts over if the node crashes partway through.
      */
     private void adoptRestored(Settings settings) throws IOException {
         Path restored = path.resolve(RESTORED).resolve(RAFT);
@@ -285,8 +286,9 @@ public final class DataDirectory implements AutoCloseable {
     /**
      * Writes the addresses and the token that neuroctl uses to reach the node from this host.
      *
-     * @param token a token that is valid only until the node's HTTP port closes, because any local
-     *     user could then listen on that port and capture the token
+     * @param token a temporary token that expires when the node closes its HTTP port. A permanent
+     *     token would be unsafe, because another local user could then bind that port and receive
+     *     the token from neuroctl.
      */
     void writeAddresses(InetSocketAddress edge, InetSocketAddress raft, String token) {
         String host = edge.getAddress().isAnyLocalAddress() ? "127.0.0.1" : literal(edge).host();
@@ -330,7 +332,7 @@ public final class DataDirectory implements AutoCloseable {
     void register(Path stateDirectory) {
         Path links = stateDirectory.resolve("nodes");
         if (links.startsWith(path)) {
-            return; // This is the home of a service account, which never runs neuroctl.
+            return; // A service account's home is the data directory, so no link is needed.
         }
         try {
             Files.createDirectories(links, AtomicFiles.mode("rwx------"));
@@ -422,8 +424,8 @@ public final class DataDirectory implements AutoCloseable {
     }
 
     /**
-     * Raises the version recorded in the data directory to the cluster's version, so that builds
-     * that do not support it refuse to start.
+     * Records the cluster version in the data directory if it has increased, so that an older
+     * neurod that does not support this version refuses to start.
      */
     void raiseVersion(int clusterVersion) throws IOException {
         if (clusterVersion > version) {
@@ -451,8 +453,8 @@ public final class DataDirectory implements AutoCloseable {
 
     /**
      * Restores the file permissions that Kubernetes loosens whenever it mounts a volume: {@code
-     * fsGroup} makes every file readable and writable by the group. The group keeps read access
-     * only to world-readable files.
+     * fsGroup} makes every file readable and writable by the group. This method removes group write
+     * permission, and also removes group read permission unless the file is world-readable.
      */
     private static void repairModes(Path path) throws IOException {
         UserPrincipal user = Files.getOwner(path.resolve(LOCK_FILE));
@@ -526,8 +528,8 @@ public final class DataDirectory implements AutoCloseable {
     }
 
     /**
-     * Calls {@link #raiseVersion}. A failure is only logged, because the node calls this method
-     * periodically.
+     * Works like {@link #raiseVersion}, but logs errors instead of throwing them. The node calls
+     * this method periodically, so a failed write is retried.
      */
     void recordVersion(int clusterVersion) {
         try {

@@ -189,8 +189,9 @@ final class Reloader {
     }
 
     /**
-     * Handles a new shared configuration on a node that follows its own file. The node keeps a copy
-     * of it for a later start without {@code --origins}.
+     * Handles a new shared configuration on a node that was started with {@code --origins}. The
+     * node keeps using its own file, but saves the shared configuration in case it is later started
+     * without that option.
      */
     private void keepOwnFile(ClusterConfig.Version next) throws IOException, InterruptedException {
         Path copy = settings.clusterOrigins();
@@ -202,7 +203,8 @@ final class Reloader {
         if (origins.text().equals(next.text())) {
             report(String.join("; ", unappliedChanges()));
         } else if (settings.ownOrigins().equals(next.text())) {
-            // The operator has edited the file and applied it before the edit was noticed.
+            // The operator edited the file and ran "config apply" before this node detected the
+            // edit.
             reload();
         } else {
             LOG.warn(

@@ -11,12 +11,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
- * Keeps a node from silently ignoring new site arguments, such as {@code localhost:3000}.
+ * Detects when the sites on the command line, such as {@code localhost:3000}, differ from those of
+ * the previous run, so that new arguments are never silently ignored.
  *
- * <p>The arguments are only the starting point of the configuration, so changes made with neuroctl
- * or the dashboard survive a restart with the same command. The node records its arguments in order
- * to notice a different command. New arguments replace the old ones if there are no such changes to
- * lose, and are refused otherwise.
+ * <p>The arguments provide only the initial configuration. Changes made with neuroctl or the
+ * dashboard therefore survive a restart with the same command. If the arguments differ, they
+ * replace the saved configuration, unless that would discard such changes. In that case, the node
+ * refuses to start.
  */
 record SiteArguments(Settings settings) {
     /**

@@ -5,14 +5,14 @@ import java.util.SequencedMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides when to purge, given the builds that successive checks of an application have found.
+ * Decides when to purge an application's pages, based on the build IDs that periodic checks return.
  *
- * <p>A new build causes a purge when it is seen for the second time, so that a value that differs
- * in every response, such as a timestamp, never causes one. During a rolling deployment, the
- * remaining old servers can put their pages back into the cache. A second purge therefore follows
- * once several consecutive checks have agreed. The same rule detects a rollback. The required
- * number of checks doubles each time, so that two builds that stay in service side by side cause
- * fewer and fewer purges.
+ * <p>A new build ID triggers a purge only when it is seen a second time, so a value that differs in
+ * every response, such as a timestamp, is ignored. During a rolling deployment, the remaining old
+ * servers can put their pages back into the cache. A second purge therefore follows once several
+ * consecutive checks return the same ID. This rule also detects a rollback. The required number of
+ * checks doubles after each such purge, so that two builds running side by side do not cause
+ * endless purges.
  *
  * <p>This class is not thread-safe.
  */
@@ -36,20 +36,27 @@ final class BuildHistory {
         UNCONFIRMED,
         NEW_BUILD,
         /**
-         * Only one build has been responding lately, but the cache may still hold pages from other
+         * All recent checks returned the same build, but the cache may still hold pages from other
          * builds.
          */
         SETTLED
     }
 
-    /** Whether each recent build has been confirmed, least recently seen first. */
+    /**
+     * Maps each recent build to whether it has been confirmed. The least recently seen build comes
+     * first.
+     */
     private final SequencedMap<String, Boolean> builds = new LinkedHashMap<>();
 
     private long streak;
     private long requiredStreak = MIN_STREAK;
     private boolean isMixed;
 
-    /** Creates a history that starts with the build that the cached pages came from, if known. */
+    /**
+     * Creates a history.
+     *
+     * @param cachedBuild the build that produced the cached pages, or null if it is unknown
+     */
     BuildHistory(@Nullable String cachedBuild) {
         if (cachedBuild != null) {
             builds.put(cachedBuild, true);

@@ -59,8 +59,9 @@ public final class BuildWatcher {
     private static final Duration CONFIRMATION_DELAY = Duration.ofMillis(1100);
 
     /**
-     * The number of peers that adds one more configured interval to the time between checks. This
-     * keeps the load on the origin roughly constant as the cluster grows.
+     * Controls how polling slows down in large clusters: the time between checks grows by one
+     * configured interval for every {@value} peers. This keeps the load on the origin roughly
+     * constant as the cluster grows.
      */
     private static final int NODES_PER_INTERVAL = 10;
 
@@ -175,7 +176,7 @@ public final class BuildWatcher {
 
     private void warnAboutFile(String action, IOException e) {
         LOG.warn(
-                "cannot {} {}: {}; purge any site that is deployed while this node is down",
+                "cannot {} {}: {}; if you deploy a site while this node is down, purge it manually",
                 action,
                 file,
                 e.getMessage());
@@ -190,10 +191,10 @@ public final class BuildWatcher {
         private long failures;
         private boolean isConfirming;
 
-        /** The applied log index at the last check that called for no action. */
+        /** The Raft log index that this node had applied when a check last found no change. */
         private long quietIndex = Long.MAX_VALUE;
 
-        /** The last purge, until it is known to be in the cluster's log. */
+        /** The ticket for the latest purge, or null once that purge has been committed. */
         private @Nullable PurgeTicket ticket;
 
         /** The build to save once the pages of all other builds have been purged. */

@@ -162,8 +162,9 @@ public record CacheRequest(
     }
 
     /**
-     * Returns a copy in which the proxy headers among the {@link #keyHeaders} take effect. Call
-     * this only if the request comes from a trusted proxy or a peer.
+     * Returns a copy of this request that trusts the proxy headers listed in {@link #keyHeaders},
+     * such as CF-IPCountry. Call this method only if the request comes from a trusted proxy or a
+     * peer.
      */
     @SuppressWarnings("ReferenceEquality") // Equal headers can differ in whether they are trusted.
     CacheRequest trustingKeyHeaders() {

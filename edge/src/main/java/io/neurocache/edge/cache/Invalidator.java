@@ -81,7 +81,9 @@ public final class Invalidator {
     private static final int MAX_WAITING_BYTES = 8 << 20;
     private static final int KEY_OVERHEAD_BYTES = 350;
 
-    /** The extra bytes that are charged for a prefix, which needs a log entry of its own. */
+    /**
+     * The extra bytes charged for a prefix purge, because each prefix needs a separate log entry.
+     */
     private static final int PREFIX_OVERHEAD_BYTES = 512;
 
     private static final int MAX_EXTRA_ROUNDS = 10;
@@ -91,7 +93,7 @@ public final class Invalidator {
      * one cause cannot push other purges out of the queue.
      */
     enum Cause {
-        /** A URL was invalidated on this edge, and no client waits for the other edges. */
+        /** A URL was invalidated on this edge, and the other edges are purged in the background. */
         URL,
         /** The origin announced a change by a client without credentials. */
         GUEST,

@@ -224,8 +224,8 @@ final class Miss implements WaitingRequest, SlicedBody.Owner {
                 || hints.wasUnread(key())) {
             return false;
         }
-        // An unknown header or a random path might be a secret too, so let the origin show first,
-        // in its response to a HEAD request, that the response is cacheable.
+        // An unknown header or a random-looking path might also be a secret. In that case, send a
+        // GET only if an earlier response for this URL was cacheable.
         boolean isDoubtful =
                 Credentials.find(fields) != null || UrlText.looksRandom(request.target());
         return !isDoubtful || hints.privateKeys().wasCacheable(key(), clock.nanoTime());

@@ -94,7 +94,10 @@ final class PassThrough implements OriginListener {
     private Runnable giveUp = () -> {};
     private @Nullable GzipStream gzip;
 
-    /** Whether the client has left, so that the response is needed only for its purges. */
+    /**
+     * Whether the client has disconnected. The response is then needed only to determine what to
+     * purge.
+     */
     private boolean isAbandoned;
 
     private boolean responded;
@@ -107,8 +110,8 @@ final class PassThrough implements OriginListener {
     private String form = "";
 
     /**
-     * The origin's callbacks that are postponed while the response waits for its purges, or null if
-     * it is not waiting. The call is paused during that time, which limits their number.
+     * The origin callbacks to run once the purges have completed, or null if no purge is being
+     * awaited. The list stays short because the origin call is paused in the meantime.
      */
     private @Nullable List<Runnable> postponed;
 

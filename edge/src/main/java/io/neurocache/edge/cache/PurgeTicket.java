@@ -3,9 +3,9 @@ package io.neurocache.edge.cache;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Shows the progress of a purge that the {@link Invalidator} has yet to complete. Callers poll the
- * ticket instead of registering a callback, so a purge that is stuck for hours retains nothing on
- * behalf of the requests that have stopped waiting for it.
+ * Tracks the progress of a purge that has been queued in the {@link Invalidator}. Callers poll the
+ * ticket instead of registering a callback, so that a purge that is stuck for hours does not keep
+ * timed-out requests in memory.
  *
  * <p>This class is thread-safe.
  */
@@ -38,9 +38,7 @@ final class PurgeTicket {
         state = outcome;
     }
 
-    /**
-     * Makes this ticket show the progress of an identical purge that has not been submitted yet.
-     */
+    /** Links this ticket to an identical queued purge, whose state it reports from now on. */
     void mergeInto(PurgeTicket other) {
         successor = other;
     }

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Instances are confined to the exchange's event loop.
  */
 final class RequestBodyBuffer {
-    /** The number of bytes that are buffered for any request. */
+    /** The buffer limit that applies to every type of request body, in bytes. */
     private static final int MIN_BYTES = 128 << 10;
 
     /** The maximum number of bytes to buffer for a form of unknown length. */
@@ -74,7 +74,10 @@ final class RequestBodyBuffer {
         return Objects.toString(request.first("Authorization"), "").contains("transfer-encoding");
     }
 
-    /** Returns whether to buffer this many more bytes, rather than start streaming the body. */
+    /**
+     * Returns whether the given number of additional bytes may be buffered. If not, the caller must
+     * start streaming the body.
+     */
     boolean accepts(int bytes) {
         long total = (long) length + bytes;
         return total <= Math.max(MIN_BYTES, requiredBytes)

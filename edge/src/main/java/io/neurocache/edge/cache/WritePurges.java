@@ -72,7 +72,9 @@ final class WritePurges {
 
     private static final int ABANDONED_BURST = 8;
 
-    /** Stands in for the client of a delayed purge, which may serve many clients. */
+    /**
+     * The placeholder client for a delayed purge, which may combine the changes of many clients.
+     */
     private static final Object SEVERAL_CLIENTS = "several clients";
 
     /** A key, prefix or tag to purge, together with the kind of client that caused the purge. */
@@ -96,7 +98,7 @@ final class WritePurges {
     private final Supplier<Routes> routes;
     private final SteadyClock clock;
 
-    // These fields are guarded by this. The maps start with the least recently used entry.
+    // These fields are guarded by this. The maps are ordered from least to most recently used.
     private final SequencedMap<Change, Repeats> recent = new LinkedHashMap<>();
     private final SequencedMap<Object, Pace> editors = new LinkedHashMap<>();
     private final Pace abandoned;
@@ -180,7 +182,10 @@ final class WritePurges {
                 || exchange.identity().count() > 0;
     }
 
-    /** Counts a client's change. After too many changes, returns false until the client pauses. */
+    /**
+     * Records a change by a client, and returns whether the client is still treated as an editor. A
+     * client that exceeds the rate limit is treated as a guest until it pauses.
+     */
     private synchronized boolean admitEditor(Object client) {
         long now = clock.nanoTime();
         Pace pace =

@@ -10,7 +10,10 @@ final class ImageAccept {
     private static final String WEBP = "image/webp";
     private static final String JPEG_XL = "image/jxl";
 
-    /** The end of Chrome's header, which image servers are most likely to be tested with. */
+    /**
+     * The suffix of Chrome's Accept header. It is used because image servers are most likely to
+     * have been tested with Chrome.
+     */
     private static final String OTHERS = ",image/apng,image/svg+xml,image/*,*/*;q=0.8";
 
     private static final String AVIF_AND_WEBP = AVIF + "," + WEBP + OTHERS;
@@ -20,8 +23,9 @@ final class ImageAccept {
     private ImageAccept() {}
 
     /**
-     * Reduces a browser's header to whether it lists AVIF and WebP. Any other value is returned
-     * unchanged, because an API client may depend on its exact preferences.
+     * Replaces a browser's Accept header with a standard value that depends only on whether it
+     * lists AVIF and WebP. Other values are returned unchanged, because an API client may depend on
+     * its exact preferences.
      */
     static String normalized(String accept) {
         boolean prefersModernFormat =

@@ -28,7 +28,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Headers such as CF-IPCountry, which count only if a trusted proxy sends them. */
+/**
+ * Tests cache keys that include proxy headers such as CF-IPCountry, which are accepted only from
+ * trusted proxies.
+ */
 class ProxyKeyHeadersTest {
     private static final String COUNTRY = "CF-IPCountry";
     private static final String THIS_CLIENT = "127.0.0.1";

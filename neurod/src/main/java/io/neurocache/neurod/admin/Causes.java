@@ -159,8 +159,8 @@ final class Causes {
         boolean isCacheable =
                 report.copy() != null
                         || (response != null && response.reason() == Storability.Reason.CREDENTIAL);
-        // A named preset that removes cookies already has a filter. Behind a password, a full
-        // preset would make every request bypass the cache.
+        // Do not suggest the full preset if the route already filters cookies. Do not suggest it
+        // for a password-protected site either, because every request would then bypass the cache.
         return isCacheable
                 && route.cookieFilter() == null
                 && route.access().users().isEmpty()

@@ -87,7 +87,10 @@ record ConfigApi(
         return new Source(settings.id(), path, Sha256.hex(currentText(config.current())));
     }
 
-    /** Returns the sources of the other nodes that respond in time. */
+    /**
+     * Asks the other nodes where their configuration comes from, omitting any node that does not
+     * respond in time.
+     */
     private List<Source> otherSources() throws IOException, InterruptedException {
         SortedMap<Integer, Callable<Source>> calls = new TreeMap<>();
         for (Reply.Member member : relay.members()) {
@@ -98,8 +101,8 @@ record ConfigApi(
     }
 
     /**
-     * Responds to a reload that has succeeded on this node. The request still fails if another node
-     * has no file from which it could learn of the change.
+     * Sends the response after this node has reloaded successfully. The response is still an error
+     * if another node cannot pick up the change because it has no {@code --origins} file.
      */
     void confirmReload(Exchange exchange) {
         if (settings.originsFile() == null) {
@@ -158,8 +161,8 @@ record ConfigApi(
         if (recent.isEmpty() && number.startsWith(ChangeWatch.NAME_PREFIX)) {
             throw new RequestException(
                     404,
-                    "This node does not remember that configuration. Ask the node that reported the"
-                            + " errors.");
+                    "This node has no record of that configuration. Send the request to the node"
+                            + " that reported the errors.");
         }
         Version found =
                 number.isEmpty() || recent.isPresent()
@@ -179,7 +182,7 @@ record ConfigApi(
         Responses.send(exchange, 200, "application/yaml", text.getBytes(UTF_8), tag);
     }
 
-    /** Returns the text that this node follows, given the cluster's current version. */
+    /** Returns the text of this node's configuration, given the cluster's current version. */
     private String currentText(Version current) throws IOException {
         return settings.originsFile() == null ? textOf(current) : settings.ownOrigins();
     }
@@ -206,7 +209,7 @@ record ConfigApi(
     }
 
     AdminReply.ConfigHistory history() throws IOException, InterruptedException {
-        // The shared versions are not the history of a node that follows its own file.
+        // The cluster's version history does not apply to a node that uses its own file.
         List<Version> versions = settings.originsFile() == null ? config.history() : List.of();
         return new AdminReply.ConfigHistory(
                 versions.stream()

@@ -187,8 +187,8 @@ record Diagnosis(
     }
 
     /**
-     * Replaces Cache-Control in this diagnosis with the header that overrides it, if the response
-     * has such a header.
+     * Returns this diagnosis with mentions of Cache-Control replaced by the name of the overriding
+     * header, such as Surrogate-Control, if the response has such a header.
      */
     private Diagnosis withDecidingHeader(Fields response) {
         String header = CacheControl.decidingHeader(response);

@@ -360,8 +360,8 @@ final class Findings {
             var listed = where(some, each -> paths.contains(path(each.url())));
             fixes.add(fix(remedy, listed, paths.stream().sorted().toList(), ""));
         }
-        // Only a longer lifetime is safe for pages that have not been seen, because it shares
-        // nothing new.
+        // Only a longer lifetime can safely be applied to pages outside the sample, because it does
+        // not make any additional responses cacheable.
         if (remedy == Remedy.KEEP
                 && paths.size() > 1
                 && !folder.equals("/")

@@ -69,7 +69,10 @@ public final class CatalogReporter {
 
     static final Duration TICK = Duration.ofMillis(250);
 
-    /** How often a reporter with nothing to report looks for a failed disk or a due review. */
+    /**
+     * The interval at which an idle reporter checks whether a disk has failed or its catalog
+     * entries are due for review.
+     */
     private static final Duration IDLE_PAUSE = Duration.ofSeconds(1);
 
     private static final int TICKS_PER_MINUTE = (int) Duration.ofMinutes(1).dividedBy(TICK);

@@ -366,9 +366,10 @@ final class Fill implements OriginListener {
     }
 
     /**
-     * Returns whether this fill may wait for a restarting origin. It must not if there is a stale
-     * response to serve instead. A fill for a peer never waits, because the peer may have a stale
-     * response or another way to reach the origin, and will otherwise wait itself.
+     * Returns whether this fill may wait for a restarting origin. It does not wait if a stale
+     * response can be served instead. A fill for a peer never waits, because that peer may have a
+     * stale response or another way to reach the origin. If it has neither, the peer does the
+     * waiting.
      */
     private boolean mayWaitForRestart() {
         return !request.isForPeer() && (validation == null || !validation.canReplaceFailure());
@@ -976,7 +977,8 @@ final class Fill implements OriginListener {
                 }
                 close(() -> {
                     if (failure.kind() == Kind.UNREACHABLE && request.isForPeer()) {
-                        // This fill did not wait for a restart, but the clients that joined it may.
+                        // This fill was not allowed to wait for a restart, but the requests that
+                        // joined it might be.
                         delivery.dismissJoined(failure);
                     }
                     delivery.fail(failure);

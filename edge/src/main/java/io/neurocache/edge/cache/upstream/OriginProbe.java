@@ -40,8 +40,8 @@ public final class OriginProbe implements OriginListener {
                     "text/html,*/*");
 
     /**
-     * The caller for all probes. It marks them as prefetches, so that a failed probe does not
-     * affect clients.
+     * The {@link Caller} for all probes. Probes are marked as prefetches, so that a failed probe
+     * does not mark the origin as unhealthy.
      */
     private static final Caller CALLER =
             Caller.of(Caller.EDGE.client(), null, /* isPrefetch= */ true, null, null);

@@ -59,7 +59,10 @@ final class RedirectFields {
     private static final List<String> PROTECTIONS =
             List.of("Content-Disposition", "Content-Security-Policy", "X-Content-Type-Options");
 
-    /** Matches the directives that give a lifetime without permitting sharing. */
+    /**
+     * Matches the Cache-Control directives that specify a lifetime but do not make a response
+     * public.
+     */
     private static final Pattern LIFETIME = Pattern.compile("(?i)max-age=.*|immutable");
 
     private static final Pattern RESTRICTION = Pattern.compile("(?i)no-.*|private.*");

@@ -79,7 +79,10 @@ final class FailoverCall extends PooledCall {
     /** The most recent wait for a restart, or null if the call has not had to wait. */
     private RestartWaits.@Nullable Wait restartWait;
 
-    /** Whether the current attempt has a connection but has not been counted as origin work yet. */
+    /**
+     * Whether the current attempt has connected but has not yet been added to the site's {@link
+     * OriginWork}.
+     */
     private boolean isUncounted;
 
     /**
@@ -338,7 +341,8 @@ final class FailoverCall extends PooledCall {
             return false;
         }
         List<OriginServer> all = selectServers();
-        // Count from the start of the outage, so that requests fail fast if it lasts long.
+        // Measure the timeout from the start of the outage, so that requests fail fast during a
+        // long outage.
         long downSinceNanos =
                 all.stream()
                         .mapToLong(each -> each.isDown() ? each.downSinceNanos() : createdNanos)
@@ -358,7 +362,8 @@ final class FailoverCall extends PooledCall {
      * Returns whether a failure is typical of a restart, and the request can safely be sent again.
      */
     private boolean suggestsRestart(FailedAttempt failedAttempt) {
-        // A connection that timed out has already had all the time that the route allows.
+        // Do not wait after a connect timeout, because the route's time limit has already been used
+        // up.
         boolean isRefused =
                 failedAttempt.kind() == Kind.UNREACHABLE
                         && nanoTime() - startNanos < group.connectTimeout().toNanos() / 2;
@@ -367,7 +372,7 @@ final class FailoverCall extends PooledCall {
                 failedAttempt.kind() == Kind.CLOSED
                         && !failedAttempt.responseStarted()
                         && (!failedAttempt.requestSent() || transfer.mayRepeatNow());
-        // A call that has waited before must not fail because a server recovered during its
+        // If the call has already waited, keep retrying even if a server recovered during this
         // attempt.
         return (isRefused || isDropped)
                 && (context.origins().isFailing(group) || (isRefused && restartWait != null));

@@ -159,9 +159,8 @@ public final class OriginPool implements OriginClient, AutoCloseable {
     }
 
     /**
-     * Gives {@code sink} each site's name and the totals for the origin requests that were sent for
-     * that site since this method was last called. Each request is reported exactly once, even if
-     * several threads call this method.
+     * Passes each site's name and origin request totals to {@code sink}, and resets the totals.
+     * Each request is reported exactly once, even if several threads call this method.
      */
     public void drainWork(BiConsumer<String, OriginWork> sink) {
         for (String site : List.copyOf(calls.work().keySet())) {

@@ -37,7 +37,8 @@ final class RestartWaits {
             Runnable retry) {
         Budget.Account account;
         synchronized (budget) {
-            // A wait notices at its next check that its account has been revoked.
+            // No callback is needed, because each wait polls whether its budget account has been
+            // revoked.
             account = budget.open(client, () -> {});
             if (!account.charge(1)) {
                 account.close();
@@ -47,7 +48,7 @@ final class RestartWaits {
         return new Wait(loop, account, servers, deadlineNanos, retry);
     }
 
-    /** The pause between two attempts of one call. */
+    /** One call's wait between two connection attempts. */
     final class Wait {
         private final Budget.Account account;
         private final Future<?> timer;
@@ -84,8 +85,8 @@ final class RestartWaits {
         }
 
         /**
-         * Returns whether this wait was cut short to make room for another, in which case its call
-         * must not wait again.
+         * Returns whether this wait was ended early because too many calls were waiting. If so, the
+         * call must not wait again.
          */
         boolean isLast() {
             return isLast;

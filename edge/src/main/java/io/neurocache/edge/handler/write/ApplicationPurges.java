@@ -45,8 +45,8 @@ public final class ApplicationPurges {
     private final LongSupplier nanoTime;
 
     /**
-     * Limits the purges that need no permission, so that strangers who arrive through a local TCP
-     * proxy cannot fill the cluster's log. Guarded by {@code this}.
+     * The rate limiter for loopback purges, which are allowed without {@code purge-from}. It keeps
+     * remote clients behind a local TCP proxy from flooding the Raft log. Guarded by {@code this}.
      */
     private final Pace localPurges;
 
@@ -65,9 +65,7 @@ public final class ApplicationPurges {
         this.localPurges = new Pace(LOCAL_BURST, Duration.ofSeconds(1), nanoTime.getAsLong());
     }
 
-    /**
-     * Purges what a request asks for and sends the response. A status of 200 confirms the purge.
-     */
+    /** Performs the requested purge and sends the response. A status of 200 confirms the purge. */
     public void purge(Exchange exchange, Routes routes) {
         RequestHead request = exchange.request();
         InetAddress client = exchange.visitor().address();
@@ -118,7 +116,10 @@ public final class ApplicationPurges {
                 && isFromKnownAddress(exchange, request);
     }
 
-    /** Distinguishes a refresh from a reload in a browser or in fetch(), which both add Pragma. */
+    /**
+     * Returns whether a request is an application's refresh request. Reloads from a browser or
+     * fetch() look similar, but include a Pragma header.
+     */
     private static boolean isRefresh(RequestHead request) {
         return TABLE.hasValue(request, Role.REFRESH) && !request.fields().contains("Pragma");
     }
@@ -127,8 +128,8 @@ public final class ApplicationPurges {
      * Handles a request for which {@link #isPurgeByGet} returned true.
      *
      * @param serve sends the page if the request is a refresh. It runs on the exchange's event loop
-     *     after the purge, even if the purge has failed. The sender may be a health check or a
-     *     renderer that needs the page more than a confirmation.
+     *     after the purge, even if the purge fails, because the client may be a health check or a
+     *     renderer that only wants the page.
      */
     public void purgeByGet(Exchange exchange, Routes routes, Runnable serve) {
         RequestHead request = exchange.request();
@@ -165,8 +166,8 @@ public final class ApplicationPurges {
     }
 
     /**
-     * Returns whether a request has a body. Some libraries send an empty chunked body without a
-     * type.
+     * Returns whether a request has a body. A chunked request without a Content-Type does not
+     * count, because some libraries send empty bodies that way.
      */
     private static boolean hasBody(Exchange exchange) {
         long length = exchange.requestBodyLength();
@@ -174,8 +175,9 @@ public final class ApplicationPurges {
     }
 
     /**
-     * Returns whether an address is private or belongs to an origin. Other addresses are not
-     * reported, so that a stranger cannot make the node advise its operator to trust them.
+     * Returns whether an address is private or belongs to an origin. Refused purges are reported
+     * only for these addresses, so that an attacker cannot get the node to recommend adding the
+     * attacker's address to {@code purge-from}.
      */
     private static boolean mayBeApplication(InetAddress client, Routes routes) {
         return client.isLoopbackAddress()

@@ -21,7 +21,10 @@ final class PatternWords {
     /** The fixed cost that is charged for each expanded string, in addition to its length. */
     private static final int OVERHEAD_CHARS = 16;
 
-    /** Matches the idioms for a tag boundary that use a repetition or a character class. */
+    /**
+     * Matches the repetitions and character classes that applications commonly use to mark a tag
+     * boundary.
+     */
     private static final Pattern BOUNDARY =
             Pattern.compile("\\(,\\.[+*]\\)\\?|\\\\s[*+]|\\[(?:[,; ]|\\\\s){1,4}]");
 

@@ -82,9 +82,10 @@ public final class PurgeMethod {
     }
 
     /**
-     * Returns the purge that a request asks for.
+     * Translates a request into a purge.
      *
-     * @throws PurgeRefusedException if the request fits no dialect or reaches beyond the scope
+     * @throws PurgeRefusedException if the request's format is not supported, or if it targets
+     *     hosts that the client may not purge
      */
     static PurgeBody purge(RequestHead request, PurgeScope scope) throws PurgeRefusedException {
         Role requestLine = TABLE.ofRequestLine(request);
@@ -137,8 +138,8 @@ public final class PurgeMethod {
     }
 
     /**
-     * Returns whether the request's path stands for the whole site. A path of "/" does so unless
-     * the request clearly names a site's home page.
+     * Returns whether the request's path refers to the whole site. The path "/" is interpreted that
+     * way unless the request clearly targets a site's home page.
      */
     private boolean meansWholeSite() {
         boolean mayMeanMore =
@@ -148,7 +149,10 @@ public final class PurgeMethod {
         return requestLine == Role.EVERYTHING || (mayMeanMore && request.target().equals("/"));
     }
 
-    /** Returns the request's target without the parts that a dialect puts before the page's URL. */
+    /**
+     * Returns the path and query of the page to purge, without any client-specific prefix such as
+     * /purge.
+     */
     private String pageTarget() {
         String target = request.target();
         if (requestLine == Role.LOCATION) {
@@ -168,7 +172,8 @@ public final class PurgeMethod {
         }
         String mode = Tokens.lower(pattern(Role.MODE));
         return switch (mode) {
-            // A ban matches anywhere in a URL, but a final wildcard shows that a prefix is meant.
+            // A BAN pattern normally matches anywhere in a URL, but a trailing wildcard indicates a
+            // prefix.
             case "", "default", "exact" ->
                     requestLine == Role.URL_PATTERN && !target.endsWith("*")
                             ? UrlSelection.EVERYTHING
@@ -209,7 +214,7 @@ public final class PurgeMethod {
                 : new PurgeBody(Purge.Target.TAGS, List.copyOf(tags), isSoft());
     }
 
-    /** Splits a list in each of the ways that a response header could have been split. */
+    /** Splits a tag list using every separator convention that is accepted in response headers. */
     private static List<String> tagsOfList(String list) {
         return Stream.concat(
                         CacheTag.split(list).stream(), Stream.of(list.split(",")).map(Tokens::trim))

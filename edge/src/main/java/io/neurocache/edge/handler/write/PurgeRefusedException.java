@@ -16,7 +16,7 @@ final class PurgeRefusedException extends Exception {
         this.hint = hint;
     }
 
-    /** Returns the refusal for a request that fits no known dialect. */
+    /** Returns the exception for a purge request in an unsupported format. */
     static PurgeRefusedException unsupported(String message) {
         return new PurgeRefusedException(
                 501,

@@ -65,7 +65,8 @@ final class PurgeScope {
      * Returns whether the client may purge at least one of the hosts that the request is sent to.
      */
     boolean isPermitted() {
-        // Look for the address first, so that a stranger cannot make the node match every host.
+        // Check the client's address first, so that an unauthorized client cannot trigger a route
+        // lookup for every host.
         return permits(host)
                 || (isSentToNode()
                         && routes.all().stream().anyMatch(each -> listsClient(each.route()))
@@ -73,9 +74,9 @@ final class PurgeScope {
     }
 
     /**
-     * Returns whether an application on this machine is purging a single URL of a site on
-     * localhost, which needs no setting. A TCP proxy on this machine makes strangers look local
-     * too, but such a request cannot remove a page that is cached under a public host name.
+     * Returns whether a local application is purging a single URL on localhost, which is allowed
+     * without {@code purge-from}. Remote clients behind a local TCP proxy also pass this check, but
+     * they cannot purge pages that are cached under a public host name.
      */
     boolean isOneLocalPage() {
         Route route = routes.match(host, path, request);
@@ -117,7 +118,10 @@ final class PurgeScope {
                         && MACHINE.matcher(host).matches());
     }
 
-    /** Returns whether the request is in a dialect whose Host header is always the site's own. */
+    /**
+     * Returns whether the request comes from a known purge client that always sends the site's real
+     * host name in the Host header.
+     */
     boolean isFromClientThatNamesItsSite() {
         return TABLE.hasValue(request, Role.EXACT)
                 || request.fields().findName(field -> TABLE.ofHeader(field.name()) == Role.MODE)
@@ -166,7 +170,8 @@ final class PurgeScope {
                 throw notListed(each);
             }
         }
-        // Without anchors, which appear as commas here, example.com also matches www.example.com.
+        // PatternWords turns anchors into commas. An unanchored example.com also matches
+        // www.example.com.
         Stream<String> others =
                 permittedHosts().stream()
                         .filter(each -> words.stream().anyMatch(("," + each + ",")::contains));

@@ -31,7 +31,7 @@ public final class GlobParts {
 
     /** A wildcard or a literal character, with the sequences of elements that it can match. */
     record Piece(Kind kind, List<List<GlobElement>> alternatives) {
-        /** Matches zero or more whole segments. The last slash does not belong to the part. */
+        /** Matches zero or more whole segments. The captured text excludes the trailing slash. */
         static final Piece SEGMENTS =
                 new Piece(
                         Kind.DOUBLE_STAR,
@@ -61,7 +61,7 @@ public final class GlobParts {
     }
 
     /**
-     * Prepares a path pattern for finding parts.
+     * Compiles a path pattern so that the text matched by its wildcards can be extracted.
      *
      * @throws IllegalArgumentException if the pattern starts with a brace, or matches whole
      *     segments inside braces

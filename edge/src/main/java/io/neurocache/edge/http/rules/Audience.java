@@ -182,9 +182,9 @@ public record Audience(
     }
 
     /**
-     * Returns whether a response comes from Next.js, whose lifetimes say nothing about who may see
-     * a page. This cannot be left to its preset, which applies only once the application has been
-     * recognized.
+     * Returns whether a response comes from Next.js, which specifies a lifetime even for pages that
+     * require a login. The Next.js preset is not enough to protect those pages, because it applies
+     * only after the application has been recognized.
      */
     private static boolean isFromNextJs(Fields response) {
         return response.contains("X-Nextjs-Cache")

@@ -19,13 +19,14 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The methods, paths and headers that applications use to purge a cache. No standard defines them,
- * so they are read from {@code purge-dialects.txt}, a table of complete requests in which every
- * line is labeled with its {@link Role}.
+ * Describes the <i>dialects</i> of purge requests: the methods, paths and headers that different
+ * applications use to purge a cache. There is no standard for these requests, so they are defined
+ * in the resource {@code purge-dialects.txt}. That file contains example requests in which the
+ * request line and each header are labeled with a {@link Role}.
  *
- * <p>A name must have the same role throughout the table. A request may therefore combine the
- * method of one row with the headers of another, which matters because many applications let their
- * operator choose both.
+ * <p>A method or header has the same role in every example. A request may therefore combine the
+ * method from one example with the headers from another, which is necessary because many
+ * applications make both configurable.
  *
  * <p>This class is immutable.
  */
@@ -38,41 +39,63 @@ public final class PurgeDialects {
     private final List<Marker> paths = new ArrayList<>();
     private final List<Marker> values = new ArrayList<>();
 
-    /** What a request line or a header says about the pages to purge. */
+    /** The meaning of a request line or header in a purge request. */
     public enum Role {
-        /** The request's URL is the page to purge, unless it contains a wildcard. */
+        /**
+         * The request URL identifies the page to purge, or several pages if it contains a wildcard.
+         */
         URL,
-        /** The header's value identifies a client that never uses wildcards. */
+        /**
+         * The header value identifies a client, such as MediaWiki, whose URLs are always literal
+         * and never contain wildcards.
+         */
         EXACT,
         /** The URL or header is a regular expression that may match anywhere in a page's URL. */
         URL_PATTERN,
         /** The header is a regular expression for host names. */
         HOST_PATTERN,
-        /** The header is a list of tags, or the method requires such a header. */
+        /**
+         * The header lists the tags to purge. On a request line, this role means that the request
+         * must include such a header.
+         */
         TAGS,
         /** The header is a list of tags whose pages should only be marked as stale. */
         SOFT_TAGS,
         /** The header is either a list of tags or a regular expression for tags. */
         TAG_PATTERN,
-        /** The header, or the first segment of the path, asks to purge the whole site. */
+        /** The header or the first path segment requests a purge of the whole site. */
         EVERYTHING,
-        /** The first segment of the path marks a purge, and the rest is the page's URL. */
+        /**
+         * The path consists of a fixed prefix followed by the path to purge, as in {@code
+         * /purge/blog/post}.
+         */
         LOCATION,
-        /** The path is the page's URL in the form that Zope uses for virtual hosting. */
+        /** The path contains the URL to purge in Zope's {@code /VirtualHostBase/} format. */
         VIRTUAL_HOST,
-        /** The header says how to read the request: default, exact, regex or tags. */
+        /**
+         * The header selects the type of purge: {@code default}, {@code exact}, {@code regex} or
+         * {@code tags}.
+         */
         MODE,
-        /** The method or header asks to mark pages as stale instead of removing them. */
+        /**
+         * The method or header requests a soft purge, which marks pages as stale instead of
+         * removing them.
+         */
         SOFT,
-        /** The header's value turns a GET into a request to replace the cached page. */
+        /** The header value marks a GET as a request to purge the page and fetch it again. */
         REFRESH,
-        /** The line can at most narrow the purge, so it is safe to ignore. */
+        /**
+         * The request line or header is ignored. This is safe because honoring it could only reduce
+         * the number of purged pages.
+         */
         IGNORED
     }
 
     /**
-     * A pair that identifies a dialect: either a method and the first segment of a path, or a
-     * header name and the start of its value.
+     * Assigns a role to the requests that have a particular path prefix or header value.
+     *
+     * @param name a method or a header name
+     * @param start the path prefix for a method, or the value prefix for a header
      */
     private record Marker(String name, String start, Role role) {
         boolean matches(@Nullable String text) {
@@ -98,7 +121,8 @@ public final class PurgeDialects {
                 }
             }
         }
-        // Hand-written configurations often use the response's header in the purge request too.
+        // Accept the tag headers of responses in purge requests too, because custom cache
+        // configurations often use the same header for both.
         tagHeaders.forEach(name -> headers.putIfAbsent(name, Role.TAG_PATTERN));
     }
 
@@ -152,7 +176,8 @@ public final class PurgeDialects {
     }
 
     /**
-     * Returns the role that a request header has regardless of its value, or null if it has none.
+     * Returns the role of a request header, or null if the header is unknown or its role depends on
+     * its value.
      */
     public @Nullable Role ofHeader(String name) {
         return headers.get(name);

@@ -139,9 +139,9 @@ public record StorePolicy(
          */
         FIXED_TTL,
         /**
-         * Works like {@link #AS_STATED}, but the default lifetime does not apply to JSON or plain
-         * text. It is used if the operator has not chosen that lifetime, because such responses
-         * often contain live data, such as a token or the result of a health check.
+         * Works like {@link #AS_STATED}, except that the default lifetime does not apply to JSON or
+         * plain text, which often contain live data such as tokens or health check results. This
+         * mode is used when the default lifetime comes from an automatically selected preset.
          */
         DEFAULT_FOR_PAGES,
         /** Responses are never cached. */

@@ -71,7 +71,7 @@ public final class SurrogateControl {
             return List.of(
                     "max-age=" + extended.group(1), "stale-while-revalidate=" + extended.group(2));
         }
-        // Any node of a cluster may be far from the origin, so every node counts as remote.
+        // Treat every node as a remote cache, because any node may be far from the origin.
         return List.of(directive.equals("no-store-remote") ? "no-store" : directive);
     }
 }

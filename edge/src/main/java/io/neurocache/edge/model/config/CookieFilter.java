@@ -32,7 +32,7 @@ public record CookieFilter(List<Glob> names, boolean isSorted) {
             return request;
         }
         if (names.isEmpty()) {
-            // Several presets pass no cookies, so their hits should not pay for parsing them.
+            // Skip parsing if no cookies are allowed, which is the case for several presets.
             return request.toBuilder().remove(COOKIE).build();
         }
         List<String> kept = new ArrayList<>(Tokens.cookies(request));

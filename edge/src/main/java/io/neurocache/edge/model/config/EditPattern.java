@@ -12,9 +12,9 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One entry of {@code purge-after}, which describes a request and response that together show that
- * an editor has changed the site. A client can forge everything in its request, so every entry must
- * also describe the response.
+ * An entry in {@code purge-after}, which recognizes an edit to the site by its request and
+ * response. Every entry must include a condition on the response, because a client can forge
+ * anything in the request.
  *
  * <p>Instances are immutable and thread-safe.
  */
@@ -94,8 +94,8 @@ public final class EditPattern {
         if (!statuses.contains(response.status()) || !matchesRequest(request)) {
             return false;
         }
-        // A form has the syntax of a query. Its match must be certain, so that a client cannot
-        // repeat a field to show one value to the edge and another value to the origin.
+        // Parse the form as a query string. Require an unambiguous match, so that a client cannot
+        // repeat a field to make the edge and the origin see different values.
         return allows(formFields, request.withTarget("/?" + form), Match.CERTAIN)
                 && hasAllHeaders(request.withFields(response.fields()))
                 && (exceptions == null || !exceptions.matchesAnyPart(request, response));
@@ -110,7 +110,10 @@ public final class EditPattern {
                 .allMatch(patterns -> matchesAny(patterns, message, Match.LITERAL));
     }
 
-    /** Returns whether a request may be an edit, depending on its form and its response. */
+    /**
+     * Returns whether a request meets this entry's conditions, ignoring those on the form and the
+     * response.
+     */
     public boolean matchesRequest(RequestHead request) {
         if (methods.isEmpty() ? request.isSafe() : !methods.contains(request.method())) {
             return false;

@@ -121,7 +121,7 @@ public record NamedPattern(Place place, Glob name, @Nullable Glob value)
                 && isWordSearch(value.pattern())
                 && line.indexOf('%') < 0
                 && !value.matchesLoosely(line)) {
-            // No part of the line can contain the word either, so there is no need to split it.
+            // If the whole header line does not contain the word, there is no need to split it.
             return WITH_OTHER_VALUE;
         }
         int found = findValue(field.equalsIgnoreCase(name.pattern()), line);

@@ -39,8 +39,8 @@ public record OriginGroup(
     }
 
     /**
-     * Returns a group for a server that is not one of a site's origins, and so is sent none of the
-     * site's credentials.
+     * Returns a group for an external server that is not one of a site's origins. The site's
+     * credentials are not sent to that server.
      */
     public static OriginGroup ofService(
             OriginAddress address,

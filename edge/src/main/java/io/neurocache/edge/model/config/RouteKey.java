@@ -202,7 +202,10 @@ public final class RouteKey<T> {
                     .byDefault(List.of())
                     .opensUnless(_ -> false);
 
-    /** The requests and responses that show an edit, after which the whole site is purged. */
+    /**
+     * The patterns that identify an edit by its request and response. A match purges the whole
+     * site.
+     */
     public static final RouteKey<List<EditPattern>> PURGE_AFTER =
             of("purge-after", EditPattern::read)
                     .byDefault(List.of())

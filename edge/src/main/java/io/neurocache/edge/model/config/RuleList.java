@@ -40,7 +40,10 @@ final class RuleList {
     /** The maximum number of tree nodes per rule. Ordinary traffic needs only one or two. */
     private static final int MAX_NODES_PER_RULE = 16;
 
-    /** The rule for a path whose parts cannot be used safely in its route's rewrite or redirect. */
+    /**
+     * The rule that rejects a request whose path cannot be safely substituted into a rewrite or
+     * redirect target.
+     */
     private static final Rule UNSAFE_PATH =
             new Rule(Glob.of("**"), Conditions.NONE, Rule.Source.NONE)
                     .with(RouteKey.RESPOND, FixedResponse.parse("400 This path is not valid."));

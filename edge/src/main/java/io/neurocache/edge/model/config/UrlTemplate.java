@@ -157,7 +157,10 @@ public final class UrlTemplate {
                 .collect(Collectors.joining("", url, ""));
     }
 
-    /** Returns a parameter's name without the differences that servers such as PHP ignore. */
+    /**
+     * Returns a parameter's name in normalized form, so that names that servers such as PHP treat
+     * as equivalent compare equal.
+     */
     private static String looseName(String parameter) {
         String name = Tokens.lower(UrlPath.decoded(KeyNormalizer.name(parameter)));
         int end = Tokens.indexOf(name, '\0', 0, name.length());

@@ -67,7 +67,7 @@ public final class Applications implements AutoCloseable {
     private Recognitions known = Recognitions.NONE;
     private volatile Consumer<String> console = _ -> {};
 
-    /** The recognized presets that have been logged, by the name of their site. */
+    /** The last preset that was logged for each site, keyed by site name. */
     private Map<String, Preset> announced = Map.of();
 
     /** A task for the recognizer's thread. */

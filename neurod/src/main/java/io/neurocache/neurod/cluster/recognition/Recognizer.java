@@ -53,7 +53,7 @@ public final class Recognizer implements OriginSample.Selector {
     private final Runnable requestStep;
     private final BlockingQueue<Hint> hints = new ArrayBlockingQueue<>(MAX_HINTS);
 
-    /** The sites whose application is to be recognized, by their hosts. */
+    /** The sites for which recognition is enabled, keyed by their hosts. */
     private volatile Map<List<String>, Watched> sites = Map.of();
 
     /** Sends the recognizer's own requests. */
@@ -139,7 +139,7 @@ public final class Recognizer implements OriginSample.Selector {
             return null;
         }
         watched.hintsLeft.decrementAndGet();
-        // A step has to restore the allowance even if the response never completes.
+        // Request a step now, so that hintsLeft is reset even if the response never completes.
         requestStep.run();
         // If the queue is full, the hint is dropped, and a later response takes its place.
         return sample -> {
@@ -215,7 +215,8 @@ public final class Recognizer implements OriginSample.Selector {
         }
         Optional<Preset> preset = found.size() == 1 ? found.iterator().next() : Optional.empty();
         boolean isChanged = !preset.equals(Preset.of(site.rules()));
-        // Look twice before dropping a preset, because a deployment may briefly show another page.
+        // Require two checks before dropping a preset, because a deployment may briefly show a
+        // different page.
         boolean isUnconfirmed = isChanged && preset.isEmpty() && !watched.wasMissing;
         watched.wasMissing = isUnconfirmed;
         watched.needsCheck = isUnconfirmed;
@@ -224,7 +225,7 @@ public final class Recognizer implements OriginSample.Selector {
                 store.put(site, preset);
             } catch (IOException e) {
                 LOG.info(
-                        "cannot record the application of {} yet: {}",
+                        "cannot save the preset for {}, will retry: {}",
                         site.hosts().getFirst(),
                         e.getMessage());
                 watched.needsCheck = true;
@@ -239,7 +240,8 @@ public final class Recognizer implements OriginSample.Selector {
     private Set<Optional<Preset>> applications(Site site) throws InterruptedException {
         Set<Optional<Preset>> found = new HashSet<>();
         for (String host : site.hosts().stream().limit(MAX_HOSTS).toList()) {
-            // The other hosts count only if they have a page, because they may be mere aliases.
+            // Ignore additional hosts unless they return 200, because they may only redirect to the
+            // first host.
             homePage(site, host)
                     .filter(page ->
                             found.isEmpty()

@@ -25,9 +25,14 @@ final class RecognizedRules {
 
     private RecognizedRules() {}
 
-    /** Returns the safe parts of a preset's rules, for a site with the given rules of its own. */
+    /**
+     * Returns the safe parts of a preset's rules.
+     *
+     * @param own the rules that the operator has configured for the site
+     */
     static List<Rule> of(List<Rule> preset, List<Rule> own) {
-        // A bypass for all cookies would defeat the operator's own treatment of cookies.
+        // If the operator has configured cookie handling, omit any preset rule that bypasses the
+        // cache for all cookies, because it would override those settings.
         boolean handlesCookies =
                 setsAny(own, RouteKey.PASS_COOKIES, RouteKey.KEY_COOKIES, RouteKey.SHARING);
         return preset.stream()
@@ -41,17 +46,18 @@ final class RecognizedRules {
         return switch (key.name()) {
             // Caching is on by default, so "on" only makes an exception to the preset's own "off".
             case "cache" -> true;
-            // A purge never causes more to be shared.
+            // Purging cannot expose a private response.
             case "purge-after", "purge-on-build" -> true;
-            // A header in the key no longer counts as a credential, so it must not be one.
+            // Headers in the cache key are not treated as credentials, so reject any header that is
+            // a credential.
             case "key-headers" ->
                     rule.get(RouteKey.KEY_HEADERS, List.of()).stream()
                             .noneMatch(RecognizedRules::isCredential);
             case "sharing" -> rule.isRestriction(key);
             // A shorter lifetime does not change who may receive a response.
             case "max-ttl" -> true;
-            // A default lifetime applies only to guests. However, it would extend the operator's
-            // exceptions for cookies and private responses to pages that they were not meant for.
+            // A default lifetime applies only to anonymous requests. However, combined with the
+            // operator's set-cookie or ignore-cache-control, it could make private pages cacheable.
             case "default-ttl" -> !setsAny(own, RouteKey.SET_COOKIE, RouteKey.IGNORE_CACHE_CONTROL);
             case "ignore-cache-control" ->
                     List.of(StorePolicy.Directive.ZERO_MAX_AGE)

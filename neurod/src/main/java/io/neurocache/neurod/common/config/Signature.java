@@ -54,8 +54,8 @@ record Signature(Map<String, Pattern> headers, @Nullable Pattern tag, @Nullable 
     }
 
     /**
-     * Returns the opening tags at the start of an HTML page, up to the first thing that does not
-     * belong in its head. The rest is ignored, because visitors may have written parts of it.
+     * Returns the opening tags in an HTML page's head, stopping at the first content that is not
+     * valid there. The rest of the page is ignored, because it may contain user-generated content.
      */
     static List<String> headTags(String page) {
         return HEAD_ITEM

@@ -19,38 +19,38 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Watches for errors after a configuration change, so that the node can offer to undo the change.
- * It does not matter whether the change came from the dashboard, from neuroctl or from an edited
+ * Detects an increase in errors after a configuration change, so that the node can offer to roll
+ * the change back. This applies to changes made in the dashboard, with neuroctl or by editing the
  * file.
  *
- * <p>For an hour after a change, each sampled request to a changed site is compared with the
- * earlier requests for the same URL. The whole site is watched, because a form on a changed page
- * may be submitted to another path. URLs that were not requested before are ignored, which keeps
- * scanners from raising an alarm.
+ * <p>For an hour after a change, this class compares the error rate of each sampled URL with its
+ * error rate before the change. It monitors the whole affected site, because a form on a changed
+ * page may be submitted to a different path. URLs that were not requested before the change are
+ * ignored, so that vulnerability scanners do not cause false alarms.
  *
- * <p>This class is thread-safe. Its methods read the whole sample and must not be called on an
- * event loop.
+ * <p>This class is thread-safe. Its methods scan all sampled requests, so they must not be called
+ * on an event loop.
  */
 public final class ChangeWatch {
-    /**
-     * The prefix of the version names, such as {@code before-1a2b3c4d}, that identify earlier
-     * configurations.
-     */
+    /** The prefix for the names of previous configurations, as in {@code before-1a2b3c4d}. */
     public static final String NAME_PREFIX = "before-";
 
     private static final Duration WATCH_TIME = Duration.ofHours(1);
     private static final int MAX_CHANGES = 8;
     private static final int MAX_SAMPLE = 4_096;
 
-    /** The number of sampled requests that must have failed before errors are reported. */
+    /** The minimum number of failed requests in the sample for a regression to be reported. */
     private static final int MIN_ERRORS = 5;
 
-    /** The amount by which the share of failed requests must have risen. */
+    /**
+     * The minimum increase in the error rate for a regression to be reported, where 0.3 means 30
+     * percentage points.
+     */
     private static final double MIN_RISE = 0.3;
 
     /**
-     * The number of clients that a rate limit must reject before it is assumed to hit ordinary
-     * visitors.
+     * The number of distinct clients that a rate limit must reject before its 429 responses count
+     * as errors. A limit that rejects fewer clients is assumed to be working as intended.
      */
     private static final int MIN_LIMITED_CLIENTS = 3;
 
@@ -64,15 +64,17 @@ public final class ChangeWatch {
     private Map<String, List<String>> rules = Map.of();
 
     /**
-     * A rise in a site's errors.
+     * An increase in a site's error rate after a configuration change.
      *
-     * @param version the name of the last configuration under which the requests worked. Nodes that
-     *     had the same text use the same name.
-     * @param failed the sampled requests that have failed since the last change, of which there is
-     *     at least one
+     * @param version the name of the last configuration under which the requests succeeded. The
+     *     name is derived from the configuration's text, so it is the same on all nodes.
+     * @param failed a nonempty list of the sampled requests that have failed since the last change
      */
     public record Regression(String site, String version, List<SampledRequest> failed) {
-        /** Returns whether a request is one of the failures, or failed in the same way. */
+        /**
+         * Returns whether a request has the same URL and status as one of the failed requests, and
+         * was served under the same configuration.
+         */
         public boolean includes(SampledRequest request) {
             return failed.stream()
                     .anyMatch(each ->
@@ -83,10 +85,10 @@ public final class ChangeWatch {
     }
 
     /**
-     * A replaced configuration.
+     * A previous configuration and the error rates that were observed while it was active.
      *
      * @param rules the descriptions of each site's rules
-     * @param errorShares the share of failed requests under this configuration, by method and URL
+     * @param errorShares the fraction of requests that failed, keyed by method and URL
      */
     private record Earlier(
             String text,
@@ -98,7 +100,7 @@ public final class ChangeWatch {
         }
     }
 
-    /** The ways to find the earlier requests with which a request is compared, best first. */
+    /** The strategies for choosing a request's baseline error rate, in order of preference. */
     private enum Baseline {
         SAME_METHOD,
         /**
@@ -120,11 +122,11 @@ public final class ChangeWatch {
         }
     }
 
-    /** A request, and the share of comparable requests that failed before the change. */
+    /** A sampled request and the error rate of comparable requests before the change. */
     private record Compared(SampledRequest request, double earlierShare) {}
 
     /**
-     * Creates a watch that knows no configuration yet.
+     * Creates an instance. The first call to {@link #activated} supplies the initial configuration.
      *
      * @param nanoTime a monotonic clock, in nanoseconds
      */
@@ -133,7 +135,10 @@ public final class ChangeWatch {
         this.nanoTime = nanoTime;
     }
 
-    /** Records that a configuration is active. It counts as a change only if its text is new. */
+    /**
+     * Records that a configuration has been activated. Reloading a configuration with identical
+     * text does not count as a change.
+     */
     public synchronized void activated(Origins next) {
         if (!text.isEmpty() && !next.text().equals(text)) {
             Map<String, Double> shares =
@@ -164,7 +169,8 @@ public final class ChangeWatch {
     }
 
     /**
-     * Returns the text of the configuration that a {@link Regression} names, if it is still known.
+     * Returns the text of the configuration with the given {@linkplain Regression#version version
+     * name}, or empty if it is no longer retained.
      */
     public synchronized Optional<String> textOf(String version) {
         return earlier.stream()
@@ -179,7 +185,8 @@ public final class ChangeWatch {
     }
 
     /**
-     * Returns a regression for each site whose errors have risen since a change in the last hour.
+     * Returns a regression for each site whose configuration changed within the last hour and whose
+     * error rate has increased since then.
      */
     public synchronized List<Regression> regressions() {
         long now = nanoTime.getAsLong();
@@ -219,9 +226,9 @@ public final class ChangeWatch {
     }
 
     /**
-     * Removes the requests that an access rule has rejected, because that is what the rule is for.
-     * The edge's own 5xx responses are kept, because they are the result of a wrong origin address
-     * or timeout.
+     * Filters out the requests that an access rule rejected, because those rejections are
+     * intentional. The 5xx responses that the edge generates are kept, because they may indicate a
+     * misconfigured origin address or timeout.
      */
     private static List<SampledRequest> withoutIntendedRejections(List<SampledRequest> requests) {
         long limitedClients =
@@ -238,9 +245,9 @@ public final class ChangeWatch {
     }
 
     /**
-     * Returns the failed requests for the URLs whose errors have risen. Requests are also judged by
-     * directory and by method alone, because the errors may be spread over many rarely requested
-     * URLs.
+     * Returns the failed requests for the URLs whose error rate has increased. Error rates are also
+     * computed per directory and per method, because the errors may be spread over many rarely
+     * requested URLs.
      */
     private static List<SampledRequest> newFailures(
             List<SampledRequest> requests, Earlier before, Baseline baseline) {

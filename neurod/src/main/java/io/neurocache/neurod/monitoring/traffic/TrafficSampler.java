@@ -207,9 +207,9 @@ public final class TrafficSampler implements ResponseListener {
     }
 
     /**
-     * Gives {@code sink} each site's name and the totals for its requests that have ended since
-     * this method was last called. Call this method before each {@link #advance} so that no request
-     * is missed.
+     * Passes each site's name to {@code sink}, along with the totals for the requests that have
+     * completed since the previous call. Call this method before each {@link #advance} so that no
+     * request is missed.
      */
     public synchronized void drain(BiConsumer<String, SiteCounts> sink) {
         for (Minute minute : List.of(previous, current)) {
@@ -221,7 +221,10 @@ public final class TrafficSampler implements ResponseListener {
         }
     }
 
-    /** Marks the requests that end from now on as served under a new configuration. */
+    /**
+     * Records a configuration change. Requests that complete after this call are attributed to the
+     * new configuration.
+     */
     void startGeneration() {
         generation.incrementAndGet();
     }

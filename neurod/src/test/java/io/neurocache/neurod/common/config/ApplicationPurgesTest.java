@@ -26,7 +26,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvFileSource;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Checks which responses and deployments purge a site, and what visitors can do with that. */
+/**
+ * Tests which responses and deployments purge a site, and that visitors cannot abuse these purges.
+ */
 class ApplicationPurgesTest {
     private static final String INVALIDATES_POSTS = "Cache-Group-Invalidation: \"posts\"";
     private static final String WATCHED = "purge-on-build: { body: 'build-\\w+' }";

@@ -79,7 +79,10 @@ public final class EventBus implements EventLog {
     private volatile boolean isStopping;
     private volatile boolean isClosed;
 
-    /** The maximum wait that the last tick asked for. Only the event bus thread uses this field. */
+    /**
+     * The maximum delay until the next tick, as returned by the ticker. Only the event bus thread
+     * uses this field.
+     */
     private long waitNanos = TICK_NANOS;
 
     /**
@@ -124,7 +127,10 @@ public final class EventBus implements EventLog {
         }
     }
 
-    /** Ends the thread's current wait. If the queue is full, the thread is not waiting anyway. */
+    /**
+     * Wakes up the event bus thread. No wakeup is needed if the queue is full, because the thread
+     * is then busy.
+     */
     private void wake() {
         var _ = queue.offer(() -> {});
     }
