@@ -91,6 +91,24 @@ class ProxyKeyHeadersTest {
     }
 
     @Test
+    void onePurgeRemovesTheCopiesForAllCountries() throws IOException {
+
+        for (String country : List.of("DE", "US", "DE", "US")) {
+            edge.get("/a", COUNTRY, country);
+        }
+        assertThat(origin.requests()).hasSize(2);
+
+        assertThat(
+                        edge.send("POST", "/purge", "{\"keys\":[\"http://127.0.0.1:8080/a\"]}")
+                                .statusCode())
+                .isEqualTo(200);
+
+        edge.get("/a", COUNTRY, "DE");
+        edge.get("/a", COUNTRY, "US");
+        assertThat(origin.requests()).hasSize(4);
+    }
+
+    @Test
     void otherClientsCanNeitherReadNorFillTheCopyOfACountry() throws IOException {
         edge.get("/a", COUNTRY, "DE");
         edge.edge().activate(routes("192.0.2.1", COUNTRY));

@@ -232,4 +232,19 @@ class RedirectingCallTest {
                     .isEqualTo(FileOrigin.bytes(version, 0, 100));
         }
     }
+
+    @Test
+    void aRouteCanCacheAFileWhoseRedirectForbidsIt() throws IOException {
+        registryFields = "Cache-Control: no-store\r\n";
+        try (VirtualEdge edge =
+                start(rule ->
+                        rule.with(RouteKey.TTL, Duration.ofDays(1))
+                                .with(
+                                        RouteKey.IGNORE_CACHE_CONTROL,
+                                        List.of(StorePolicy.Directive.NO_STORE)))) {
+            edge.get("/a");
+            edge.get("/a");
+            assertThat(store.requests()).hasSize(1);
+        }
+    }
 }

@@ -3,6 +3,7 @@ package io.neurocache.neurod.common.config;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.neurocache.edge.model.coherence.Cluster;
+import io.neurocache.edge.model.coherence.Purge;
 import io.neurocache.edge.model.config.Routes;
 import io.neurocache.edge.testing.Call;
 import io.neurocache.edge.testing.FakeCluster;
@@ -180,6 +181,37 @@ class ApplicationPurgesTest {
         home = () -> page(html.replace("ID", "x-1"));
         rig.pass(Duration.ofSeconds(7));
         assertThat(post()).isEqualTo("new");
+    }
+
+    @Test
+    void anAnnouncedPurgeWritesNeitherLongUrlsNorCookiesToTheLog() throws Exception {
+        start("");
+        reply = response(200, "X-Cache-Invalidate: /" + "a".repeat(2000), "");
+
+        rig.send("POST", "/save", "", "Cookie", "session=secret");
+
+        assertThat(rig.cluster().submitted())
+                .flatExtracting(Purge::names)
+                .isNotEmpty()
+                .noneMatch(name -> name.contains("a".repeat(256)) || name.contains("secret"));
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "old | ''",
+                "new | purge-after: [{ status: 302, response-header:"
+                        + " \"Set-Cookie=*PostEditRevision*\" }]"
+            })
+    void aWikiEditPurgesTheWholeSiteOnlyIfConfigured(String expected, String keys)
+            throws Exception {
+        start("preset: mediawiki, " + keys);
+        reply = response(302, "Location: /A ++ Set-Cookie: wikiPostEditRevision7=saved", "");
+
+        rig.send("POST", "/index.php?title=A&action=submit", "");
+
+        assertThat(post()).isEqualTo(expected);
     }
 
     @Test

@@ -134,4 +134,14 @@ class CloudflareGuideTest {
             assertThat(site.get("/").status()).isEqualTo(200);
         }
     }
+
+    @Test
+    void cloudflaresHeadersHaveNoEffectAfterTheMove() throws Exception {
+        try (EchoSite site = site(example("acme:"))) {
+            site.responds(200, LIFETIME, "Cloudflare-CDN-Cache-Control: no-store");
+            site.store("/page");
+            assertThat(site.send("POST", "/", "CF-IPCountry: DE").received("CF-IPCountry"))
+                    .isNull();
+        }
+    }
 }

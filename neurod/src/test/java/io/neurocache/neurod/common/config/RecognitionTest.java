@@ -313,6 +313,45 @@ class RecognitionTest {
         assertThat(get("/a").isHit()).isEqualTo(isHit);
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "'*.example.com', false",
+        "'blog.example.com,app.example.com', false",
+        "'blog.example.com,www.example.com', true"
+    })
+    void aSiteGetsAPresetOnlyIfAllHostsRunTheSameApplication(String hosts, boolean isRecognized)
+            throws Exception {
+        try (FakeOrigin shared =
+                FakeOrigin.inMemory(
+                        FakeOrigin.each((request, with) -> {
+                            boolean isApp = "app.example.com".equals(request.field("Host"));
+                            with.send(
+                                    FakeOrigin.lines(
+                                            "HTTP/1.1 200 OK",
+                                            isApp ? NEXTJS : WORDPRESS,
+                                            "Content-Type: text/html",
+                                            "Content-Length: 0",
+                                            "",
+                                            ""));
+                        }))) {
+            String yaml =
+                    "sites: [{ hosts: ['%s'], origin: %s }]"
+                            .formatted(hosts.replace(",", "','"), shared.address());
+            activate(OriginsFile.read(Files.writeString(folder.resolve("origins.yaml"), yaml)));
+            recognizer.checkAll();
+            assertThat(decisions).hasSize(isRecognized ? 1 : 0);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"wordpress", "drupal", "mediawiki", "ghost"})
+    void aNamedPresetRemovesUnknownCookies(String preset) throws Exception {
+        configure("preset: " + preset);
+        serve("*", 200, "", "Cache-Control: max-age=60");
+        get("/a", "Cookie: unknown=1");
+        assertThat(cookies).containsOnly("null");
+    }
+
     @Test
     void aPresetMayShortenLifetimes() throws Exception {
         configure("max-ttl: 10s");
