@@ -187,6 +187,13 @@ public final class BuildWatcher {
         private final String name;
         private final BuildHistory history;
         private final EventLoop loop = loops.next();
+
+        /**
+         * Slows the checks down if new builds keep appearing, because visitors may be able to
+         * change the checked page, for example by posting a comment.
+         */
+        private final PurgeBackoff backoff = PurgeBackoff.forGuests(loop.ticker().nanoTime());
+
         private Application application;
         private long failures;
         private boolean isConfirming;
@@ -263,9 +270,13 @@ public final class BuildWatcher {
 
         private void checked(@Nullable String build) {
             boolean isUnconfirmed = false;
+            long backoffNanos = 0;
             if (build != null) {
                 BuildHistory.Finding finding = history.add(build);
                 act(finding, build);
+                if (finding == BuildHistory.Finding.NEW_BUILD) {
+                    backoffNanos = backoff.reserve(loop.ticker().nanoTime());
+                }
                 failures = 0;
                 isUnconfirmed = finding == BuildHistory.Finding.UNCONFIRMED;
             } else if (++failures == FAILURES_BEFORE_WARNING) {
@@ -279,7 +290,7 @@ public final class BuildWatcher {
             int factor = 1 + upstreams.peerCount() / NODES_PER_INTERVAL;
             Duration interval = application.marker.interval().multipliedBy(factor);
             Duration delay = isConfirming ? CONFIRMATION_DELAY : interval;
-            var _ = worker.schedule(this::check, delay.toNanos());
+            var _ = worker.schedule(this::check, Math.max(delay.toNanos(), backoffNanos));
         }
 
         private void act(BuildHistory.Finding finding, String build) {

@@ -45,8 +45,9 @@ import org.slf4j.LoggerFactory;
  *
  * <p>An origin may announce changes that anyone can make, such as comments. Repeated purges of the
  * same name are therefore merged and delayed, but never skipped. Guests (clients without
- * credentials) have a separate, lower rate limit, so that they cannot delay an editor's purge.
- * Anyone can make up a cookie, so a client that keeps exceeding that rate counts as a guest too.
+ * credentials) have a separate {@link PurgeBackoff} that grows to minutes, so that they can neither
+ * keep the cache empty nor delay an editor's purge. Anyone can make up a cookie, so a client that
+ * makes changes too often counts as a guest too.
  *
  * <p>This class is thread-safe.
  */
@@ -55,8 +56,11 @@ final class WritePurges {
 
     private static final long MAX_WAIT_MILLIS = 5_000;
     private static final long MAX_POLL_MILLIS = 100;
-    private static final int BURST = 10;
-    private static final Duration GUEST_INTERVAL = Duration.ofSeconds(10);
+
+    /**
+     * The average interval between changes that a client with credentials may keep up indefinitely.
+     */
+    private static final Duration SUSTAINED_INTERVAL = Duration.ofMinutes(1);
 
     /**
      * The interval between repeated purges for clients with credentials. It is shorter than {@link
@@ -85,11 +89,11 @@ final class WritePurges {
      * join.
      */
     private static final class Repeats {
-        final Pace pace;
+        final PurgeBackoff backoff;
         @Nullable PurgeTicket delayed;
 
-        Repeats(Pace pace) {
-            this.pace = pace;
+        Repeats(PurgeBackoff backoff) {
+            this.backoff = backoff;
         }
     }
 
@@ -189,7 +193,8 @@ final class WritePurges {
     private synchronized boolean admitEditor(Object client) {
         long now = clock.nanoTime();
         Pace pace =
-                editors.computeIfAbsent(client, _ -> new Pace(EDITOR_BURST, GUEST_INTERVAL, now));
+                editors.computeIfAbsent(
+                        client, _ -> new Pace(EDITOR_BURST, SUSTAINED_INTERVAL, now));
         editors.putLast(client, pace);
         if (editors.size() > MAX_PACED_CLIENTS) {
             editors.pollFirstEntry();
@@ -251,8 +256,7 @@ final class WritePurges {
             return ticketForClient(change, repeats.delayed);
         }
         EventLoop loop = exchange.eventLoop();
-        long delayNanos = repeats.pace.delayNanos(nowNanos);
-        repeats.pace.take(nowNanos);
+        long delayNanos = repeats.backoff.reserve(nowNanos);
         if (delayNanos == 0) {
             return submit(loop, exchange.visitor().client(), change);
         }
@@ -276,11 +280,14 @@ final class WritePurges {
     }
 
     private Repeats repeatsOf(Change change, long nowNanos) {
-        Duration interval =
-                change.cause == Invalidator.Cause.GUEST ? GUEST_INTERVAL : EDITOR_INTERVAL;
-        Repeats repeats =
-                recent.computeIfAbsent(
-                        change, _ -> new Repeats(new Pace(BURST, interval, nowNanos)));
+        Repeats repeats = recent.get(change);
+        if (repeats == null) {
+            repeats =
+                    new Repeats(
+                            change.cause == Invalidator.Cause.GUEST
+                                    ? PurgeBackoff.forGuests(nowNanos)
+                                    : new PurgeBackoff(EDITOR_INTERVAL, EDITOR_INTERVAL, nowNanos));
+        }
         recent.putLast(change, repeats);
         if (recent.size() > MAX_PACED_NAMES) {
             recent.pollFirstEntry();
@@ -350,7 +357,11 @@ final class WritePurges {
             } else if (tickets.stream().allMatch(it -> it.state() == PurgeTicket.State.CONFIRMED)) {
                 done.accept("purged");
             } else {
-                warn(exchange.request().authority(), clock.nanoTime());
+                // A guest's deferred purge is intended, and says nothing about the cluster's
+                // health.
+                if (has(PurgeTicket.State.FAILED) || !has(PurgeTicket.State.DEFERRED)) {
+                    warn(exchange.request().authority(), clock.nanoTime());
+                }
                 done.accept(has(PurgeTicket.State.FAILED) ? "purge-failed" : "purge-pending");
             }
         }

@@ -280,22 +280,36 @@ class ApplicationPurgesTest {
         assertThat(post()).isEqualTo("new");
         content = "last comment";
         rig.begin("POST", "/comment", "", "Cookie", cookie);
-        rig.pass(Duration.ofSeconds(11));
+        rig.pass(Duration.ofSeconds(40));
         assertThat(post()).isEqualTo("last comment");
     }
 
-    @Test
+    @ParameterizedTest
     @Tag("long")
-    void forgedCookiesDoNotSpeedUpALastingFlood() throws Exception {
+    @CsvSource({"_ga=1, 11", "_ga=1, 70", "session=forged, 11"})
+    void aPatientVisitorCannotKeepTheCacheEmpty(String cookie, int pauseSeconds) throws Exception {
         start("");
-        reply = response(200, INVALIDATES_POSTS, "");
-        int before = 0;
-        for (int i = 0; i < 170; i++) {
-            before = i == 140 ? rig.cluster().submitted().size() : before;
-            rig.begin("POST", "/comment", "", "Cookie", "session=" + i);
-            rig.pass(Duration.ofSeconds(1));
+        reply = response(200, "X-Cache-Invalidate: /*", "");
+        int purges = 0;
+        for (int second = 0; second < 3600; second += pauseSeconds) {
+            content = "version " + second;
+            rig.send("POST", "/comment", "", "Cookie", cookie);
+            rig.pass(Duration.ofSeconds(pauseSeconds));
+            purges += post().equals(content) && second >= 2400 ? 1 : 0;
         }
-        assertThat(rig.cluster().submitted()).hasSize(before + 3);
+        assertThat(purges).as("purges in the last 20 minutes").isBetween(3, 5);
+        rig.pass(Duration.ofMinutes(5));
+        assertThat(post()).isEqualTo(content);
+    }
+
+    @Test
+    void commentsThatLookLikeBuildsCannotKeepTheCacheEmpty() throws Exception {
+        start(WATCHED);
+        AtomicInteger turn = new AtomicInteger();
+        home = () -> page("build-" + turn.incrementAndGet() / 2);
+        rig.pass(Duration.ofMinutes(20));
+
+        assertThat(rig.cluster().submitted()).hasSizeBetween(10, 20);
     }
 
     @ParameterizedTest
