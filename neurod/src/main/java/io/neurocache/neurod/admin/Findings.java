@@ -40,9 +40,8 @@ import org.jspecify.annotations.Nullable;
  * always describes what it could break. The only visitor-supplied values that can appear in a
  * setting are IP addresses and paths without special characters.
  *
- * <p>Except for the offer to use a full preset, no fix drops a cookie that a login or a form may
- * need. Applications choose their own cookie names, so this applies to every cookie that is not
- * known to be harmless.
+ * <p>No fix drops a cookie that a login or a form may need. Applications choose their own cookie
+ * names, so this applies to every cookie that is not known to be harmless.
  */
 final class Findings {
     private static final int MAX_FINDINGS = 5;
@@ -120,14 +119,6 @@ final class Findings {
                 """
                 Visitors who are signed in get the same copy of %s as everyone else, and it may \
                 be up to an hour old. You must purge these files whenever they change.\
-                """),
-        PRESET(
-                "Use the full preset",
-                "preset=%s",
-                """
-                The %s preset keeps the application's own sessions working, but removes all other \
-                cookies from requests for cached pages. A plugin that uses its own cookie for a \
-                login or a form will break unless you add that cookie to pass-cookies.\
                 """),
         KEEP(
                 "Keep 1 h",
@@ -319,9 +310,13 @@ final class Findings {
                 "Unknown cookies keep visitors to " + name() + " from getting cached pages",
                 "The site runs "
                         + preset.application()
-                        + ", and these visitors have none of its session cookies.",
+                        + ", and these visitors have none of its session cookies. If you are sure"
+                        + " that no plugin uses its own cookie for a login or a form, set \"preset:"
+                        + " "
+                        + preset.label()
+                        + "\" to remove unknown cookies from requests for cached pages.",
                 some,
-                List.of(fix(Remedy.PRESET, some, List.of(preset.label()), "")));
+                List.of());
     }
 
     private void setCookie(List<SampledRequest> some) {

@@ -491,7 +491,7 @@ class FindingsTest {
         "WORDPRESS, Server: a, wordpress_logged_in_1",
         "MEDIAWIKI, Cache-Control: s-maxage=60~Vary: Cookie, wiki_session"
     })
-    void offersTheFullPresetIfUnknownCookiesCauseMisses(
+    void mentionsTheFullPresetIfUnknownCookiesCauseMisses(
             Preset preset, String headers, String session) throws Exception {
         startRecognized(preset);
         fields = _ -> headers.replace("~", "\r\n");
@@ -500,8 +500,9 @@ class FindingsTest {
         assertThat(findings()).isEmpty();
 
         repeat(40, VISITOR, "/", "Cookie: chat=#");
-        assertThat(commands(only())).containsExactly("preset=" + preset.label());
-        apply(only().fixes().getFirst());
+        assertThat(only().text()).contains("preset: " + preset.label());
+        assertThat(only().fixes()).as("an unknown cookie may be a session").isEmpty();
+        change("preset: " + preset.label());
         get(VISITOR, "/", "Cookie: chat=a");
         assertHit(get(VISITOR, "/", "Cookie: chat=b"));
         assertThat(get(VISITOR, "/", "Cookie: " + session + "=1")).endsWith(session + "=1");
@@ -529,9 +530,35 @@ class FindingsTest {
     }
 
     private void submitForm(int count) throws IOException {
+        submitForm(count, VISITOR);
+    }
+
+    private void submitForm(int count, String client) throws IOException {
         for (int i = 0; i < count; i++) {
-            rig.ask("POST", "shop.example", "/contact", "X-Forwarded-Proto: https");
+            rig.ask(
+                    "POST",
+                    "shop.example",
+                    "/contact",
+                    "X-Forwarded-Proto: https",
+                    "X-Forwarded-For: " + client);
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 10})
+    void oneClientCannotMakeAChangeLookBroken(int earlierVisits) throws Exception {
+        start();
+        get(VISITOR, "/contact");
+        get("198.51.100.2", "/contact");
+        repeat(earlierVisits, SCRAPER, "/contact");
+        change("min-ttl: 1m");
+        fails = request -> request.method().equals("POST");
+        submitForm(20, SCRAPER);
+        assertThat(findings()).isEmpty();
+
+        submitForm(1, "198.51.100.3");
+        submitForm(1, "198.51.100.4");
+        assertThat(only().text()).contains("POST /contact now gets status 403");
     }
 
     @ParameterizedTest

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
@@ -26,7 +27,9 @@ import org.jspecify.annotations.Nullable;
  * <p>For an hour after a change, this class compares the error rate of each sampled URL with its
  * error rate before the change. It monitors the whole affected site, because a form on a changed
  * page may be submitted to a different path. URLs that were not requested before the change are
- * ignored, so that vulnerability scanners do not cause false alarms.
+ * ignored, so that vulnerability scanners do not cause false alarms. Anyone can send requests that
+ * fail, so the errors must also affect several clients, or at least half of the site's earlier
+ * clients.
  *
  * <p>This class is thread-safe. Its methods scan all sampled requests, so they must not be called
  * on an event loop.
@@ -49,10 +52,10 @@ public final class ChangeWatch {
     private static final double MIN_RISE = 0.3;
 
     /**
-     * The number of distinct clients that a rate limit must reject before its 429 responses count
-     * as errors. A limit that rejects fewer clients is assumed to be working as intended.
+     * The number of clients that must get errors before ordinary visitors are assumed to be
+     * affected.
      */
-    private static final int MIN_LIMITED_CLIENTS = 3;
+    private static final int MIN_CLIENTS = 3;
 
     private final TrafficSampler sampler;
     private final LongSupplier nanoTime;
@@ -89,11 +92,13 @@ public final class ChangeWatch {
      *
      * @param rules the descriptions of each site's rules
      * @param errorShares the fraction of requests that failed, keyed by method and URL
+     * @param clients the clients that each site served successfully
      */
     private record Earlier(
             String text,
             Map<String, List<String>> rules,
             Map<String, Double> errorShares,
+            Map<String, Set<String>> clients,
             long replacedNanos) {
         String name() {
             return NAME_PREFIX + Sha256.hex(text).substring(0, 8);
@@ -141,14 +146,23 @@ public final class ChangeWatch {
      */
     public synchronized void activated(Origins next) {
         if (!text.isEmpty() && !next.text().equals(text)) {
+            List<SampledRequest> sample = sampler.readGeneration(MAX_SAMPLE);
+            Map<String, Set<String>> clients =
+                    sample.stream()
+                            .filter(each -> !isError(each))
+                            .collect(
+                                    groupingBy(
+                                            SampledRequest::site,
+                                            Collectors.mapping(
+                                                    SampledRequest::client, Collectors.toSet())));
             Map<String, Double> shares =
-                    sampler.readGeneration(MAX_SAMPLE).stream()
+                    sample.stream()
                             .collect(
                                     groupingBy(
                                             ChangeWatch::key,
                                             Collectors.collectingAndThen(
                                                     Collectors.toList(), ChangeWatch::errorShare)));
-            earlier.addFirst(new Earlier(text, rules, shares, nanoTime.getAsLong()));
+            earlier.addFirst(new Earlier(text, rules, shares, clients, nanoTime.getAsLong()));
             if (earlier.size() > MAX_CHANGES) {
                 earlier.removeLast();
             }
@@ -217,12 +231,18 @@ public final class ChangeWatch {
         for (Baseline baseline : Baseline.values()) {
             for (Earlier before : different) {
                 List<SampledRequest> failed = newFailures(requests, before, baseline);
-                if (!failed.isEmpty()) {
+                if (isWidespread(failed, before.clients.getOrDefault(site, Set.of()))) {
                     return Optional.of(new Regression(site, before.name(), failed));
                 }
             }
         }
         return Optional.empty();
+    }
+
+    private static boolean isWidespread(List<SampledRequest> failed, Set<String> earlierClients) {
+        List<String> affected = failed.stream().map(SampledRequest::client).distinct().toList();
+        long known = affected.stream().filter(earlierClients::contains).count();
+        return affected.size() >= MIN_CLIENTS || (known > 0 && 2 * known >= earlierClients.size());
     }
 
     /**
@@ -240,7 +260,7 @@ public final class ChangeWatch {
         return requests.stream()
                 .filter(each ->
                         each.kind() != SampledRequest.Kind.LOCAL
-                                || (each.status() == 429 && limitedClients >= MIN_LIMITED_CLIENTS))
+                                || (each.status() == 429 && limitedClients >= MIN_CLIENTS))
                 .toList();
     }
 
