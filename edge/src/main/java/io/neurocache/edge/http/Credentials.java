@@ -35,7 +35,7 @@ public final class Credentials {
 
     /**
      * Cookies that are set by analytics, advertising and consent scripts, by proxies, or by the
-     * NeuroCache dashboard.
+     * NeuroCache dashboard. WordPress reads its test cookie only when the login form is submitted.
      */
     private static final FieldNames HARMLESS_COOKIES =
             FieldNames.of(
@@ -45,7 +45,7 @@ public final class Credentials {
                     _pin_unauth _ttp _tt_enable_cookie _rdt_uuid __hstc __hssc __hssrc hubspotutk
                     ajs_anonymous_id ph_phc_* sbjs_* tk_ai __stripe_mid __stripe_sid
                     OptanonConsent OptanonAlertBoxClosed CookieConsent cookieyes-consent
-                    euconsent-v2 __cf_bm _cfuvid cf_clearance
+                    euconsent-v2 __cf_bm _cfuvid cf_clearance wordpress_test_cookie
                     """
                             + SessionCookie.PREFIX
                             + "*");
