@@ -115,16 +115,15 @@ public record ClusterStore(ClusterAccess cluster) {
     }
 
     /**
-     * Purges everything under the given prefix, and waits until the purge is in the log.
+     * Purges the given key, prefix or tag, and waits until the purge is in the log.
      *
      * @throws IOException if the cluster does not accept the purge
      * @throws InterruptedException if the thread is interrupted while waiting
      */
-    public void purgePrefix(String prefix) throws IOException, InterruptedException {
-        List<ByteString> names = List.of(ByteString.utf8(prefix));
-        Reply reply =
-                send(id ->
-                        new EdgeRequest.Purge(id, EdgeRequest.Purge.Target.PREFIX, names, false));
+    public void purge(EdgeRequest.Purge.Target target, String name)
+            throws IOException, InterruptedException {
+        List<ByteString> names = List.of(ByteString.utf8(name));
+        Reply reply = send(id -> new EdgeRequest.Purge(id, target, names, false));
         if (!(reply instanceof Reply.Purged)) {
             throw unconfirmed();
         }

@@ -158,7 +158,7 @@ public record FillRequest(
 
     /**
      * Returns the given tag hashes together with the hashes of the implicit tags for the response's
-     * cache groups and for the application's build.
+     * cache groups, the application's build and the default site.
      */
     long[] withSiteTags(Fields response, long[] hashes) {
         List<String> tags = new ArrayList<>();
@@ -171,6 +171,9 @@ public record FillRequest(
         String buildTag = route == null ? null : route.buildTag();
         if (buildTag != null) {
             tags.add(buildTag);
+        }
+        if (route != null && route.isOnDefaultSite()) {
+            tags.add(Route.DEFAULT_SITE_TAG);
         }
         return tags.isEmpty() ? hashes : TagHashes.merge(tags, hashes);
     }

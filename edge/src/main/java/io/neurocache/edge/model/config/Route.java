@@ -30,6 +30,12 @@ import org.jspecify.annotations.Nullable;
  * requests that match the same rules.
  */
 public final class Route {
+    /**
+     * The implicit tag of the default site's pages. That site accepts any host name, so it cannot
+     * be purged by prefix.
+     */
+    public static final String DEFAULT_SITE_TAG = "neurocache-site:default";
+
     private static final Glob EVERYTHING = Glob.of("**");
 
     private final @Nullable Object[] values;
@@ -315,6 +321,11 @@ public final class Route {
         }
         String tag = "neurocache-build:" + site;
         return tag.substring(0, Math.min(tag.length(), CacheTag.MAX_TAG_CHARS));
+    }
+
+    /** Returns whether this route belongs to the site that serves all unlisted hosts. */
+    public boolean isOnDefaultSite() {
+        return hosts.contains(HostMap.ANY);
     }
 
     /** Returns the index of this route's traffic counters. */

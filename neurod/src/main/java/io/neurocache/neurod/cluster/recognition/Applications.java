@@ -2,10 +2,11 @@ package io.neurocache.neurod.cluster.recognition;
 
 import io.neurocache.base.AtomicFiles;
 import io.neurocache.cluster.protocol.Content;
+import io.neurocache.cluster.protocol.EdgeRequest;
 import io.neurocache.edge.EdgeCore;
 import io.neurocache.edge.http.address.HostMap;
 import io.neurocache.edge.http.address.OriginAddress;
-import io.neurocache.edge.http.rules.CacheKey;
+import io.neurocache.edge.model.config.Route;
 import io.neurocache.edge.model.config.Site;
 import io.neurocache.edge.model.insight.OriginSample;
 import io.neurocache.neurod.cluster.ClusterStore;
@@ -211,12 +212,11 @@ public final class Applications implements AutoCloseable {
     /** Purges the pages of a site's previous application, which may be fresh for up to a year. */
     private void purge(Site site) throws IOException, InterruptedException {
         if (site.hosts().contains(HostMap.ANY)) {
-            // The default site accepts any host, so the pages of all sites must be purged.
-            store.purgePrefix(CacheKey.ALL_PAGES);
+            store.purge(EdgeRequest.Purge.Target.TAGS, Route.DEFAULT_SITE_TAG);
             return;
         }
         for (String host : site.namedHosts()) {
-            store.purgePrefix("//" + host + "/");
+            store.purge(EdgeRequest.Purge.Target.PREFIX, "//" + host + "/");
         }
     }
 
