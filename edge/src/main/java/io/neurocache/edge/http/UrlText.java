@@ -2,6 +2,7 @@ package io.neurocache.edge.http;
 
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * Redacts secrets from URLs, request targets and cache keys. All code that logs, records or
@@ -98,6 +99,18 @@ public final class UrlText {
             start = end;
         }
         return shown == null ? text : shown.append(text, copied, text.length()).toString();
+    }
+
+    /**
+     * Returns whether a path and query may contain a token, as links to invoices and invitations
+     * do. Unlike {@link #of}, this method also suspects random-looking path segments, and it
+     * ignores tracking parameters.
+     */
+    public static boolean mayContainToken(String target) {
+        String plain = TrackingParameters.removeFrom(target);
+        String path = plain.substring(0, Tokens.indexOf(plain, '?', 0, plain.length()));
+        return !of(plain).equals(plain)
+                || Stream.of(UrlPath.decoded(path).split("/", -1)).anyMatch(UrlText::looksRandom);
     }
 
     private static String withoutUser(String url) {

@@ -14,6 +14,7 @@ import io.neurocache.edge.http.address.AddressRange;
 import io.neurocache.edge.http.address.HostMap;
 import io.neurocache.edge.http.glob.Glob;
 import io.neurocache.edge.model.coherence.Purge;
+import io.neurocache.edge.model.config.Conditions;
 import io.neurocache.edge.model.config.Limit;
 import io.neurocache.edge.model.config.Limits;
 import io.neurocache.edge.model.config.Route;
@@ -31,6 +32,7 @@ import io.neurocache.edge.testing.Purges;
 import io.neurocache.edge.testing.Rules;
 import io.neurocache.edge.testing.SharedCatalog;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.net.SocketException;
@@ -78,6 +80,8 @@ class ShieldIT {
     private volatile boolean fails;
     private volatile boolean hasStreamEnded;
     private volatile int age;
+    private volatile String cacheControl = "max-age=600, stale-if-error=600";
+    private volatile boolean hasAllowList;
     private volatile Instant slowUntil = Instant.MIN;
     private volatile String validator = "ETag: \"e\"\r\n";
 
@@ -156,10 +160,44 @@ class ShieldIT {
         }
     }
 
+    @Test
+    void aRecognizedLifetimeAppliesOnlyToPublicPagesOnEveryEdge() throws IOException {
+        start();
+        cacheControl = "no-transform";
+        Rule own =
+                new Rule(Glob.of("**"), Conditions.NONE, new Rule.Source(1, "", true))
+                        .with(RouteKey.ORIGIN, List.of(origin.address()));
+        Rule recognized =
+                new Rule(Glob.of("**"), Conditions.NONE, Rule.Source.recognized("wordpress"))
+                        .with(RouteKey.DEFAULT_TTL, Duration.ofHours(1));
+        for (EdgeRig rig : rigs) {
+            rig.edge().replaceRoutes(new Routes(List.of(own, recognized)));
+        }
+        for (EdgeRig rig : rigs) {
+            Await.until(() -> isHit(rig, "/public"), () -> "the public page is not cached");
+        }
+
+        hasAllowList = true;
+        for (int round = 0; round < 2; round++) {
+            for (EdgeRig rig : rigs) {
+                page += "+";
+                assertThat(rig.ask("GET", "a", "/intranet")).endsWith(page);
+            }
+        }
+    }
+
+    private static boolean isHit(EdgeRig rig, String path) {
+        try {
+            return rig.ask("GET", "a", path).contains("; hit");
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
     /** The validator does not change with the page. */
     private void respond(Conversation.Request request, Conversation with) throws IOException {
         String fields =
-                "Cache-Control: max-age=600, stale-if-error=600\r\n"
+                ("Cache-Control: " + cacheControl + "\r\n")
                         + validator
                         + ("Age: " + age + "\r\n")
                         + "Cache-Tag: "
@@ -170,6 +208,8 @@ class ShieldIT {
             with.send("HTTP/1.1 200 OK\r\nContent-Type: text/event-stream\r\n\r\n");
             assertThrows(SocketException.class, with::awaitEnd);
             hasStreamEnded = true;
+        } else if (hasAllowList && !"127.0.0.1".equals(request.field("X-Forwarded-For"))) {
+            with.send("HTTP/1.1 403 Forbidden\r\nContent-Length: 0\r\n\r\n");
         } else if (fails) {
             with.send("HTTP/1.1 500 Error\r\nContent-Length: 5\r\n\r\nsorry");
         } else if (request.field("If-None-Match") == null) {

@@ -2,6 +2,7 @@ package io.neurocache.neurod.admin;
 
 import io.neurocache.edge.http.ResponseHead;
 import io.neurocache.edge.http.Tokens;
+import io.neurocache.edge.http.TrackingParameters;
 import io.neurocache.edge.http.rules.Freshness;
 import io.neurocache.edge.http.rules.ResponseTimes;
 import io.neurocache.edge.http.rules.Storability;
@@ -13,7 +14,6 @@ import io.neurocache.edge.model.insight.OriginResponse;
 import io.neurocache.edge.model.insight.StoredCopy;
 import io.neurocache.edge.model.insight.UrlReport;
 import io.neurocache.neurod.common.config.Preset;
-import io.neurocache.neurod.common.config.TrackingParameters;
 import io.neurocache.neurod.monitoring.traffic.ChangeWatch;
 import io.neurocache.neurod.monitoring.traffic.SampledRequest;
 import java.util.HashMap;

@@ -2,6 +2,7 @@ package io.neurocache.neurod.admin;
 
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.Tokens;
+import io.neurocache.edge.http.TrackingParameters;
 import io.neurocache.edge.http.UpstreamFields;
 import io.neurocache.edge.http.UrlText;
 import io.neurocache.edge.http.rules.CacheControl;
@@ -18,7 +19,6 @@ import io.neurocache.edge.model.insight.OriginResponse;
 import io.neurocache.edge.model.insight.StoredCopy;
 import io.neurocache.edge.model.insight.UrlReport;
 import io.neurocache.neurod.common.config.Preset;
-import io.neurocache.neurod.common.config.TrackingParameters;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;

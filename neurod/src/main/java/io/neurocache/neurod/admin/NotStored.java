@@ -1,5 +1,6 @@
 package io.neurocache.neurod.admin;
 
+import io.neurocache.edge.http.TrackingParameters;
 import io.neurocache.edge.http.address.OriginAddress;
 import io.neurocache.edge.http.rules.CacheTag;
 import io.neurocache.edge.http.rules.Storability;
@@ -17,7 +18,6 @@ import io.neurocache.neurod.admin.Diagnosis.Decider;
 import io.neurocache.neurod.admin.Diagnosis.Target;
 import io.neurocache.neurod.admin.Diagnosis.Verdict;
 import io.neurocache.neurod.common.config.Preset;
-import io.neurocache.neurod.common.config.TrackingParameters;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -76,6 +76,7 @@ final class NotStored {
                     AUTHORIZATION,
                     CREDENTIAL,
                     NOT_PUBLIC,
+                    ADDRESS,
                     SELECTOR ->
                     Decider.REQUEST;
             case TOO_LARGE, NO_ROOM, NOT_READ, OVER_ALLOWANCE, NOT_ADMITTED -> Decider.CACHE;
@@ -122,6 +123,10 @@ final class NotStored {
                             + ", which could be a credential, and the response is not marked"
                             + " public. The edge only shares such a page after a request without"
                             + " credentials has received an identical response.";
+            case ADDRESS ->
+                    "The origin does not specify a lifetime, so the page may be restricted to"
+                            + " certain addresses. The edge only shares such a page after a request"
+                            + " from an unknown address has received it too.";
             case SELECTOR ->
                     "The request had "
                             + field
@@ -196,6 +201,11 @@ final class NotStored {
                             "This is correct if the page is personalized or requires a login. If it"
                                     + " is safe to share with all visitors, have the origin mark it"
                                     + " public:");
+            case ADDRESS ->
+                    Diagnosis.lifetime(
+                            report,
+                            "This is correct if the origin has an allow list. If all visitors may"
+                                    + " see the page, have the origin specify a lifetime:");
             case NO_STORE, PRIVATE, AUTHORIZATION ->
                     Diagnosis.lifetime(
                             report,

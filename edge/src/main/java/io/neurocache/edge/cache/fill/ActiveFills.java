@@ -150,7 +150,7 @@ public final class ActiveFills {
             own.start(request);
             return;
         }
-        if (toFetch.isForMember() && guestChecks.defer(request)) {
+        if (guestChecks.defer(request, toFetch)) {
             return;
         }
         // Read the index before looking for a fill, so that we notice if any purge up to that index

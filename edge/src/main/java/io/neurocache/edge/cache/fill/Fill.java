@@ -30,6 +30,7 @@ import io.neurocache.edge.cache.upstream.UpstreamSelector;
 import io.neurocache.edge.client.OriginFailure;
 import io.neurocache.edge.client.OriginFailure.Kind;
 import io.neurocache.edge.client.OriginListener;
+import io.neurocache.edge.http.Credentials;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.PeerResponseInfo;
 import io.neurocache.edge.http.ResponseHead;
@@ -108,7 +109,8 @@ import org.jspecify.annotations.Nullable;
  * PurgeGuard}).
  *
  * <p>If the request's credentials are the only reason why the response cannot be stored, the fill
- * starts a {@link GuestCheck} and feeds the response body to that check.
+ * starts a {@link GuestCheck} and feeds the response body to that check. The same happens if the
+ * response may depend on the client's address.
  *
  * <p>Client requests never join a prefetch. They are deferred until the prefetch ends or one second
  * has passed, after which the prefetch continues only for peers.
@@ -165,6 +167,11 @@ final class Fill implements OriginListener {
 
     /** The validation of the stale response, or null if no stored response can be validated. */
     private final @Nullable Validation validation;
+
+    /**
+     * Whether the origin gets a stranger's address instead of the client's; see {@link GuestCheck}.
+     */
+    private final boolean asksAsStranger;
 
     private final FetchPath path;
     private final FetchCharge charge;
@@ -269,6 +276,11 @@ final class Fill implements OriginListener {
                                 number,
                                 stale)
                         : null;
+        this.asksAsStranger =
+                isSubjectToAddressCheck()
+                        && Storability.mayCollapse(request.head())
+                        && (hints.isOpenToStrangers(request)
+                                || (request.isPrefetch() && !guestChecks.isPaused(request)));
         boolean usesPeers = isShared && mayUsePeers();
         this.path =
                 upstreams.path(
@@ -290,6 +302,22 @@ final class Fill implements OriginListener {
                 && (validation == null
                         || origins == null
                         || !upstreams.origins().isFailing(origins));
+    }
+
+    /** Returns whether this is a guest's request on a route that checks addresses. */
+    private boolean isSubjectToAddressCheck() {
+        return request.storePolicy().checksAddresses()
+                && !Slice.isKey(request.key())
+                && Credentials.find(request.unkeyedFields()) == null;
+    }
+
+    /** Returns whether the request carries the validators of the stale response. */
+    private boolean sendsValidators() {
+        return validation != null
+                && validation.isConditional()
+                && (asksAsStranger
+                        || !isSubjectToAddressCheck()
+                        || !validation.needsAddressCheck());
     }
 
     /** Returns the fill's sequence number. Any thread may call this. */
@@ -352,8 +380,10 @@ final class Fill implements OriginListener {
                             mayWaitLonger && origins != null
                                     ? origins.responseTimeout()
                                     : request.timeout());
-            FetchRequest fetch = request.toFetch(upstreams.requests(), path, mayWaitForRestart());
-            if (validation != null && validation.isConditional()) {
+            FetchRequest fetch =
+                    request.toFetch(
+                            upstreams.requests(), path, mayWaitForRestart(), asksAsStranger);
+            if (validation != null && sendsValidators()) {
                 fetch = validation.withValidators(fetch);
             }
             charge.started();
@@ -653,8 +683,16 @@ final class Fill implements OriginListener {
 
     /** Passes through a response that {@link ResponseRules} has decided not to store. */
     private void pass(Received received, Reason reason) {
+        if (asksAsStranger) {
+            hints.unmarkOpenToStrangers(request);
+            // The origin may have a different response for the client's real address.
+            WaitingRequest initiator = call().peerInfo() == null ? waiting.takeInitiator() : null;
+            if (initiator != null) {
+                whenClosed.add(_ -> initiator.forward());
+            }
+        }
         GuestCheck guestCheck = null;
-        if (reason == Reason.NOT_PUBLIC) {
+        if (reason == Reason.NOT_PUBLIC || (reason == Reason.ADDRESS && !asksAsStranger)) {
             guestCheck =
                     guestChecks.start(
                             request,
@@ -880,7 +918,7 @@ final class Fill implements OriginListener {
         if (guestCheck == null) {
             stopCollapsing(head.status(), reason);
         }
-        if (validation != null) {
+        if (validation != null && (guestCheck == null || reason != Reason.ADDRESS)) {
             validation.notStored(head.status());
             validation.excludeIfPersonal(head.status(), reason, loop);
         }
@@ -920,7 +958,9 @@ final class Fill implements OriginListener {
         boolean wantsPart =
                 head.status() == 200 && Conditional.mayGetPartialResponse(request.head().fields());
         Excerpt excerpt =
-                wantsPart && reason == Reason.NOT_PUBLIC && !request.isForPeer()
+                wantsPart
+                                && (reason == Reason.NOT_PUBLIC || reason == Reason.ADDRESS)
+                                && !request.isForPeer()
                         ? Excerpt.of(request.head(), head, bodyLength, clock.millis())
                         : null;
         if (initiator == null) {
@@ -970,6 +1010,10 @@ final class Fill implements OriginListener {
         reports.failed(request.key(), failure, state instanceof Storing);
         switch (state) {
             case Created _, Starting _, AwaitingHead _, Freshening _ -> {
+                if (asksAsStranger) {
+                    // Some origins reject an address by closing the connection.
+                    hints.unmarkOpenToStrangers(request);
+                }
                 if (failure.kind().mayDependOnRequest()) {
                     // This particular request may have caused the failure, so stop collapsing
                     // requests for the key, as we do after an error response.
@@ -1117,7 +1161,12 @@ final class Fill implements OriginListener {
     private final class CurrentFacts implements ResponseRules.Facts {
         @Override
         public boolean isConditional() {
-            return validation != null && validation.isConditional();
+            return sendsValidators();
+        }
+
+        @Override
+        public boolean isForStranger() {
+            return asksAsStranger && call().peerInfo() == null;
         }
 
         @Override

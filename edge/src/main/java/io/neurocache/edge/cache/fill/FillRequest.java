@@ -147,11 +147,24 @@ public record FillRequest(
      * Builds the unconditional requests to send to the origin and to any peers on the path.
      *
      * @param mayWait whether the fetch may wait for a restarting origin
+     * @param asStranger whether to hide the client's address from the origin. Peers always get the
+     *     real address, because the edge that contacts the origin makes this decision.
      */
-    FetchRequest toFetch(UpstreamRequestBuilder requests, FetchPath path, boolean mayWait) {
+    FetchRequest toFetch(
+            UpstreamRequestBuilder requests, FetchPath path, boolean mayWait, boolean asStranger) {
         Caller caller = mayWait ? caller() : caller().withoutWaiting();
         RequestHead whole = requests.shared(client);
         RequestHead toPeers = path.isDirect() ? null : requests.toPeers(client, whole);
+        if (asStranger) {
+            whole =
+                    requests.shared(
+                            new ClientRequest(
+                                    head(),
+                                    key(),
+                                    client.target(),
+                                    client.route(),
+                                    client.visitor().asStranger()));
+        }
 
         return new FetchRequest(key(), routeIdentity, path, toPeers, whole, origins, caller);
     }

@@ -53,7 +53,14 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Other members that request the object during the check wait for the result, up to a timeout.
  *
- * <p>Except for {@link #defer}, all methods must be called on the event loop of the member's fill.
+ * <p>On a route whose lifetime comes from a recognized preset, the client's address counts as a
+ * credential too. In such an <i>address check</i>, the first client takes the role of the member,
+ * and the fill repeats its request as a <i>stranger</i>, with an address that is on no allow list.
+ * Only the stranger's response is ever stored. If the two responses are similar, later fills ask as
+ * a stranger right away, so the page costs only one extra request.
+ *
+ * <p>Except for {@link #defer} and {@link #isOfAddress}, all methods must be called on the event
+ * loop of the member's fill.
  */
 final class GuestCheck {
     /**
@@ -74,6 +81,12 @@ final class GuestCheck {
      */
     private static final int MAX_UPDATE_ATTEMPTS = 2;
 
+    /**
+     * The fraction by which the lengths of the two responses may differ in an address check. Many
+     * pages contain a nonce or a timestamp, so they are never identical.
+     */
+    private static final double LENGTH_TOLERANCE = 0.1;
+
     private final SteadyClock clock;
     private final Cluster cluster;
     private final ResponseStore store;
@@ -89,6 +102,7 @@ final class GuestCheck {
     private final ResponseHead response;
     private final long announcedLength;
     private final Duration lifetime;
+    private final boolean isOfAddress;
     private final EventLoop loop;
 
     private final CRC32C checksum = new CRC32C();
@@ -141,6 +155,7 @@ final class GuestCheck {
      * @param response the status and headers that the member received
      * @param bodyLength the length of the member's response body in bytes, or -1 if it is unknown
      * @param lifetime the freshness lifetime of the member's response
+     * @param isOfAddress whether this is an address check
      */
     GuestCheck(
             EdgeContext context,
@@ -156,6 +171,7 @@ final class GuestCheck {
             ResponseHead response,
             long bodyLength,
             Duration lifetime,
+            boolean isOfAddress,
             EventLoop loop) {
         this.clock = context.clock();
         this.cluster = context.cluster();
@@ -172,7 +188,12 @@ final class GuestCheck {
         Slices slices = Slices.of(response.fields());
         this.announcedLength = slices == null ? bodyLength : slices.length();
         this.lifetime = lifetime;
+        this.isOfAddress = isOfAddress;
         this.loop = loop;
+    }
+
+    boolean isOfAddress() {
+        return isOfAddress;
     }
 
     /** Begins the check. Other members wait for the result for at most the given timeout. */
@@ -240,11 +261,14 @@ final class GuestCheck {
 
     private void fetchAsGuest() {
         withStored(stored -> {
-            if (stored != null && isFresh(stored.head())) {
+            if (!isOfAddress && stored != null && isFresh(stored.head())) {
                 foundForGuests(stored.head());
             } else if (checks.isPaused(member)) {
                 finish();
             } else {
+                if (isOfAddress) {
+                    hints.markOpenToStrangers(guest);
+                }
                 fetcher.fetch(
                         guest,
                         loop,
@@ -278,7 +302,8 @@ final class GuestCheck {
 
     private void foundForGuests(StoredHead stored) {
         Audience audience = stored.audience();
-        if (audience.kind().isCompared() && !audience.isClosedTo(member.unkeyedFields())) {
+        if (isOfAddress
+                || (audience.kind().isCompared() && !audience.isClosedTo(member.unkeyedFields()))) {
             hasGuestResponse = true;
             compareWhenReady();
         } else {
@@ -321,11 +346,31 @@ final class GuestCheck {
         byte[] key = CacheKey.bytes(guest.key());
         if (own == null) {
             unregisterIfSlow();
+        } else if (isOfAddress) {
+            withStored(stored -> compareLengths(stored, own));
         } else if (store.isWritable(key)) {
             store.change(key, () -> updateAudience(own), loop, this::finish);
         } else {
             finish();
         }
+    }
+
+    /**
+     * Ends an address check. If the stranger got a clearly different page, such as a "coming soon"
+     * notice, that page is discarded so that it does not hide the real page from permitted clients.
+     */
+    private void compareLengths(@Nullable ObjectRef stored, Fingerprint own) {
+        long length = Math.max(own.length(), announcedLength);
+        if (stored != null
+                && length >= 0
+                && Math.abs(stored.contentLength() - length) > LENGTH_TOLERANCE * length) {
+            hints.unmarkOpenToStrangers(guest);
+            checks.pause(member, lifetime);
+            stored.discard();
+        } else {
+            isAdmitted = stored != null;
+        }
+        finish();
     }
 
     /**
@@ -423,6 +468,8 @@ final class GuestCheck {
         if (isAdmitted) {
             hints.markCacheable(member.key());
             hints.unmarkPersonal(member);
+        } else if (isOfAddress) {
+            hints.markUncacheable(member, response.status());
         } else {
             // Disable collapsing so that the waiting members send their own requests in parallel.
             hints.markPersonal(member);

@@ -7,6 +7,7 @@ import io.neurocache.edge.http.rules.Audience;
 import io.neurocache.edge.http.rules.Freshness;
 import io.neurocache.edge.http.rules.ResponseTimes;
 import io.neurocache.edge.http.rules.Slice;
+import io.neurocache.edge.http.rules.Storability;
 import io.neurocache.edge.http.rules.StorePolicy;
 import io.neurocache.edge.model.environment.EdgeContext;
 import io.neurocache.edge.store.ResponseStore;
@@ -65,9 +66,9 @@ final class GuestChecks {
 
     /**
      * Starts a check for a response that would have been stored if its request had not carried
-     * credentials.
+     * credentials or the client's address.
      *
-     * @param member the request with credentials, to which the origin has already responded
+     * @param member the request to which the origin has already responded
      * @param bodyLength the length of the response body in bytes, or -1 if it is unknown
      * @param loop the current event loop, on which the check will run
      * @return the check, which the caller must notify when the body ends, or null if the response
@@ -85,7 +86,12 @@ final class GuestChecks {
         Freshness freshness = Freshness.of(response, times, policy);
         Audience audience = Audience.of(response, freshness, policy);
         String name = name(member.key(), member.routeIdentity());
-        if (audience.kind() != Audience.Kind.COMPARED || Slice.isKey(member.key())) {
+        boolean isOfAddress = policy.needsAddressCheck(response.fields(), freshness);
+        boolean isEligible =
+                isOfAddress
+                        ? !isPaused(member) && Storability.mayCollapse(member.head())
+                        : audience.kind() == Audience.Kind.COMPARED;
+        if (!isEligible || Slice.isKey(member.key())) {
             return null;
         }
         Fields anonymous = audience.asGuest(member.head().fields(), response.fields());
@@ -106,6 +112,7 @@ final class GuestChecks {
                         response,
                         bodyLength,
                         lifetime,
+                        isOfAddress,
                         loop);
         if (running.putIfAbsent(name, check) != null) {
             return null;
@@ -119,9 +126,13 @@ final class GuestChecks {
      * Defers a request until the running check for its object finishes. Returns false if there is
      * no check to wait for.
      */
-    boolean defer(WaitingRequest request) {
+    boolean defer(WaitingRequest request, FillRequest toFetch) {
+        boolean isMember = toFetch.isForMember();
+        if (!isMember && !toFetch.storePolicy().checksAddresses()) {
+            return false;
+        }
         GuestCheck check = running.get(name(request.key(), request.routeIdentity()));
-        return check != null && check.defer(request);
+        return check != null && isMember != check.isOfAddress() && check.defer(request);
     }
 
     /**

@@ -69,6 +69,12 @@ final class ResponseRules {
          * GuestCheck}.
          */
         boolean isGuestCheck();
+
+        /**
+         * Returns whether the response came straight from an origin that did not get the client's
+         * address.
+         */
+        boolean isForStranger();
     }
 
     /**
@@ -90,6 +96,9 @@ final class ResponseRules {
         if (facts.mayServeStale(head.status())) {
             return new ServeStale();
         }
+        if (facts.isForStranger() && head.status() != 200) {
+            return new Pass(Reason.ADDRESS);
+        }
         Route route = request.client().route();
         if (route != null && route.isForOneClient(head.fields())) {
             return new Pass(Reason.VARY);
@@ -106,6 +115,9 @@ final class ResponseRules {
 
     private static ResponsePlan howToStore(
             FillRequest request, Received received, Storability.Store storable, Facts facts) {
+        if (mayDependOnAddress(request, received, storable) && !facts.isForStranger()) {
+            return new Pass(Reason.ADDRESS);
+        }
         // Only the edge that contacts the origin decides to slice a response, so that all edges use
         // the same slice keys.
         boolean isSliced =
@@ -157,6 +169,19 @@ final class ResponseRules {
                         line.is(FieldKind.SECRET)
                                 && !Tokens.lower(line.name()).startsWith("access-control-"));
         return name != null;
+    }
+
+    /**
+     * Returns whether a response needs an address check. A peer's stored copy has already passed
+     * that check, and so has the object to which a slice belongs.
+     */
+    private static boolean mayDependOnAddress(
+            FillRequest request, Received received, Storability.Store storable) {
+        PeerResponseInfo peer = received.peer();
+        return request.storePolicy()
+                        .needsAddressCheck(storable.head().fields(), storable.freshness())
+                && (peer == null || peer.asOfIndex() == PeerResponseInfo.NOW)
+                && !Slice.isKey(request.key());
     }
 
     private static Audience audienceOf(FillRequest request, Storability.Store storable) {

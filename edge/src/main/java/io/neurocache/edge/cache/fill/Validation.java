@@ -106,6 +106,12 @@ final class Validation implements AutoCloseable {
         purgeGuard.setTags(stale.head().tags());
     }
 
+    /** Returns whether a 304 may renew the stored response only if it was sent to a stranger. */
+    boolean needsAddressCheck() {
+        return request.storePolicy()
+                .needsAddressCheck(stale.head().fields(), stale.head().freshness());
+    }
+
     ResponseHead stored() {
         return stale.head().response();
     }

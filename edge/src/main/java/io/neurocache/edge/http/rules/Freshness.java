@@ -249,7 +249,7 @@ public record Freshness(
         }
         if (response.status() == StatusCodes.OK
                 && isZeroIgnored(directives, policy)
-                && policy.hasDefaultFor(response.fields())) {
+                && policy.hasDefaultFor(response)) {
             return byPolicy(response, dateValue, now, policy);
         }
         if (directives.maxAge() != CacheControl.ABSENT) {
@@ -286,7 +286,7 @@ public record Freshness(
         if (response.status() >= StatusCodes.FIRST_ERROR) {
             return Lifetime.byPolicy(policy.errorTtlMillis(), Source.HEURISTIC);
         }
-        if (policy.hasDefaultFor(response.fields())) {
+        if (policy.hasDefaultFor(response)) {
             return Lifetime.byPolicy(policy.ttlSeconds() * 1000, Source.DEFAULT);
         }
         long lastModified = HttpDate.parse(response.fields(), "Last-Modified", now);

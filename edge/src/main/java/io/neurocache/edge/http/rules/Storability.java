@@ -86,6 +86,11 @@ public final class Storability {
          */
         NOT_PUBLIC("not-public", ""),
         /**
+         * The response may depend on the client's address; see {@link
+         * StorePolicy#needsAddressCheck}.
+         */
+        ADDRESS("address-check", ""),
+        /**
          * The request has a header that often affects the response, but Vary does not list that
          * header.
          */

@@ -1,6 +1,7 @@
 package io.neurocache.edge.http.rules;
 
 import io.neurocache.edge.http.Fields;
+import io.neurocache.edge.http.ResponseHead;
 import io.neurocache.edge.http.Tokens;
 import java.util.Map;
 import java.util.Set;
@@ -77,16 +78,39 @@ public record StorePolicy(
         }
     }
 
+    /** Returns whether some responses {@linkplain #needsAddressCheck need an address check}. */
+    public boolean checksAddresses() {
+        return caching == Caching.DEFAULT_FOR_PAGES;
+    }
+
     /**
-     * Returns whether {@link #ttlSeconds()} is the default lifetime for a response with these
-     * headers.
+     * Returns whether a response may be stored only if it was requested without a client's address.
+     * This applies if neither the origin nor the operator has allowed caching, because the origin
+     * may then be relying on an allow list. Static files are exempt, because they would get a
+     * heuristic lifetime anyway.
      */
-    boolean hasDefaultFor(Fields response) {
+    public boolean needsAddressCheck(Fields response, Freshness freshness) {
+        if (!checksAddresses() || freshness.source() != Freshness.Source.DEFAULT) {
+            return false;
+        }
+        return !response.contains("Last-Modified")
+                || response.contains("Cache-Control")
+                || typeOf(response).contains("html");
+    }
+
+    private static String typeOf(Fields response) {
+        return Tokens.lower(String.valueOf(response.first("Content-Type")));
+    }
+
+    /** Returns whether {@link #ttlSeconds()} is the default lifetime for the given response. */
+    boolean hasDefaultFor(ResponseHead response) {
         if (caching != Caching.DEFAULT_FOR_PAGES) {
             return ttlSeconds != ESTIMATED;
         }
-        String type = Tokens.lower(String.valueOf(response.first("Content-Type")));
-        return !type.contains("json") && !type.startsWith("text/plain");
+        String type = typeOf(response.fields());
+        return response.status() == StatusCodes.OK
+                && !type.contains("json")
+                && !type.startsWith("text/plain");
     }
 
     /**
@@ -141,7 +165,8 @@ public record StorePolicy(
         /**
          * Works like {@link #AS_STATED}, except that the default lifetime does not apply to JSON or
          * plain text, which often contain live data such as tokens or health check results. This
-         * mode is used when the default lifetime comes from an automatically selected preset.
+         * mode is used when the default lifetime comes from an automatically selected preset. That
+         * lifetime requires status 200, and is subject to {@link #needsAddressCheck}.
          */
         DEFAULT_FOR_PAGES,
         /** Responses are never cached. */

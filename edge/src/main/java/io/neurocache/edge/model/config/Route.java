@@ -125,7 +125,8 @@ public final class Route {
                         rules.all(RouteKey.SIGNED_URLS),
                         rules.all(RouteKey.FORWARD_AUTH));
         maxUploadBytes = rules.all(RouteKey.MAX_UPLOAD).stream().reduce(Long.MAX_VALUE, Math::min);
-        storePolicy = newStorePolicy(rules.keyFields(), false);
+        storePolicy =
+                newStorePolicy(rules.keyFields(), /* hasSecret= */ false, /* usesDefault= */ true);
         keyNormalizer =
                 new KeyNormalizer(
                         get(RouteKey.IGNORE_QUERY),
@@ -169,7 +170,8 @@ public final class Route {
         return Objects.requireNonNullElse(find(key), otherwise);
     }
 
-    private StorePolicy newStorePolicy(KeyFields keyFields, boolean hasSecret) {
+    private StorePolicy newStorePolicy(
+            KeyFields keyFields, boolean hasSecret, boolean usesDefault) {
         long defaultTtlSeconds = hasSecret ? 0 : StorePolicy.ESTIMATED;
         Duration ttl = find(RouteKey.TTL);
         boolean isUnasked =
@@ -177,8 +179,9 @@ public final class Route {
                         .anyMatch(each ->
                                 each.rule.source().isRecognized()
                                         && each.keys.contains(RouteKey.DEFAULT_TTL));
-        Duration lifetime = ttl == null ? find(RouteKey.DEFAULT_TTL) : ttl;
-        Caching byDefault = isUnasked ? Caching.DEFAULT_FOR_PAGES : Caching.AS_STATED;
+        Duration lifetime = ttl == null && usesDefault ? find(RouteKey.DEFAULT_TTL) : ttl;
+        Caching byDefault =
+                isUnasked && usesDefault ? Caching.DEFAULT_FOR_PAGES : Caching.AS_STATED;
         Map<Integer, Long> byStatus = new HashMap<>();
         get(RouteKey.TTL_BY_STATUS)
                 .forEach((status, each) ->
@@ -229,6 +232,7 @@ public final class Route {
                         + (followed.isEmpty() ? "" : " follows " + followed)
                         + (ignored.isEmpty() ? "" : " " + ignored)
                         + Objects.toString(buildTag(), "")
+                        + (storePolicy.checksAddresses() ? " checks addresses" : "")
                         + (sharing == StorePolicy.Sharing.CHECKED ? "" : " " + sharing)
                         + (keyNormalizer.equals(KeyNormalizer.NONE) ? "" : " " + keyNormalizer)
                         + (keyNormalizer.host().isEmpty() ? "" : " " + new TreeSet<>(hosts));
@@ -422,11 +426,18 @@ public final class Route {
 
     /**
      * Returns the storage policy for a cache key. If the URL contains a secret, heuristic lifetimes
-     * and {@code min-ttl} are disabled, because such links often expire.
+     * and {@code min-ttl} are disabled, because such links often expire. For the same reason, the
+     * lifetime of a recognized preset does not apply to a URL that may contain a token.
      */
     public StorePolicy storePolicy(String key) {
         boolean hasSecret = isCached() && !UrlText.of(key).equals(key);
-        return hasSecret ? newStorePolicy(storePolicy.keyFields(), true) : storePolicy;
+        boolean usesDefault =
+                !storePolicy.checksAddresses()
+                        || !UrlText.mayContainToken(
+                                CacheKey.isPage(key) ? CacheKey.target(key) : key);
+        return hasSecret || !usesDefault
+                ? newStorePolicy(storePolicy.keyFields(), hasSecret, usesDefault)
+                : storePolicy;
     }
 
     /** Returns the settings for serving stale responses when the origin fails. */

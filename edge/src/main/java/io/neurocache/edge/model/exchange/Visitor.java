@@ -15,6 +15,7 @@ import io.neurocache.edge.model.config.RequestValues;
 import io.neurocache.edge.model.config.Routes;
 import java.net.InetAddress;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -49,6 +50,13 @@ public record Visitor(
 
     private static final InetAddress NO_ADDRESS = InetAddress.ofLiteral("0.0.0.0");
 
+    /**
+     * An address that belongs to no client, because it is the retired 6to4 relay address (RFC
+     * 7526). Unlike 0.0.0.0 and the documentation ranges, it is not commonly classified as private.
+     * An origin might trust a private address, or replace it with the edge's own address.
+     */
+    private static final InetAddress STRANGER = InetAddress.ofLiteral("192.88.99.1");
+
     public Visitor {
         proxies = List.copyOf(proxies);
     }
@@ -62,6 +70,20 @@ public record Visitor(
     /** Returns a placeholder for requests that the edge initiates itself, such as prefetches. */
     public static Visitor none(String scheme) {
         return new Visitor(NO_ADDRESS, List.of(), scheme, HttpVersion.HTTP_1_1);
+    }
+
+    /**
+     * Returns a copy whose addresses are on no origin's allow list. The number of proxies stays the
+     * same, because origins often find the client by its position in X-Forwarded-For.
+     */
+    public Visitor asStranger() {
+        return new Visitor(
+                STRANGER,
+                Collections.nCopies(proxies.size(), STRANGER),
+                scheme,
+                version,
+                ClientCertificate.NONE,
+                id);
     }
 
     /**

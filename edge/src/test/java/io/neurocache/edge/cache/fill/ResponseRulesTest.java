@@ -45,6 +45,7 @@ class ResponseRulesTest {
         UPLOAD,
         IN_DEBT,
         GUEST_CHECK,
+        STRANGER,
         SECRET
     }
 
@@ -57,6 +58,7 @@ class ResponseRulesTest {
                     200 | Cache-Control: private  |                           | pass PRIVATE
                     200 | Cache-Control: no-store |                           | pass NO_STORE
                     200 |                         | MEMBER                    | pass NOT_PUBLIC
+                    404 |                         | STRANGER                  | pass ADDRESS
                     # Validations
                     304 |                         | CONDITIONAL               | freshen
                     304 |                         |                           | pass ONE_REQUEST
@@ -173,6 +175,11 @@ class ResponseRulesTest {
         @Override
         public boolean isGuestCheck() {
             return given.contains(Given.GUEST_CHECK);
+        }
+
+        @Override
+        public boolean isForStranger() {
+            return given.contains(Given.STRANGER);
         }
     }
 }

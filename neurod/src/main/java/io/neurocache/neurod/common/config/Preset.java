@@ -2,6 +2,7 @@ package io.neurocache.neurod.common.config;
 
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.Tokens;
+import io.neurocache.edge.http.TrackingParameters;
 import io.neurocache.edge.model.config.Conditions;
 import io.neurocache.edge.model.config.RouteKey;
 import io.neurocache.edge.model.config.Rule;

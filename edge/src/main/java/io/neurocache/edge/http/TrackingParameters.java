@@ -1,8 +1,10 @@
-package io.neurocache.neurod.common.config;
+package io.neurocache.edge.http;
 
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The query parameters that ads, newsletters and analytics tools add to links. Only scripts in the
@@ -10,7 +12,7 @@ import java.util.TreeSet;
  */
 public final class TrackingParameters {
     /** The parameter names. A trailing asterisk matches any suffix. */
-    static final List<String> PATTERNS =
+    public static final List<String> PATTERNS =
             List.of(
                     ("utm_* mtm_* pk_* gclid gclsrc gbraid wbraid dclid gad_* fbclid msclkid yclid"
                                     + " ttclid twclid li_fat_id igshid mc_cid mc_eid _ga _gl _hsenc"
@@ -18,6 +20,19 @@ public final class TrackingParameters {
                             .split(" "));
 
     private TrackingParameters() {}
+
+    /** Returns a URL without its tracking parameters. */
+    public static String removeFrom(String url) {
+        int mark = url.indexOf('?');
+        if (mark < 0) {
+            return url;
+        }
+        String kept =
+                Stream.of(url.substring(mark + 1).split("&", -1))
+                        .filter(parameter -> in("?" + parameter).isEmpty())
+                        .collect(Collectors.joining("&"));
+        return url.substring(0, mark) + (kept.isEmpty() ? "" : "?" + kept);
+    }
 
     /**
      * Returns the tracking patterns that match any of the URL's query parameters, in alphabetical
