@@ -180,7 +180,7 @@ class ShieldIT {
         hasAllowList = true;
         for (int round = 0; round < 2; round++) {
             for (EdgeRig rig : rigs) {
-                page += "+";
+                page = "round " + round + " on edge " + rigs.indexOf(rig);
                 assertThat(rig.ask("GET", "a", "/intranet")).endsWith(page);
             }
         }
