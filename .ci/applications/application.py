@@ -30,6 +30,8 @@ class Application(ExitStack, ABC):
     login_page: str
     # A page with a form for guests.
     form_page: str
+    # A URL pattern for the pages that are personalized on purpose (see observation.py), if the site has them.
+    planted_page = None
     # The time that an edit may take to appear. With 0, the very next request must get the new page.
     edit_seconds = 0
 

@@ -66,8 +66,9 @@ class Response:
 class Browser:
     """One visitor of a site."""
 
-    def __init__(self, site, cookies=()):
+    def __init__(self, site, cookies=(), address=None):
         self.site = site
+        self.address = address
         self.cookies = dict(cookies)
 
     def get(self, url, headers=None):
@@ -97,6 +98,7 @@ class Browser:
         if self.cookies:
             headers["Cookie"] = "; ".join(f"{name}={value}" for name, value in self.cookies.items())
         with closing(_connect(parts)) as connection:
+            connection.source_address = self.address and (self.address, 0)
             connection.request(method, parts.path + (parts.query and "?" + parts.query), body, headers)
             reply = connection.getresponse()
             content = reply.read()

@@ -7,6 +7,7 @@ from urllib.parse import urlencode
 from application import NEW_TEXT, PASSWORD, USER
 from browser import Browser, Image
 from node import ORIGIN_PORT, SITE, Node
+from observation import Observation
 from system import REPOSITORY, eventually, expect
 
 # The node reports a finding only after 30 similar requests have reached the origin.
@@ -17,10 +18,18 @@ MIN_HIT_RATIO = 0.9
 def check_application(application, record):
     """Starts the application and a node, and passes each check to `record`, which runs it."""
     application.start()
+    observation = Observation(application)
+    with Node(application.logs / "neurod-observe.log") as node:
+        node.start(f"neurod localhost:{ORIGIN_PORT} --observe")
+        record("false alarms while observing", lambda: observation.raises_no_alarm(node))
+        if application.planted_page:
+            record("planted personalizations found", lambda: observation.finds_planted_pages(node))
+    earlier_requests = len(application.access_log.read_text().splitlines())
     with Node(application.logs / "neurod.log") as node:
         node.start(f"neurod localhost:{ORIGIN_PORT}")
         checks = Checks(application, node)
         record("recognized", checks.is_recognized)
+        record("predicted / measured saving", observation.prediction_comes_true)
         record("personal pages stay private", checks.personal_pages_stay_private)
         record("hit ratio of guests", lambda: checks.hit_ratio(guest))
         record("with analytics cookies", lambda: checks.hit_ratio(tracked_guest))
@@ -30,7 +39,7 @@ def check_application(application, record):
         record("form", checks.form_works)
         record("upload", checks.upload_works)
         record("findings", checks.findings_are_right)
-        record("origin requests match its log", checks.counts_match_log)
+        record("origin requests match its log", lambda: checks.counts_match_log(earlier_requests))
 
 
 def guest():
@@ -142,10 +151,10 @@ class Checks:
         for finding in eventually(examine, seconds=60):
             expect("fbclid" in finding["text"], f"the node reports a problem that the site does not have: {finding}")
 
-    def counts_match_log(self):
+    def counts_match_log(self, earlier_requests):
         def compare():
             counted = self.node.api("/admin/traffic?window=1h")["sites"][0]["origin"]
-            logged = len(self.application.access_log.read_text().splitlines())
+            logged = len(self.application.access_log.read_text().splitlines()) - earlier_requests
             expect(counted == logged, f"the node counted {counted} origin requests, but the origin logged {logged}")
             return f"{counted} = {logged}"
 

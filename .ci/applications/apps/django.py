@@ -13,6 +13,7 @@ class Django(Application):
     personal_pages = ["/", "/admin/"]
     login_page = "/admin/login/?next=/admin/"
     form_page = "/contact/"
+    planted_page = "/planted/{}/"
 
     def start(self):
         variables = {

@@ -18,6 +18,7 @@ class WordPress(PhpApplication):
     personal_pages = ["/", "/hello-world/", "/wp-admin/profile.php"]
     login_page = "/wp-login.php"
     form_page = "/hello-world/"
+    planted_page = "/sample-page/?planted={}"
 
     def start(self):
         self._start_database()
@@ -25,6 +26,8 @@ class WordPress(PhpApplication):
         # Debian links some files to /etc and to other packages. Copying their targets gives a self-contained site.
         run("cp", "--recursive", "--dereference", "/usr/share/wordpress", root)
         shutil.copy(FILES / "wp-config.php", root)
+        (root / "wp-content/mu-plugins").mkdir(exist_ok=True)
+        shutil.copy(FILES / "planted.php", root / "wp-content/mu-plugins")
         run("php", FILES / "install.php", self.url, USER, PASSWORD, cwd=root)
         self.start_apache(FILES / "apache.conf")
 

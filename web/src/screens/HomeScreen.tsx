@@ -16,15 +16,21 @@ export function HomeScreen() {
     // Once the guide is shown, keep it open until the user dismisses it, even after the first hit.
     useEffect(() => {
         if (!mayBeFirst) return;
-        void hasNoRecordedHit().then((isFirst) => {
+        void awaitsFirstHit().then((isFirst) => {
             if (isFirst) setStep((before) => (before === "none" ? "first" : before));
         });
     }, [mayBeFirst]);
     return step === "first" ? <FirstRunPage onEnd={() => setStep("skipped")} /> : <SiteScreen />;
 }
 
-/** Checks the sites' history, because a node's live counters start from zero after a restart. */
-async function hasNoRecordedHit(): Promise<boolean> {
+/**
+ * Checks the sites' history, because a node's live counters start from zero after a restart. The
+ * guide is also skipped for an observed site, which never has a hit.
+ */
+async function awaitsFirstHit(): Promise<boolean> {
+    const audit = await call("/admin/audit");
+    const sites = audit.ok ? (audit.value as { sites: { observing: boolean }[] }).sites : [];
+    if (sites.some((site) => site.observing)) return false;
     const outcome = await call("/admin/traffic?window=30d&limit=1");
     return outcome.ok && isSiteTraffic(outcome.value) && totalOf(outcome.value.sites).cached === 0;
 }

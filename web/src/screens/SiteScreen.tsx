@@ -1,6 +1,7 @@
 import { useState } from "react";
 import type { Action } from "../api/actions";
 import { ActionDialog } from "../components/ActionDialog";
+import { Audit } from "../components/Audit";
 import { Findings } from "../components/Findings";
 import { Link } from "../components/Link";
 import { Empty, Failed, Loading } from "../components/PanelState";
@@ -114,6 +115,7 @@ export function SiteScreen() {
                     <Saved traffic={traffic} period={PERIODS[last]} />
                     <Sites sites={traffic.sites} last={last} />
                     <SiteChanges site={only?.site ?? ""} />
+                    <Audit site={site} />
                     <section aria-label="Findings">
                         {found.shown.length > 0 ? <h2>Findings</h2> : null}
                         <Findings found={found} />

@@ -197,6 +197,13 @@ paths:
       query:
         site: Limits the result to the site with this host.
       responses: { "200": { description: OK, json: { record: cluster.admin.AdminReply$Findings } } }
+  /admin/audit:
+    get:
+      operationId: getAudit
+      summary: Reports how cached responses compare with the origins' responses, and what observed sites would save.
+      query:
+        site: Limits the result to the site with this host.
+      responses: { "200": { description: OK, json: { record: cluster.admin.AdminReply$Audit } } }
   /admin/top:
     get:
       operationId: listTopObjects

@@ -1,3 +1,5 @@
+import secrets
+
 from django.conf import settings
 from django.contrib import admin
 from django.http import HttpResponse
@@ -34,11 +36,27 @@ def contact(request):
     return page(request, body)
 
 
+@cache_control(public=True, max_age=600)
+def planted(request, name):
+    """Personalizes a page in ways that Django does not notice, so that the response has no Vary header."""
+    nonce = secrets.token_urlsafe()
+    texts = {
+        "cookie": f"Welcome back, {request.COOKIES.get('customer', 'guest')}",
+        "analytics": "Returning customers save 10%" if "_ga" in request.COOKIES else "",
+        "language": "9 EUR" if request.headers.get("Accept-Language") == "de" else "9 USD",
+        "address": f"Your address is {request.headers['X-Forwarded-For']}",
+        "device-and-nonce": f"{'Tap' if 'Mobile' in request.headers['User-Agent'] else 'Click'} {nonce}",
+        "nonce": nonce,
+    }
+    return page(request, "{{ text }}", text=texts[name])
+
+
 admin.site.register(Post)
 urlpatterns = [
     path("", home),
     path("posts/<int:number>/", post),
     path("contact/", contact),
+    path("planted/<name>/", planted),
     path("admin/", admin.site.urls),
     path("media/<path:path>", serve, {"document_root": settings.MEDIA_ROOT}),
 ]

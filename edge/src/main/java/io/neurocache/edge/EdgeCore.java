@@ -8,6 +8,7 @@ import io.neurocache.edge.cache.Cache;
 import io.neurocache.edge.cache.Invalidator;
 import io.neurocache.edge.cache.Refresher;
 import io.neurocache.edge.cache.Uploads;
+import io.neurocache.edge.cache.audit.PersonalizedPages;
 import io.neurocache.edge.cache.fill.ActiveFills;
 import io.neurocache.edge.cache.fill.KeyHints;
 import io.neurocache.edge.cache.fill.OriginAllowance;
@@ -46,6 +47,7 @@ import io.neurocache.edge.model.insight.EdgeCounters;
 import io.neurocache.edge.model.insight.EvictionPolicy;
 import io.neurocache.edge.model.insight.ObjectWords;
 import io.neurocache.edge.model.insight.OriginSample;
+import io.neurocache.edge.model.insight.PersonalizedPage;
 import io.neurocache.edge.model.insight.RefusedPurges;
 import io.neurocache.edge.model.insight.RequestHistory;
 import io.neurocache.edge.model.insight.TrafficRecorder;
@@ -96,6 +98,7 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
     private final RequestHistory history = new RequestHistory();
     private final SyntheticResponses responses;
     private final ActiveFills fills;
+    private final PersonalizedPages personalizedPages;
     private final Cache cache;
     private final CacheInspector inspector;
     private final Worker inspections;
@@ -109,6 +112,7 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
     private volatile List<Integer> sitePorts = List.of();
     private volatile List<Integer> ownPort = List.of();
     private volatile boolean isServing;
+    private volatile boolean observesAll;
 
     /**
      * The configuration of an edge's storage.
@@ -186,6 +190,10 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
         var allowance = new OriginAllowance(clock);
         fills = new ActiveFills(context, objects, upstreams, history, compressor, hints, allowance);
         var invalidator = new Invalidator(context, objects.variants(), upstreams);
+        inspections = environment.worker("edge-catalog");
+        personalizedPages =
+                new PersonalizedPages(
+                        objects.clock(), inspections, Path.of(storage.slab().home() + ".unshared"));
         cache =
                 new Cache(
                         context,
@@ -199,6 +207,8 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
                         uploads,
                         history,
                         responses,
+                        personalizedPages,
+                        inspections,
                         routes::get);
         gate = new RouteGate(responses, upstreams, cache::sender, environment);
         traffic =
@@ -207,7 +217,7 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
                         observers.responses(),
                         counters.bytesToPeers);
         inspector = new CacheInspector(context, objects, fills, history);
-        inspections = environment.worker("edge-catalog");
+
         Path buildFile = Path.of(storage.slab().home() + ".builds");
         builds =
                 new BuildWatcher(
@@ -300,7 +310,13 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
         if (purge.isSoft()) {
             cache.softPurged();
         }
+        personalizedPages.apply(purge);
         return objects.apply(index, keyRules.asStored(purge));
+    }
+
+    /** Adds {@code observe: on} to all routes that are activated from now on. */
+    public void observeAll() {
+        observesAll = true;
     }
 
     /** Replaces the routes for new requests. */
@@ -308,7 +324,11 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
         // Update access control first. The node must stop trusting browsers on a host before a new
         // route starts serving an origin's pages there.
         accessControl.replaceRoutes(next);
-        routes.set(next.equals(Routes.PENDING) ? next : keyRules.remember(traffic.register(next)));
+        routes.set(
+                next.equals(Routes.PENDING)
+                        ? next
+                        : keyRules.remember(
+                                traffic.register(observesAll ? next.observed() : next)));
         cache.routesReplaced();
         refusedPurges.clear();
         upstreams.origins().configure(next.originGroups());
@@ -372,6 +392,11 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
     /** Returns how many uploaded objects in the cluster have too few copies. */
     public UploadStatus uploads() {
         return repair.status();
+    }
+
+    /** Returns the pages that are currently known to differ between visitors. */
+    public List<PersonalizedPage> personalizedPages() {
+        return personalizedPages.list();
     }
 
     public EdgeCounters counters() {

@@ -3,6 +3,7 @@ package io.neurocache.neuroctl;
 import io.neurocache.neuroctl.access.CertShowCommand;
 import io.neurocache.neuroctl.access.SettingsCommand;
 import io.neurocache.neuroctl.access.TokenCommand;
+import io.neurocache.neuroctl.cache.AuditCommand;
 import io.neurocache.neuroctl.cache.CachePurgeCommand;
 import io.neurocache.neuroctl.cache.ObjectCommand;
 import io.neurocache.neuroctl.cache.PrefetchCommand;
@@ -48,6 +49,7 @@ final class Commands {
                             "Sites",
                             StatusCommand.class,
                             TopCommand.class,
+                            AuditCommand.class,
                             ReportCommand.Explain.class,
                             CachePurgeCommand.class,
                             EventsCommand.class,

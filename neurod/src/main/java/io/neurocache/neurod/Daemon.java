@@ -9,6 +9,7 @@ import io.neurocache.edge.http.address.HostPort;
 import io.neurocache.edge.model.exchange.Outcome;
 import io.neurocache.edge.model.tls.ServerCertificates;
 import io.neurocache.neurod.admin.Greeting;
+import io.neurocache.neurod.admin.ObservationPrinter;
 import io.neurocache.neurod.common.config.CertificateLoader;
 import io.neurocache.neurod.common.config.ConfigException;
 import io.neurocache.neurod.common.config.Settings;
@@ -379,12 +380,22 @@ public final class Daemon {
                 new Heartbeat("main", Heartbeat.Role.BACKGROUND, /* timeoutSeconds= */ 45);
         node.health.watch(() -> List.of(heartbeat));
         HeapTrim heap = new HeapTrim();
+        var observations =
+                new ObservationPrinter(
+                        node.edge,
+                        settings.options().isInteractive()
+                                ? report -> System.out.print("\n" + report)
+                                : report ->
+                                        report.lines()
+                                                .filter(line -> !line.isBlank())
+                                                .forEach(line -> LOG.info("{}", line)));
         long renewedNanos = System.nanoTime();
         long maintainedNanos = renewedNanos;
         while (true) {
             @Nullable Request request =
                     requests.poll(Reloader.WATCH_PERIOD.toNanos(), TimeUnit.NANOSECONDS);
             if (request == Request.STOP || request == Request.SWITCH) {
+                observations.printFinal();
                 return request;
             }
             heartbeat.beat();
@@ -393,6 +404,7 @@ public final class Daemon {
                     maintainedNanos = System.nanoTime();
                     heap.trim();
                     node.checkpoint();
+                    observations.printNews();
                 }
                 reloader.update();
                 if (request == Request.RELOAD || node.operators.reloads().take()) {

@@ -1,5 +1,6 @@
 package io.neurocache.edge.cache;
 
+import io.neurocache.edge.cache.audit.PersonalizedPages;
 import io.neurocache.edge.cache.fill.ActiveFills;
 import io.neurocache.edge.cache.fill.KeyHints;
 import io.neurocache.edge.cache.fill.OriginAllowance;
@@ -18,6 +19,7 @@ import io.neurocache.edge.model.config.Route;
 import io.neurocache.edge.model.config.Routes;
 import io.neurocache.edge.model.environment.EdgeContext;
 import io.neurocache.edge.model.environment.SteadyClock;
+import io.neurocache.edge.model.environment.Worker;
 import io.neurocache.edge.model.exchange.Exchange;
 import io.neurocache.edge.model.exchange.MissReason;
 import io.neurocache.edge.model.exchange.SyntheticResponses;
@@ -130,6 +132,8 @@ public final class Cache {
     private final Responder responder;
     private final Forwarder forwarder;
     private final SliceSource sliceSource;
+    private final Auditor auditor;
+    private final Observer observer;
     private final Lookup lookup;
 
     /**
@@ -147,6 +151,8 @@ public final class Cache {
             Uploads uploads,
             RequestHistory history,
             SyntheticResponses responses,
+            PersonalizedPages personalizedPages,
+            Worker comparisons,
             Supplier<Routes> routes) {
         this.cluster = context.cluster();
         this.counters = context.counters();
@@ -215,6 +221,17 @@ public final class Cache {
                                 exchange,
                                 request,
                                 attempt);
+        this.auditor =
+                new Auditor(
+                        context,
+                        stored,
+                        upstreams,
+                        invalidator,
+                        forwarder,
+                        personalizedPages,
+                        comparisons);
+        this.observer =
+                new Observer(context, stored, fills, hints, invalidator, forwarder, auditor);
         this.lookup =
                 new Lookup(
                         context,
@@ -229,6 +246,8 @@ public final class Cache {
                         responder,
                         slicedBodies,
                         errors,
+                        auditor,
+                        observer,
                         misses);
     }
 
@@ -238,6 +257,7 @@ public final class Cache {
      */
     public void routesReplaced() {
         privateKeys.clear();
+        auditor.routesReplaced();
     }
 
     /** Records that a soft purge is about to be applied. */
@@ -258,7 +278,7 @@ public final class Cache {
                                 || sender(exchange) == UpstreamFields.Sender.TRUSTED_PROXY);
         CacheRequest request = trustsKeyHeaders ? received.trustingKeyHeaders() : received;
         if (peer == null) {
-            lookup.start(exchange, request, Attempt.FIRST);
+            serveClient(exchange, request);
         } else {
             counters.peerRequests.increment();
             Slice slice = Slice.ofPeer(exchange.request().fields());
@@ -269,6 +289,18 @@ public final class Cache {
                         .lookup(exchange, request.forPeer(peer), slice)
                         .servePeer(responder, errors);
             }
+        }
+    }
+
+    private void serveClient(Exchange exchange, CacheRequest request) {
+        boolean isObserved = request.isObserved();
+        boolean isExcluded = !isObserved && auditor.excludes(exchange, request);
+        if ((isObserved || isExcluded) && request.isOnlyIfCached()) {
+            errors.onlyIfCached(exchange);
+        } else if (isExcluded) {
+            observer.excluded(exchange, request);
+        } else {
+            lookup.start(exchange, request, Attempt.FIRST);
         }
     }
 
@@ -315,7 +347,11 @@ public final class Cache {
                                 ? CacheStatus.Reason.REQUEST
                                 : CacheStatus.Reason.METHOD;
         exchange.missed(MissReason.UNCACHEABLE);
-        forwarder.forward(exchange, request, reason);
+        if (request.isObserved()) {
+            observer.bypassed(exchange, request, reason);
+        } else {
+            forwarder.forward(exchange, request, reason);
+        }
     }
 
     /**

@@ -295,6 +295,23 @@ public record CacheRequest(
         return urls == null ? shared : urls.toVisitor(status, shared, key, target);
     }
 
+    /**
+     * Returns whether this is a client's request for a page on a route with {@code observe: on}.
+     */
+    boolean isObserved() {
+        return route != null && route.isObserved() && peer == null && CacheKey.isPage(key);
+    }
+
+    /** Returns a copy of this request without any header that could be a credential. */
+    CacheRequest withoutCredentials() {
+        return with(
+                head.withFields(
+                        head.fields()
+                                .without(line ->
+                                        Credentials.isCredential(
+                                                line, Credentials.Scope.POSSIBLE))));
+    }
+
     OriginGroup group() {
         return Objects.requireNonNull(route, "no route").originGroup();
     }

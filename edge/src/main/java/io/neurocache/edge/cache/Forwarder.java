@@ -4,6 +4,7 @@ import io.neurocache.edge.cache.fill.PrivateKeys;
 import io.neurocache.edge.cache.upstream.ClientRequest;
 import io.neurocache.edge.cache.upstream.UpstreamSelector;
 import io.neurocache.edge.client.Caller;
+import io.neurocache.edge.client.OriginListener;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.UpstreamFields;
 import io.neurocache.edge.http.rules.CacheStatus;
@@ -13,6 +14,7 @@ import io.neurocache.edge.model.config.Routes;
 import io.neurocache.edge.model.environment.EdgeContext;
 import io.neurocache.edge.model.exchange.Exchange;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -53,13 +55,27 @@ final class Forwarder {
      * header.
      */
     void forward(Exchange exchange, CacheRequest request, CacheStatus.Reason reason) {
+        forward(exchange, request, reason, null, toOrigin(exchange, request), relay -> relay);
+    }
+
+    /**
+     * Forwards a request and lets the caller watch the response.
+     *
+     * @param notStored the reason to report for not using the cache, or null to derive it from the
+     *     response
+     * @param head the request to send, based on {@link #toOrigin}
+     * @param watcher wraps the listener that passes the response to the client
+     */
+    void forward(
+            Exchange exchange,
+            CacheRequest request,
+            CacheStatus.Reason reason,
+            Storability.@Nullable Reason notStored,
+            RequestHead head,
+            UnaryOperator<OriginListener> watcher) {
         context.counters().passed.increment();
-        ClientRequest sent = request.unshared(exchange.request()).client(exchange.visitor());
-        RequestHead plain =
-                upstreams.requests().forwarded(sent, sender(exchange), exchange.identity());
-        RequestHead head =
-                exchange.upgrade().isEmpty() ? plain : plain.with("Upgrade", exchange.upgrade());
-        PassThrough relay = create(exchange, request, reason, null, context.clock().nanoTime());
+        PassThrough relay =
+                create(exchange, request, reason, notStored, context.clock().nanoTime());
 
         OriginGroup group = request.group();
 
@@ -72,7 +88,16 @@ final class Forwarder {
                         request.urls(),
                         request.route());
         relay.start(length ->
-                upstreams.askOrigin(exchange.eventLoop(), group, head, length, caller, relay));
+                upstreams.askOrigin(
+                        exchange.eventLoop(), group, head, length, caller, watcher.apply(relay)));
+    }
+
+    /** Returns the request that the origin receives when a client's request bypasses the cache. */
+    RequestHead toOrigin(Exchange exchange, CacheRequest request) {
+        ClientRequest sent = request.unshared(exchange.request()).client(exchange.visitor());
+        RequestHead plain =
+                upstreams.requests().forwarded(sent, sender(exchange), exchange.identity());
+        return exchange.upgrade().isEmpty() ? plain : plain.with("Upgrade", exchange.upgrade());
     }
 
     /**

@@ -65,6 +65,8 @@ final class Lookup {
     private final Responder responder;
     private final SlicedBody.Factory slicedBodies;
     private final CacheErrors errors;
+    private final Auditor auditor;
+    private final Observer observations;
     private final Miss.Factory misses;
 
     Lookup(
@@ -80,6 +82,8 @@ final class Lookup {
             Responder responder,
             SlicedBody.Factory slicedBodies,
             CacheErrors errors,
+            Auditor auditor,
+            Observer observations,
             Miss.Factory misses) {
         this.clock = context.clock();
         this.cluster = context.cluster();
@@ -96,6 +100,8 @@ final class Lookup {
         this.responder = responder;
         this.slicedBodies = slicedBodies;
         this.errors = errors;
+        this.auditor = auditor;
+        this.observations = observations;
         this.misses = misses;
     }
 
@@ -108,6 +114,8 @@ final class Lookup {
             found(exchange, request, attempt, object, seenIndex);
         } else if (acquired == Acquired.Nothing.ON_DISK) {
             startWhenLoaded(exchange, request, attempt);
+        } else if (request.isObserved()) {
+            observations.absent(exchange, request);
         } else {
             if (attempt.isFirst()) {
                 countMiss(exchange, request, attempt, whyAbsent(request.key()));
@@ -183,7 +191,9 @@ final class Lookup {
             action = adjust(action, requester, request);
         }
 
-        if (action.isHit()) {
+        if (request.isObserved()) {
+            observations.found(exchange, request, action, object);
+        } else if (action.isHit()) {
             hit(exchange, request, attempt, action, object, mayServe && !leased ? LEASE_LOST : "");
         } else {
             MissReason reason = verdict == Verdict.CURRENT ? MissReason.EXPIRED : MissReason.PURGED;
@@ -306,6 +316,8 @@ final class Lookup {
             // Force a negative TTL, because a soft purge is not reflected in the stored metadata
             // until the next background sweep.
             ttl = Math.min(ttl, -1);
+        } else {
+            auditor.hit(exchange, request, object);
         }
         if (attempt.isFirst() && request.peer() == null && !detail.isEmpty()) {
             counters.servedUnleased.increment();

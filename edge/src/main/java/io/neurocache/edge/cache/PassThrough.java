@@ -377,7 +377,10 @@ final class PassThrough implements OriginListener {
         if (!fromOrigin.fields().contains("Date")) {
             fields.add("Date", HttpDate.format(clock.wallMillis()));
         }
-        String detail = why == null || reason != CacheStatus.Reason.URI_MISS ? "" : why.detail();
+        String detail =
+                why == null || (notStored == null && reason != CacheStatus.Reason.URI_MISS)
+                        ? ""
+                        : why.detail();
         CacheStatus status =
                 new CacheStatus.Forwarded(
                         reason, fromOrigin.status(), purgeDetail.isEmpty() ? detail : purgeDetail);
@@ -386,7 +389,9 @@ final class PassThrough implements OriginListener {
         Fields all = fields.build();
         return new ResponseHead(
                 fromOrigin.status(),
-                notStored == null ? all : request.toVisitor(fromOrigin.status(), all));
+                notStored == null || reason == CacheStatus.Reason.BYPASS
+                        ? all
+                        : request.toVisitor(fromOrigin.status(), all));
     }
 
     /**

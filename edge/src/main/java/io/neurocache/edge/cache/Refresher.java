@@ -1,12 +1,11 @@
 package io.neurocache.edge.cache;
 
-import com.aayushatharva.brotli4j.Brotli4jLoader;
-import com.aayushatharva.brotli4j.decoder.BrotliInputStream;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import io.neurocache.edge.cache.fill.ActiveFills;
 import io.neurocache.edge.cache.fill.FillRequest;
 import io.neurocache.edge.cache.fill.StaleResponse;
+import io.neurocache.edge.cache.upstream.RecordedResponse;
 import io.neurocache.edge.cache.upstream.UpstreamSelector;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.RequestHead;
@@ -33,10 +32,7 @@ import io.neurocache.edge.store.ObjectRef;
 import io.neurocache.edge.store.ResponseStore;
 import io.neurocache.edge.store.StoredHead;
 import io.neurocache.edge.store.Variants;
-import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
@@ -50,7 +46,6 @@ import java.util.function.ObjLongConsumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
-import java.util.zip.GZIPInputStream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -244,21 +239,11 @@ public final class Refresher implements CacheRefresher {
         }
     }
 
-    private static @Nullable String decode(ObjectRef playlist) {
-        ByteArrayOutputStream body = new ByteArrayOutputStream();
+    private static String decode(ObjectRef playlist) {
         try {
-            playlist.copyBody(body::write);
-            InputStream raw = new ByteArrayInputStream(body.toByteArray());
-            try (InputStream in =
-                    switch (playlist.head().fields().first("Content-Encoding")) {
-                        case "gzip" -> new GZIPInputStream(raw);
-                        case "br" ->
-                                Brotli4jLoader.isAvailable() ? new BrotliInputStream(raw) : raw;
-                        case null, default -> raw;
-                    }) {
-                byte[] bytes = in.readNBytes(MAX_PLAYLIST_BYTES);
-                return in.read() < 0 ? new String(bytes, StandardCharsets.UTF_8) : null;
-            }
+            return new String(
+                    RecordedResponse.of(playlist).decode(MAX_PLAYLIST_BYTES),
+                    StandardCharsets.UTF_8);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

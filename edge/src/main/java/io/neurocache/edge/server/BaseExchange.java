@@ -435,6 +435,11 @@ abstract class BaseExchange extends RoutedExchange implements RequestBodyReader.
     }
 
     @Override
+    public final boolean hasSpareMemory() {
+        return share.isPlentiful();
+    }
+
+    @Override
     public final void holdOriginConnection() {
         if (hold(MemoryBudget.ORIGIN_CONNECTION_BYTES)) {
             share.acquireOriginSocket();

@@ -1,8 +1,10 @@
 package io.neurocache.edge.testing;
 
 import io.neurocache.edge.EdgeObservers;
+import io.neurocache.edge.model.config.Route;
 import io.neurocache.edge.model.exchange.ResponseListener;
 import io.neurocache.edge.model.insight.CacheObserver;
+import io.neurocache.edge.model.insight.CacheObserver.FillInfo;
 import io.neurocache.edge.model.insight.EvictionListener;
 
 /** Observers of an edge that ignore everything. */
@@ -23,4 +25,27 @@ public final class Unobserved {
             new EdgeObservers(CACHE, EVICTIONS, _ -> {}, RESPONSES);
 
     private Unobserved() {}
+
+    /**
+     * Returns observers that let an edge check its hits, and that run an action for each request
+     * that a check sends.
+     */
+    public static EdgeObservers checking(Runnable onRequest) {
+        CacheObserver budget =
+                new CacheObserver() {
+                    @Override
+                    public void stored(String key, int id, FillInfo how) {}
+
+                    @Override
+                    public boolean allowsChecks() {
+                        return true;
+                    }
+
+                    @Override
+                    public void checked(Route route, long bodyBytes) {
+                        onRequest.run();
+                    }
+                };
+        return new EdgeObservers(budget, EVICTIONS, _ -> {}, RESPONSES);
+    }
 }

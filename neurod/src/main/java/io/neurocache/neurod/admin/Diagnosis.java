@@ -159,7 +159,6 @@ record Diagnosis(
      * @param now the current time in milliseconds since the epoch
      */
     static Diagnosis of(UrlReport report, long now) {
-        StoredCopy copy = report.copy();
         Route route = report.route();
         if (route != null && route.redirect() != null) {
             String to = UrlText.of(route.redirect().change().to());
@@ -178,6 +177,15 @@ record Diagnosis(
         if (route != null && !route.isCached()) {
             return NotStored.explain(Storability.Reason.CACHE_OFF, report);
         }
+        if (route != null && route.isObserved()) {
+            return NotStored.explain(Storability.Reason.OBSERVED, report);
+        }
+        return ofResponse(report, now);
+    }
+
+    /** Returns the diagnosis for a URL whose route leaves the outcome to the response. */
+    private static Diagnosis ofResponse(UrlReport report, long now) {
+        StoredCopy copy = report.copy();
         if (copy != null) {
             return ofCopy(report, copy, now).withDecidingHeader(copy.fields());
         }

@@ -7,6 +7,7 @@ import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.Tokens;
 import io.neurocache.edge.http.address.HostPort;
+import io.neurocache.edge.model.config.Route;
 import io.neurocache.edge.model.exchange.Outcome;
 import io.neurocache.edge.model.exchange.SelectedVariant;
 import io.neurocache.edge.model.insight.OriginResponse;
@@ -103,6 +104,11 @@ public record Greeting(Edge edge, OperatorHandler handler, Origins origins, Prin
     }
 
     private String text(UrlReport report, Outcome fetch) {
+        Route route = report.route();
+        if (route != null && route.isObserved()) {
+            return "Observed. Every request goes to the origin. Once the site has had visitors, a"
+                    + " report appears here and in the dashboard.";
+        }
         OriginResponse response = report.history().response();
         if (report.copy() == null && response != null && response.status() != 200) {
             return describeStatus(report, response);

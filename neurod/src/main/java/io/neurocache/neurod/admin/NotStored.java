@@ -11,6 +11,7 @@ import io.neurocache.edge.model.config.RouteKey;
 import io.neurocache.edge.model.config.Rule;
 import io.neurocache.edge.model.insight.OriginError;
 import io.neurocache.edge.model.insight.OriginResponse;
+import io.neurocache.edge.model.insight.PersonalizedPage;
 import io.neurocache.edge.model.insight.UrlReport;
 import io.neurocache.neurod.admin.Diagnosis.Change;
 import io.neurocache.neurod.admin.Diagnosis.Code;
@@ -68,7 +69,7 @@ final class NotStored {
 
     private static Decider decider(Storability.Reason reason) {
         return switch (reason) {
-            case CACHE_OFF -> Decider.ROUTE;
+            case CACHE_OFF, OBSERVED -> Decider.ROUTE;
             case METHOD,
                     REQUEST_BODY,
                     BYPASSED,
@@ -80,7 +81,7 @@ final class NotStored {
                     SELECTOR ->
                     Decider.REQUEST;
             case TOO_LARGE, NO_ROOM, NOT_READ, OVER_ALLOWANCE, NOT_ADMITTED -> Decider.CACHE;
-            case INTERIM, PARTIAL, ONE_REQUEST, STATUS -> Decider.ORIGIN;
+            case INTERIM, PARTIAL, ONE_REQUEST, STATUS, PERSONALIZED -> Decider.ORIGIN;
             case NO_STORE, NOT_UNDERSTOOD, PRIVATE, STREAM, VARY, TAGS, SET_COOKIE, NOT_REUSABLE ->
                     Decider.RESPONSE;
         };
@@ -89,6 +90,9 @@ final class NotStored {
     private static String text(Storability.Reason reason, int status, String field) {
         return switch (reason) {
             case CACHE_OFF -> "A matching rule has \"cache: off\".";
+            case OBSERVED -> "The site is being observed, so nothing is served from the cache.";
+            case PERSONALIZED ->
+                    "Checks against the origin have shown that the page differs between visitors.";
             case METHOD -> "The last request was not a GET. Only responses to GET are stored.";
             case REQUEST_BODY -> "The last request had a body, which may affect the response.";
             case BYPASSED ->
@@ -173,6 +177,13 @@ final class NotStored {
             Storability.Reason reason, int status, String field, UrlReport report) {
         return switch (reason) {
             case CACHE_OFF -> enableCache(report);
+            case OBSERVED ->
+                    new Change(
+                            "Review the report, and then remove --observe or \"observe: on\" to"
+                                    + " start caching:",
+                            "neuroctl audit",
+                            Target.SHELL);
+            case PERSONALIZED -> Change.of(PersonalizedPage.ADVICE);
             case METHOD, REQUEST_BODY, INTERIM, ONE_REQUEST, REQUEST_NO_STORE, STREAM ->
                     Change.of("No change is needed: other requests are not affected.");
             case BYPASSED ->

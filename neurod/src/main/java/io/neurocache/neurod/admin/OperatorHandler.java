@@ -238,6 +238,8 @@ public final class OperatorHandler implements ExchangeHandler {
             case "/admin/slab" -> json(exchange, _ -> slab());
             case "/admin/traffic" -> searches.json(exchange, read(exchange), trafficApi::lists);
             case "/admin/findings" -> searches.json(exchange, read(exchange), trafficApi::findings);
+            case "/admin/audit" -> searches.json(exchange, read(exchange), trafficApi::audit);
+            case "/admin/checks" -> samples.json(exchange, read(exchange), _ -> Audits.of(edge));
             case "/admin/sample" ->
                     samples.json(exchange, readSecrets(exchange), trafficApi::sample);
             case "/admin/counts" -> samples.json(exchange, read(exchange), trafficApi::counts);

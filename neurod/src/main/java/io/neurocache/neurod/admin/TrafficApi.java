@@ -236,6 +236,27 @@ record TrafficApi(
         return new AdminReply.Findings(found, replies.missingNodes());
     }
 
+    /**
+     * Combines all nodes' checks of cached responses, for the site in the {@code site} parameter or
+     * for all sites.
+     */
+    AdminReply.Audit audit(Query query) throws RequestException, IOException, InterruptedException {
+        Set<String> sites = hostsBySite(siteOf(query.text("site"))).keySet();
+        SortedMap<Integer, Callable<Audits>> nodes = new TreeMap<>();
+        relay.members()
+                .forEach(each ->
+                        nodes.put(each.id(), () -> relay.get(each, "/admin/checks", Audits.class)));
+        nodes.put(node.raft().status().node(), () -> Audits.of(node.edge()));
+        var replies =
+                NodeReplies.of(
+                        nodes,
+                        Duration.ofMillis(
+                                query.count("timeout", TIMEOUT_MILLIS, MAX_TIMEOUT_MILLIS)));
+        return new AdminReply.Audit(
+                sites.stream().map(site -> Audits.report(site, replies.values())).toList(),
+                replies.missingNodes());
+    }
+
     private Causes causes() {
         RequestHead none = new RequestHead("GET", "https", "", "/", Fields.EMPTY);
         return new Causes(

@@ -168,6 +168,9 @@ final class EdgeWarmer implements WarmedCache {
                             event.key,
                             originName(Objects.requireNonNull(event.route)),
                             event.bodyBytes);
+            case CHECKED ->
+                    warmer.checked(
+                            originName(Objects.requireNonNull(event.route)), event.bodyBytes);
             case FORWARDED_FOR_PEER -> warmer.forwardedForPeer(event.key, now);
             case FAILED -> warmer.failed(request(event));
             case REFRESHED_BY_PEER -> warmer.fetchedByPeer(event.key);

@@ -92,6 +92,7 @@ public final class PredictionService implements AutoCloseable {
         this.cluster = cluster;
         this.listener = listener;
         thread = Thread.ofPlatform().daemon().name("predict").unstarted(this::run);
+        requests.setBudget(budget);
         requests.setConsumer(thread);
         thread.start();
     }
@@ -186,6 +187,7 @@ public final class PredictionService implements AutoCloseable {
         PrefetchBudget next = configured.switched(ClusterStore.text(state));
         if (!next.equals(budget)) {
             budget = next;
+            requests.setBudget(next);
             LOG.info(
                     "an operator turned prefetching on or off; the prefetch budget is now {}",
                     next);

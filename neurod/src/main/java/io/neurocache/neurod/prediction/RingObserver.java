@@ -11,6 +11,7 @@ import io.neurocache.edge.model.exchange.RequestRecord;
 import io.neurocache.edge.model.exchange.SelectedVariant;
 import io.neurocache.edge.model.exchange.Visitor;
 import io.neurocache.edge.model.insight.CacheObserver;
+import io.neurocache.neurod.common.config.PrefetchBudget;
 import io.neurocache.neurod.prediction.EventRing.Event;
 import io.neurocache.neurod.prediction.EventRing.Kind;
 import io.neurocache.predict.warm.Request;
@@ -94,6 +95,7 @@ public final class RingObserver implements CacheObserver {
 
     private volatile @Nullable Thread consumer;
     private volatile boolean isAsleep;
+    private volatile boolean allowsChecks;
 
     /** The total number of events in all previous batches. Only the consumer updates it. */
     private final AtomicLong taken = new AtomicLong();
@@ -153,6 +155,29 @@ public final class RingObserver implements CacheObserver {
             event.bodyBytes = bodyBytes;
             publish(event, false);
         }
+    }
+
+    @Override
+    public void checked(Route route, long bodyBytes) {
+        Event event = claim(Kind.CHECKED, "");
+        if (event != null) {
+            event.route = route;
+            event.bodyBytes = bodyBytes;
+            publish(event, false);
+        }
+    }
+
+    @Override
+    public boolean allowsChecks() {
+        return allowsChecks;
+    }
+
+    /**
+     * Enables or disables the checking of hits, depending on whether the budget allows any extra
+     * requests.
+     */
+    void setBudget(PrefetchBudget budget) {
+        allowsChecks = budget.percent() > 0;
     }
 
     @Override

@@ -52,6 +52,8 @@ class ExplainTest {
             Set.of(
                     "address-check",
                     "no-room",
+                    "observed",
+                    "personalized",
                     "not-read",
                     "over-allowance",
                     "not-admitted",
@@ -740,6 +742,27 @@ class ExplainTest {
                     rig.begin("/film" + i).disconnect();
                 }
                 assertEquals("over-allowance", code(explain(rig, origins, "/film70")));
+            }
+        }
+    }
+
+    @Test
+    void explainsObservedAndPersonalizedPages() throws Exception {
+        FakeOrigin.Script script =
+                FakeOrigin.always(
+                        FakeOrigin.lines("HTTP/1.1 200 OK", FRESH, "Content-Length: 2", "", "ab"));
+        try (FakeOrigin origin = FakeOrigin.inMemory(script)) {
+            Origins origins = origins(origin);
+            try (VirtualEdge rig = VirtualEdge.start(folder, origins.routes().observed())) {
+                rig.get("/page");
+                assertThat(code(explain(rig, origins, "/page"))).isEqualTo("observed");
+            }
+            Files.writeString(
+                    folder.resolve("slab.unshared"),
+                    "neurocache/unshared/all/*/http://127.0.0.1:8080/page");
+            try (VirtualEdge rig = VirtualEdge.start(folder, origins.routes())) {
+                rig.get("/page");
+                assertThat(code(explain(rig, origins, "/page"))).isEqualTo("personalized");
             }
         }
     }

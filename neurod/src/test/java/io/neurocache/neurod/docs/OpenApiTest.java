@@ -40,6 +40,7 @@ class OpenApiTest {
                     "/wire/history",
                     "/admin/sample",
                     "/admin/counts",
+                    "/admin/checks",
                     "/admin/config/source",
                     "/admin/stored",
                     "/admin/raft",

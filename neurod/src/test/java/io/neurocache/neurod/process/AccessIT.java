@@ -144,6 +144,8 @@ class AccessIT {
         "GET, /admin/stored, admin",
         "GET, /admin/traffic, read",
         "GET, /admin/counts, read",
+        "GET, /admin/audit, read",
+        "GET, /admin/checks, read",
         "GET, /admin/findings, read",
         "GET, /admin/sample, admin",
         "GET, /admin/object?key=a, read",

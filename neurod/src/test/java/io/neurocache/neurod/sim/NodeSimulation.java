@@ -10,11 +10,13 @@ import io.neurocache.cluster.sim.ServerSimulation;
 import io.neurocache.cluster.sim.SimHost;
 import io.neurocache.cluster.sim.World;
 import io.neurocache.edge.CacheInspector;
+import io.neurocache.edge.EdgeObservers;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.model.coherence.Purge;
 import io.neurocache.edge.model.config.Routes;
 import io.neurocache.edge.model.insight.EdgeCounters;
 import io.neurocache.edge.testing.Purges;
+import io.neurocache.edge.testing.Unobserved;
 import io.neurocache.neurod.common.config.ConfigException;
 import io.neurocache.neurod.common.config.OriginsFile;
 import io.neurocache.raft.sim.SimRandom;
@@ -71,6 +73,7 @@ final class NodeSimulation implements Edges {
     private @Nullable LeaseTroubles troubles;
     private boolean isCalm;
     private @Nullable Routes scriptedRoutes;
+    private EdgeObservers observers = Unobserved.EDGE;
     private @Nullable Function<RequestHead, Origin.Response> scriptedOrigin;
     private boolean isStalled;
     private long losses;
@@ -463,6 +466,16 @@ origins:
         scriptedRoutes = readRoutes(configuration);
         scriptedOrigin = script;
         return this;
+    }
+
+    /** Gives the edges a budget for checking their hits against the origin. */
+    NodeSimulation withChecks() {
+        observers = Unobserved.checking(() -> {});
+        return this;
+    }
+
+    EdgeObservers observers() {
+        return observers;
     }
 
     private Routes readRoutes(String text) {

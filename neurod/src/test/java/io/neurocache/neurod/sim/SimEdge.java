@@ -26,7 +26,6 @@ import io.neurocache.edge.model.exchange.ExchangeHandler;
 import io.neurocache.edge.model.insight.EvictionPolicy;
 import io.neurocache.edge.model.tls.PeerKey;
 import io.neurocache.edge.testing.LruPolicy;
-import io.neurocache.edge.testing.Unobserved;
 import io.neurocache.neurod.cluster.CatalogReporter;
 import io.neurocache.neurod.cluster.EdgeMembership;
 import io.neurocache.neurod.cluster.RaftCatalog;
@@ -150,7 +149,7 @@ final class SimEdge implements EdgeEnvironment, EdgeClock {
                         new EdgeCore.Outside(this, loops.getFirst(), upstreams, upstreams),
                         cluster,
                         new RaftCatalog(server, id),
-                        Unobserved.EDGE);
+                        simulation.observers());
         if (!simulation.isLarge()) {
             disk.opened();
         }

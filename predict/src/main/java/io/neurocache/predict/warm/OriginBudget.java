@@ -164,6 +164,15 @@ final class OriginBudget {
         byteBalance -= bytes;
     }
 
+    /**
+     * Charges the balance for a check. Checks are earned by hits and have their own limit, so they
+     * never leave a debt that would suspend prefetching indefinitely.
+     */
+    void spendOnCheck(long bytes) {
+        balance -= Math.clamp(balance, 0, 1);
+        byteBalance -= Math.clamp(byteBalance, 0, (double) bytes);
+    }
+
     /** Records that a client had to wait for a response from the origin. */
     void waited(double seconds) {
         succeeded();

@@ -462,6 +462,17 @@ public final class Warmer {
     }
 
     /**
+     * Reports an extra request with which the cache checked a response, so that less of the
+     * origin's budget is left for prefetching.
+     */
+    public void checked(String originName, long bodyBytes) {
+        OriginBudget origin = origins.get(originName);
+        if (origin != null) {
+            origin.spendOnCheck(bodyBytes);
+        }
+    }
+
+    /**
      * Reports an origin request that was sent on behalf of another node's client. The credit for
      * that request goes to the other node.
      */

@@ -1,7 +1,9 @@
 package io.neurocache.edge.cache.fill;
 
 import io.netty.channel.EventLoop;
+import io.neurocache.base.Check;
 import io.neurocache.edge.cache.upstream.FetchPath.Hop;
+import io.neurocache.edge.cache.upstream.RecordedResponse;
 import io.neurocache.edge.cache.upstream.UpstreamSelector;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.rules.CacheKey;
@@ -9,6 +11,7 @@ import io.neurocache.edge.http.rules.Storability;
 import io.neurocache.edge.http.rules.VaryKey;
 import io.neurocache.edge.model.coherence.Cluster;
 import io.neurocache.edge.model.config.Limit;
+import io.neurocache.edge.model.config.Route;
 import io.neurocache.edge.model.environment.EdgeContext;
 import io.neurocache.edge.model.exchange.Outcome;
 import io.neurocache.edge.model.insight.EdgeCounters;
@@ -248,6 +251,31 @@ public final class ActiveFills {
                 () -> !isStoredMeanwhile(request, stale),
                 _ -> {},
                 end -> whenClosed.accept(end.outcome(), end.bodyBytes()));
+    }
+
+    /**
+     * Works like {@link #refresh}, but uses the response that the origin has already sent for this
+     * request. That response is older than the fill, so it is not protected against concurrent
+     * purges. It may therefore be stored only on an observed route, whose cached responses never
+     * reach a client.
+     */
+    public void replay(
+            FillRequest request,
+            RecordedResponse response,
+            EventLoop loop,
+            @Nullable StaleResponse stale,
+            Consumer<Outcome> whenClosed) {
+        Route route = request.client().route();
+        Check.argument(
+                route != null && route.isObserved(),
+                "only an observed route may store a recorded response");
+        runUnattended(
+                request,
+                loop,
+                stale,
+                () -> !isStoredMeanwhile(request, stale),
+                fill -> fill.replay(response),
+                end -> whenClosed.accept(end.outcome()));
     }
 
     /** Runs the fill of a {@link GuestCheck}; see {@link GuestCheck.Fetcher}. */

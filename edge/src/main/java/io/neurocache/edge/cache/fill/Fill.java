@@ -25,6 +25,7 @@ import io.neurocache.edge.cache.fill.ResponseRules.Received;
 import io.neurocache.edge.cache.upstream.FetchPath;
 import io.neurocache.edge.cache.upstream.FetchPath.Hop;
 import io.neurocache.edge.cache.upstream.FetchRequest;
+import io.neurocache.edge.cache.upstream.RecordedResponse;
 import io.neurocache.edge.cache.upstream.UpstreamCall;
 import io.neurocache.edge.cache.upstream.UpstreamSelector;
 import io.neurocache.edge.client.OriginFailure;
@@ -200,6 +201,9 @@ final class Fill implements OriginListener {
      */
     private boolean isGuestCheck;
 
+    /** The response to use instead of sending a request, or null for an ordinary fill. */
+    private @Nullable RecordedResponse recorded;
+
     /** Whether the origin request has already been reported to the cache observer. */
     private boolean isReported;
 
@@ -344,6 +348,14 @@ final class Fill implements OriginListener {
     }
 
     /**
+     * Makes this fill use a response that the origin has already sent. Must be called before {@link
+     * #start}.
+     */
+    void replay(RecordedResponse response) {
+        recorded = response;
+    }
+
+    /**
      * Sends the upstream request. Must be called exactly once, before the fill handles any other
      * event.
      */
@@ -387,7 +399,11 @@ final class Fill implements OriginListener {
                 fetch = validation.withValidators(fetch);
             }
             charge.started();
-            transitionTo(new AwaitingHead(upstreams.fetch(loop, fetch, this), mayWaitLonger));
+            UpstreamCall call =
+                    recorded == null
+                            ? upstreams.fetch(loop, fetch, this)
+                            : upstreams.replay(loop, fetch, recorded, this);
+            transitionTo(new AwaitingHead(call, mayWaitLonger));
         } finally {
             if (state instanceof Starting) {
                 fail(Kind.UNREACHABLE, "the request could not be sent");
@@ -701,6 +717,11 @@ final class Fill implements OriginListener {
                             received.times(),
                             loop);
             reportForwarded(guestCheck != null);
+            if (guestCheck != null && recorded != null) {
+                // No client reads this response, so its body would never reach the check.
+                guestCheck.received(recorded.body());
+                guestCheck.bodyEnded(true);
+            }
         } else if (reason == Reason.OVER_ALLOWANCE) {
             reportForwarded(true);
             counters.overAllowance.increment();

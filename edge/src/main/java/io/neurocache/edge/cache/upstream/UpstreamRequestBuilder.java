@@ -159,6 +159,13 @@ public final class UpstreamRequestBuilder {
                         client.target(),
                         request.fields());
         RequestHead head = toOrigin(client, client.visitor().values(sent), fields);
+        Route route = client.route();
+        if (route != null && route.isObserved() && route.dropsCookiesByPreset()) {
+            Fields cookies =
+                    SessionCookie.removeFrom(request.fields())
+                            .without(line -> !line.isNamed("Cookie"));
+            head = head.withFields(head.fields().toBuilder().setAll(cookies).build());
+        }
         return identity.count() == 0
                 ? head
                 : head.withFields(head.fields().toBuilder().setAll(identity).build());

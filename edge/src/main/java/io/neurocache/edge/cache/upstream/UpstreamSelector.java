@@ -35,6 +35,7 @@ import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.Semaphore;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -252,6 +253,23 @@ public final class UpstreamSelector {
         } else {
             call.locate();
         }
+        return call;
+    }
+
+    /**
+     * Works like {@link #fetch}, but delivers a response that the origin has already sent instead
+     * of sending a request.
+     */
+    public UpstreamCall replay(
+            EventLoop loop,
+            FetchRequest fetchRequest,
+            RecordedResponse response,
+            OriginListener listener) {
+        UpstreamCall call = new UpstreamCall(this, loop, fetchRequest, listener);
+        call.start(
+                List.of(
+                        new RecordedUpstream(
+                                call, Objects.requireNonNull(fetchRequest.origins()), response)));
         return call;
     }
 

@@ -50,6 +50,10 @@ public final class Storability {
     public enum Reason {
         /** The route has {@code cache: off}. */
         CACHE_OFF("cache-off", ""),
+        /** The route has {@code observe: on}. */
+        OBSERVED("observed", ""),
+        /** Checks against the origin have shown that the page differs between visitors. */
+        PERSONALIZED("personalized", ""),
         /** Responses to this method cannot be reused. */
         METHOD("method", ""),
         /** The request has a body, which may affect the response. */

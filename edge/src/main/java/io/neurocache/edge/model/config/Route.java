@@ -2,6 +2,7 @@ package io.neurocache.edge.model.config;
 
 import io.neurocache.base.Sha256;
 import io.neurocache.edge.http.Fields;
+import io.neurocache.edge.http.Tokens;
 import io.neurocache.edge.http.UrlText;
 import io.neurocache.edge.http.address.HostMap;
 import io.neurocache.edge.http.address.OriginAddress;
@@ -225,6 +226,7 @@ public final class Route {
         String text =
                 parts
                         + (get(RouteKey.CACHE) ? "" : " off")
+                        + (isObserved() ? " observed" : "")
                         + (get(RouteKey.MAP_URLS) ? "" : " unmapped")
                         + (keyFields.equals(KeyFields.NONE)
                                 ? ""
@@ -446,6 +448,28 @@ public final class Route {
                 get(RouteKey.STALE_IF_ERROR).toSeconds(),
                 get(RouteKey.STALE_IF_UNREACHABLE).toSeconds(),
                 find(RouteKey.STALE_IF_UNREACHABLE) != null);
+    }
+
+    /**
+     * Returns whether clients always get the origin's response. This setting is part of the {@link
+     * #identity}, so responses that were stored during an observation are not served after it.
+     */
+    public boolean isObserved() {
+        return get(RouteKey.OBSERVE);
+    }
+
+    /**
+     * Returns whether the Cookie header is removed from origin requests only because a preset says
+     * so, rather than at the operator's request.
+     */
+    public boolean dropsCookiesByPreset() {
+        return Tokens.isAmong("Cookie", requestFields.names())
+                && applied.stream()
+                        .map(Applied::rule)
+                        .filter(rule -> rule.source().preset().isEmpty())
+                        .flatMap(rule ->
+                                rule.get(RouteKey.REQUEST_HEADERS, Map.of()).keySet().stream())
+                        .noneMatch(header -> header.name().equalsIgnoreCase("Cookie"));
     }
 
     public boolean isCached() {

@@ -332,6 +332,19 @@ public final class RouteKey<T> {
     public static final RouteKey<Duration> STALE_WHEN_PARTITIONED =
             duration("stale-when-partitioned", "0s", "1d").byDefault(Duration.ofHours(1));
 
+    /**
+     * Whether all requests go to the origin, while the edge reports what it would have served from
+     * its cache.
+     */
+    public static final RouteKey<Boolean> OBSERVE = onOrOff("observe").byDefault(false);
+
+    /**
+     * Whether a small share of hits is compared with the origin, to find pages that must not be
+     * shared.
+     */
+    public static final RouteKey<Boolean> CHECK_HITS =
+            onOrOff("check-hits").byDefault(true).opensUnless(isOn -> isOn);
+
     public static final RouteKey<Boolean> PREFETCH =
             onOrOff("prefetch").byDefault(true).opensUnless(isOn -> !isOn);
 

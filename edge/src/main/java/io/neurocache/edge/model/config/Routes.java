@@ -228,6 +228,29 @@ public final class Routes {
                 sites.map(change::apply), list(), trustedProxies, sitesHaveListeners, _ -> 0);
     }
 
+    /** Returns a copy of this table in which every route with an origin has {@code observe: on}. */
+    public Routes observed() {
+        HostMap<Site> observed =
+                sites.map(site ->
+                        new Site(
+                                site.hosts(),
+                                site.servesHttp(),
+                                site.needsClientCertificate(),
+                                observed(site.rules())));
+        return new Routes(observed, observed(list()), trustedProxies, sitesHaveListeners, _ -> 0);
+    }
+
+    private static List<Rule> observed(List<Rule> rules) {
+        return rules.stream()
+                .map(rule ->
+                        rule.has(RouteKey.ORIGIN)
+                                        || rule.has(RouteKey.OBSERVE)
+                                        || rule.lifts(RouteKey.OBSERVE)
+                                ? rule.with(RouteKey.OBSERVE, true)
+                                : rule)
+                .toList();
+    }
+
     public List<OriginGroup> originGroups() {
         return all.stream()
                 .map(Listed::route)

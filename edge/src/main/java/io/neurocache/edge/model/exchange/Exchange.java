@@ -258,6 +258,14 @@ public interface Exchange {
     }
 
     /**
+     * Returns whether so much of the memory budget is free that optional buffering will not harm
+     * any client.
+     */
+    default boolean hasSpareMemory() {
+        return true;
+    }
+
+    /**
      * Charges the socket and memory of an origin connection to the client until the exchange ends.
      * If the client is shed because resources are low, the server aborts the exchange.
      */

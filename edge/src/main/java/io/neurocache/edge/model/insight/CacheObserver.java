@@ -75,6 +75,22 @@ public interface CacheObserver {
     default void forwardedForPeer(String key) {}
 
     /**
+     * Returns whether the origins have a budget for extra requests, which is required for checking
+     * hits.
+     */
+    default boolean allowsChecks() {
+        return false;
+    }
+
+    /**
+     * Called when this edge has sent an origin an extra request in order to check a cached
+     * response.
+     *
+     * @param bodyBytes the number of body bytes that were received
+     */
+    default void checked(Route route, long bodyBytes) {}
+
+    /**
      * Called when a purge by key that was submitted to this edge has removed at least one object.
      * This method may be called on any thread.
      */

@@ -21,6 +21,10 @@ public final class EdgeCounters extends Counters {
                     "Requests that shared a fetch already in progress for the same object.");
     public final LongAdder revalidated =
             cache("revalidated", "Cached responses that the origin revalidated with a 304 status.");
+    public final LongAdder checkRequests =
+            cache(
+                    "check_requests",
+                    "Extra requests that were sent to origins to check cached responses.");
     public final LongAdder passed = cache("passed", "Requests that bypassed the cache.");
     public final LongAdder stored = cache("stored", "Responses stored in the cache.");
     public final LongAdder notStored =

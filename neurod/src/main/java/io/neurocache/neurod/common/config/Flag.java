@@ -5,7 +5,7 @@ import io.neurocache.edge.model.config.Units;
 import java.util.Map;
 
 /**
- * The {@code neurod} options that take a value, in the order in which the help lists them. Each
+ * The {@code neurod} options that configure a node, in the order in which the help lists them. Each
  * constant defines both a flag and an environment variable. For example, {@link #SLAB_SIZE} defines
  * {@code --slab-size} and {@code NEURO_SLAB_SIZE}.
  */
@@ -22,6 +22,10 @@ enum Flag {
             "DURATION",
             "How long to cache responses that do not specify a lifetime. By default, the lifetime"
                     + " is estimated from the Last-Modified header."),
+    OBSERVE(
+            "",
+            "Send every request to the origin, and report what the cache would have saved and which"
+                    + " pages it would have served incorrectly."),
     ORIGINS("FILE", "Read the sites from an origins.yaml instead of the command line."),
     FILE_DIRS(
             "DIR,...",
@@ -109,7 +113,9 @@ enum Flag {
                     Map.entry(EDGE_LISTEN, "Edge"),
                     Map.entry(LOG_LEVEL, "Log"));
 
+    /** The name of the value in the help, or an empty string for a switch that takes no value. */
     final String label;
+
     final String help;
 
     Flag(String label, String help) {

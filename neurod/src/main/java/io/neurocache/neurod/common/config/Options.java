@@ -36,6 +36,8 @@ import picocli.CommandLine.Parameters;
             "  neurod localhost:3000                 cache that server, on 127.0.0.1:8088",
             "  neurod shop.example=localhost:3000 --acme you@example.com",
             "                                        serve it with HTTPS",
+            "  neurod localhost:3000 --observe       see what caching would do, without serving"
+                    + " from it",
             "  neurod --origins origins.yaml         serve the sites defined in a file",
             "  neurod replay access.log              compare cache policies on your traffic",
             "",
@@ -77,7 +79,7 @@ public final class Options {
             if (flag == Flag.LIMIT) {
                 option.type(String[].class).splitRegex(",").hideParamSyntax(true);
             }
-            groups.getLast().addArg(option.arity("1").build());
+            groups.getLast().addArg(option.arity(flag.label.isEmpty() ? "0" : "1").build());
         }
         var other = group("Other");
         other.addArg(
@@ -133,7 +135,10 @@ public final class Options {
 
     private List<Value> read(Flag flag) {
         OptionSpec option = line.getCommandSpec().findOption(flag.toString());
-        List<String> given = option.stringValues();
+        boolean isSwitchedOn =
+                flag.label.isEmpty()
+                        && line.getParseResult().matchedOptionValue(flag.toString(), false);
+        List<String> given = isSwitchedOn ? List.of("on") : option.stringValues();
         if (given.size() > 1 && !option.isMultiValue()) {
             throw new ParameterException(
                     line,

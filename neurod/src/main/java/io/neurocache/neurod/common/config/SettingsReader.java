@@ -181,6 +181,7 @@ final class SettingsReader {
      * string if there are none.
      */
     private String originsText(CommandLineSites sites) {
+        var _ = value(Flag.OBSERVE, Units::parseOnOrOff);
         for (Flag option : List.of(Flag.ACME, Flag.LISTEN, Flag.DEFAULT_TTL)) {
             if (options.has(option) && !options.hasSites()) {
                 reject(

@@ -82,6 +82,7 @@ public final class HealthMonitor {
                             Kind.PEER_UNREACHABLE,
                             Kind.ROUTES_DIFFER,
                             Kind.PURGE_REFUSED,
+                            Kind.PAGE_PERSONALIZED,
                             Kind.ERRORS_AFTER_CHANGE,
                             Kind.ONLY_MEMBER)
                     .map(Kind::text)

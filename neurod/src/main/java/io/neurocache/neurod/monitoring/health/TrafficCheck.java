@@ -6,9 +6,12 @@ import io.neurocache.edge.client.OriginStats;
 import io.neurocache.edge.http.address.OriginAddress;
 import io.neurocache.edge.model.config.Routes;
 import io.neurocache.edge.model.exchange.Outcome;
+import io.neurocache.edge.model.insight.PersonalizedPage;
 import io.neurocache.edge.model.insight.RouteTraffic;
 import io.neurocache.neurod.monitoring.health.Finding.Kind;
 import io.neurocache.neurod.monitoring.health.Problem.Severity;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -16,10 +19,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /**
  * A health check that detects a high error rate in responses to clients, failing origins, origins
- * whose clock is off, and refused purges.
+ * whose clock is off, refused purges, and cached pages that differ between visitors.
  */
 final class TrafficCheck {
     /**
@@ -59,12 +63,30 @@ final class TrafficCheck {
     void run(List<Finding> findings, Set<String> ended) {
         visitors(findings);
         origins(findings, ended);
+        edge.personalizedPages().stream()
+                .filter(PersonalizedPage::isRecent)
+                .collect(Collectors.groupingBy(PersonalizedPage::site))
+                .forEach((site, pages) -> findings.add(personalized(site, pages)));
         for (var refusal : edge.refusedPurges()) {
             String message =
                     "A purge from %s was refused, so visitors may see outdated pages. %s"
                             .formatted(refusal.client(), refusal.reason());
             findings.add(Kind.PURGE_REFUSED.about(refusal.client(), message, refusal.hint()));
         }
+    }
+
+    private static Finding personalized(String site, List<PersonalizedPage> pages) {
+        PersonalizedPage example =
+                Collections.min(pages, Comparator.comparing(PersonalizedPage::isShared));
+        String consequence =
+                example.isShared()
+                        ? "The visitors who got a different version now bypass the cache."
+                        : "It is no longer shared.";
+        String others = pages.size() > 1 ? " Other pages are affected too." : "";
+        return Kind.PAGE_PERSONALIZED.about(
+                site,
+                example.url() + " differs between visitors. " + consequence + others,
+                "Run neuroctl audit for details. " + PersonalizedPage.ADVICE);
     }
 
     private void visitors(List<Finding> findings) {

@@ -2,6 +2,7 @@ package io.neurocache.cluster.admin;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -275,6 +276,75 @@ public interface AdminReply {
      * origins, most significant first.
      */
     record Findings(List<Finding> findings, List<Integer> missingNodes) {}
+
+    /**
+     * The response from {@code /admin/audit}, which reports how cached responses compare with the
+     * origins' responses. Each node counts from the time it started.
+     */
+    record Audit(List<SiteAudit> sites, List<Integer> missingNodes) {}
+
+    /**
+     * The results of the checks for one site.
+     *
+     * @param observing whether any of the site's routes has {@code observe: on}
+     * @param wrong the number of checked responses that were outdated or personalized
+     * @param observed the traffic that was forwarded while the site was being observed
+     * @param saved the part of the observed traffic that caching would have avoided
+     * @param summary the same information in sentences
+     * @param groups the pages with differences, most serious first
+     */
+    record SiteAudit(
+            String site,
+            boolean observing,
+            long checked,
+            long wrong,
+            long outdated,
+            long personalized,
+            AuditedLoad observed,
+            AuditedLoad saved,
+            List<String> summary,
+            List<AuditedGroup> groups) {
+        /**
+         * Formats the report for a terminal, with at most {@code maxPages} pages for each group.
+         */
+        public List<String> lines(int maxPages) {
+            List<String> lines = new ArrayList<>(summary);
+            for (AuditedGroup group : groups) {
+                lines.add("");
+                lines.add(group.title() + ":");
+                group.pages().stream()
+                        .limit(maxPages)
+                        .forEach(page -> lines.add("  " + page.url() + " (" + page.text() + ")"));
+                if (group.pages().size() > maxPages) {
+                    lines.add("  and " + (group.pages().size() - maxPages) + " more");
+                }
+                lines.add(group.advice());
+            }
+            return lines;
+        }
+    }
+
+    /**
+     * A number of requests, the size of their response bodies, and the total time that clients
+     * waited for the response headers.
+     */
+    record AuditedLoad(long requests, long bytes, long waitMs) {}
+
+    /**
+     * The pages that have the same kind of difference.
+     *
+     * @param result "personalized", "outdated" or "volatile"
+     */
+    record AuditedGroup(String result, String title, String advice, List<AuditedPage> pages) {}
+
+    /**
+     * A page for which a check has found a difference.
+     *
+     * @param responses the number of checked responses that had this kind of difference
+     * @param shared false if a node has stopped serving the page from its cache
+     * @param text the same information in words
+     */
+    record AuditedPage(String url, long responses, boolean shared, String text) {}
 
     /**
      * A reason why requests go to an origin instead of being served from the cache.

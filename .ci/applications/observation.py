@@ -1,0 +1,90 @@
+"""The checks for `neurod --observe`: what it reports, and whether its prediction comes true."""
+
+import time
+
+from application import PASSWORD
+from browser import Browser
+from node import SITE
+from system import eventually, expect
+
+VISITORS = 40
+TOLERANCE = 0.1
+
+# The ways in which a planted page depends on its visitor. The page "nonce" differs every time, but is not personalized.
+PERSONALIZATIONS = ["cookie", "analytics", "language", "address", "device-and-nonce"]
+
+
+def visitor(number):
+    """Returns a guest with its own address. Every second guest has an analytics cookie."""
+    return Browser(SITE, {"_ga": f"GA1.1.{number}.1"} if number % 2 else {}, address=f"127.0.1.{number + 1}")
+
+
+class Observation:
+    def __init__(self, application):
+        self.application = application
+
+    def raises_no_alarm(self, node):
+        responses, self.observed_seconds = self._browse()
+        expect(not any(response.is_hit for response in responses), "a visitor got a cached response")
+        self.predicted = _report(node)["saved"]
+
+        editor = Browser(SITE)
+        self.application.sign_in(editor, PASSWORD)
+        for page in self.application.personal_pages + self.application.public_pages:
+            editor.get(page).expect()
+
+        def await_checks():
+            report = _report(node)
+            expect(report["checked"] >= self.predicted["requests"] * (1 - TOLERANCE), f"too few checks: {report}")
+            node.expect_output("Caching would have saved")
+            return report
+
+        report = eventually(await_checks)
+        expect(report["wrong"] == 0, f"the unchanged application raised an alarm: {report['groups']}")
+        return f"0 of {report['checked']}"
+
+    def finds_planted_pages(self, node):
+        urls = {name: SITE + self.application.planted_page.format(name) for name in [*PERSONALIZATIONS, "nonce"]}
+        expected = {url: "volatile" if name == "nonce" else "personalized" for name, url in urls.items()}
+        for number in range(4):
+            headers = {"Accept-Language": "de", "User-Agent": "Mozilla/5.0 (iPhone) Mobile"} if number % 2 else {}
+            for name, url in urls.items():
+                browser = visitor(number)
+                if name == "cookie":
+                    browser.cookies["customer"] = f"Customer{number}"
+                browser.get(url, headers).expect()
+
+        def examine():
+            found = {page["url"]: group["result"] for group in _report(node)["groups"] for page in group["pages"]}
+            expect(found.items() >= expected.items(), f"expected {expected}, but the report has {found}")
+
+        eventually(examine)
+        text = node.shell("neuroctl audit")
+        expect(urls["cookie"] in text and "Customer" not in text, f"neuroctl audit printed:\n{text}")
+        return f"{len(PERSONALIZATIONS)} of {len(PERSONALIZATIONS)}"
+
+    def prediction_comes_true(self):
+        """Repeats the visits with caching enabled. The times depend on the machine's load, so they are only shown."""
+        before = self._origin_requests()
+        responses, seconds = self._browse()
+        requests = len(responses) - (self._origin_requests() - before)
+        predicted = self.predicted["requests"]
+        expect(abs(predicted - requests) <= TOLERANCE * requests, f"predicted {predicted} requests, saved {requests}")
+        times = f"{self.predicted['wait_ms'] / 1000:.1f} / {self.observed_seconds - seconds:.1f} s"
+        return f"{predicted} / {requests} requests, {times}"
+
+    def _browse(self):
+        """Lets guests read the public pages, and some open the login page. Returns the responses and the time taken."""
+        start = time.monotonic()
+        responses = []
+        for number in range(VISITORS):
+            pages = self.application.public_pages + ([self.application.login_page] if number % 10 == 0 else [])
+            responses += [visitor(number).send("GET", page).expect() for page in pages]
+        return responses, time.monotonic() - start
+
+    def _origin_requests(self):
+        return len(self.application.access_log.read_text().splitlines())
+
+
+def _report(node):
+    return node.api("/admin/audit")["sites"][0]

@@ -1,0 +1,415 @@
+package io.neurocache.edge.cache;
+
+import io.netty.channel.EventLoop;
+import io.neurocache.base.Sha256;
+import io.neurocache.base.staleness.ContentKind;
+import io.neurocache.edge.cache.audit.Comparisons;
+import io.neurocache.edge.cache.audit.PersonalizedPages;
+import io.neurocache.edge.cache.audit.Witness;
+import io.neurocache.edge.cache.upstream.RecordedResponse;
+import io.neurocache.edge.cache.upstream.UpstreamSelector;
+import io.neurocache.edge.http.Credentials;
+import io.neurocache.edge.http.FieldKind;
+import io.neurocache.edge.http.Fields;
+import io.neurocache.edge.http.RequestHead;
+import io.neurocache.edge.http.Signatures;
+import io.neurocache.edge.http.Tokens;
+import io.neurocache.edge.http.UrlText;
+import io.neurocache.edge.http.rules.CacheKey;
+import io.neurocache.edge.model.coherence.ActivePurges;
+import io.neurocache.edge.model.coherence.Purge;
+import io.neurocache.edge.model.config.Route;
+import io.neurocache.edge.model.config.RouteKey;
+import io.neurocache.edge.model.environment.EdgeContext;
+import io.neurocache.edge.model.environment.Worker;
+import io.neurocache.edge.model.exchange.Exchange;
+import io.neurocache.edge.model.exchange.Visitor;
+import io.neurocache.edge.model.insight.AuditLog;
+import io.neurocache.edge.store.ObjectRef;
+import java.io.IOException;
+import java.util.HexFormat;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.Semaphore;
+import java.util.function.Consumer;
+import java.util.random.RandomGenerator;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Checks cached responses against the origin and acts on the results.
+ *
+ * <p>A check needs the origin's response to a visitor's unmodified request. For a small share of
+ * hits, the auditor sends that request in the background. For requests that go to the origin
+ * anyway, {@link Observer} supplies the response. In both cases, {@link Comparisons} classifies the
+ * difference, {@link AuditLog} counts it, and {@link PersonalizedPages} decides whether the page
+ * may still be shared.
+ *
+ * <p>This class is thread-safe. Responses are compared on a background worker.
+ */
+final class Auditor {
+    private static final Logger LOG = LoggerFactory.getLogger(Auditor.class);
+
+    /**
+     * Only one in this many hits touches the site's budget, so that event loops rarely contend for
+     * it.
+     */
+    private static final int HITS_PER_DRAW = 16;
+
+    /**
+     * How much less likely a file is to be checked than a page. Files make up most hits, but are
+     * rarely personalized.
+     */
+    private static final int FILE_ODDS = 8;
+
+    private static final int MAX_KEY_CHARS = 700;
+    private static final int MAX_QUEUED_BYTES = 8 << 20;
+    private static final int CHECK_OVERHEAD_BYTES = 2 << 10;
+
+    private final EdgeContext context;
+    private final StoredResponses stored;
+    private final UpstreamSelector upstreams;
+    private final Invalidator invalidator;
+    private final Forwarder forwarder;
+    private final PersonalizedPages pages;
+    private final Worker worker;
+    private final Comparisons comparisons;
+    private final Map<String, CheckBudget> budgets = new ConcurrentHashMap<>();
+
+    /** Limits the responses that are waiting for the worker, with one permit per byte. */
+    private final Semaphore queueSpace = new Semaphore(MAX_QUEUED_BYTES);
+
+    Auditor(
+            EdgeContext context,
+            StoredResponses stored,
+            UpstreamSelector upstreams,
+            Invalidator invalidator,
+            Forwarder forwarder,
+            PersonalizedPages pages,
+            Worker worker) {
+        this.context = context;
+        this.stored = stored;
+        this.upstreams = upstreams;
+        this.invalidator = invalidator;
+        this.forwarder = forwarder;
+        this.pages = pages;
+        this.worker = worker;
+        this.comparisons = new Comparisons(context.clock(), worker);
+    }
+
+    /** Returns whether a client must bypass the cache because the page differs between visitors. */
+    boolean excludes(Exchange exchange, CacheRequest request) {
+        Route route = request.route();
+        return pages.contains(request.key())
+                && route != null
+                && route.get(RouteKey.CHECK_HITS)
+                && pages.excludes(request.key(), witness(exchange));
+    }
+
+    private static Witness witness(Exchange exchange) {
+        return Witness.of(exchange.visitor().address(), exchange.request().fields());
+    }
+
+    /**
+     * Reports a hit on a fresh response, and occasionally starts a check. The reference is only
+     * borrowed.
+     */
+    void hit(Exchange exchange, CacheRequest request, ObjectRef object) {
+        Route route = request.route();
+        if (route == null || request.peer() != null || !context.observer().allowsChecks()) {
+            return;
+        }
+        boolean isFollowUp =
+                pages.contains(request.key())
+                        && maySample(exchange, request, route, object)
+                        && pages.takeFollowUp(request.key(), witness(exchange));
+        if (isFollowUp || isRoutineCheck(exchange, request, route, object)) {
+            var check =
+                    new PendingCheck(
+                            exchange,
+                            request,
+                            route,
+                            object.head().fields(),
+                            context.clock().nanoTime(),
+                            /* isRepeatable= */ true);
+            int checksum = object.checksum();
+            check.repeat(
+                    response -> response.ifPresent(own -> check.compareWithCache(own, checksum)));
+        }
+    }
+
+    private boolean isRoutineCheck(
+            Exchange exchange, CacheRequest request, Route route, ObjectRef object) {
+        RandomGenerator random = context.environment().random();
+        if (random.nextInt(HITS_PER_DRAW) != 0 || !route.get(RouteKey.CHECK_HITS)) {
+            return false;
+        }
+        CheckBudget budget = budgetOf(route);
+        budget.earnHits(HITS_PER_DRAW);
+        long now = context.clock().nanoTime();
+        return budget.isCheckDue(now)
+                && maySample(exchange, request, route, object)
+                && (random.nextInt(FILE_ODDS) == 0
+                        || ContentKind.ofMediaType(object.head().fields().first("Content-Type"))
+                                != ContentKind.FILE)
+                && budget.tryStartCheck(now);
+    }
+
+    private boolean maySample(
+            Exchange exchange, CacheRequest request, Route route, ObjectRef object) {
+        return route.get(RouteKey.CHECK_HITS)
+                && isComparable(object)
+                && isComparable(exchange, request)
+                && !request.isOnlyIfCached()
+                && !upstreams.origins().isLimited(request.group());
+    }
+
+    private static boolean isComparable(ObjectRef object) {
+        return !object.head().isSliced() && object.bodyLength() <= RecordedResponse.MAX_BYTES;
+    }
+
+    /**
+     * Returns whether a request can be checked. A URL that differs from its cache key cannot,
+     * because many pages repeat their own URL.
+     */
+    private static boolean isComparable(Exchange exchange, CacheRequest request) {
+        return CacheKey.isPage(request.key())
+                && request.key().length() <= MAX_KEY_CHARS
+                && !request.differsFromKey()
+                && request.head().method().equals("GET")
+                && !Signatures.isSigned(request.head())
+                && !PassThrough.hasLogin(exchange, request);
+    }
+
+    private CheckBudget budgetOf(Route route) {
+        CheckBudget known = budgets.get(route.site());
+        return known != null
+                ? known
+                : budgets.computeIfAbsent(
+                        route.site(), _ -> new CheckBudget(context.clock().nanoTime()));
+    }
+
+    /**
+     * Resets the budgets, so that a debt from an observation does not delay the checks that follow
+     * it.
+     */
+    void routesReplaced() {
+        budgets.clear();
+    }
+
+    /**
+     * Checks a response that a client has received from the origin. Must be called on the
+     * exchange's event loop.
+     *
+     * @param cachedChecksum the checksum of the stored body that the cache would have served, or
+     *     empty if the client is {@linkplain #excludes excluded}
+     * @param then runs on the event loop once the stored response is no longer needed
+     */
+    void forwarded(
+            Exchange exchange,
+            CacheRequest request,
+            RecordedResponse own,
+            long requestedNanos,
+            OptionalInt cachedChecksum,
+            Runnable then) {
+        Route route = Objects.requireNonNull(request.route());
+        budgetOf(route).earnForwarded();
+        int bytes =
+                CHECK_OVERHEAD_BYTES + own.length() + (int) exchange.request().fields().sizeBytes();
+        if (!isComparable(exchange, request) || !queueSpace.tryAcquire(bytes)) {
+            then.run();
+            return;
+        }
+        // The origin has already acted on this request, and must not do so twice for a signed-in
+        // visitor.
+        var check =
+                new PendingCheck(
+                        exchange,
+                        request,
+                        route,
+                        own.head().fields(),
+                        requestedNanos,
+                        !witness(exchange).isMember());
+        worker.execute(() -> {
+            queueSpace.release(bytes);
+            if (cachedChecksum.isPresent()) {
+                check.compareWithCache(own, cachedChecksum.getAsInt());
+            } else {
+                comparisons.compare(check, own, null);
+            }
+            exchange.execute(then);
+        });
+    }
+
+    /**
+     * A check in progress. It is created on an event loop and continues on the worker. The
+     * visitor's headers are kept only until it ends.
+     */
+    private final class PendingCheck implements Comparisons.Subject {
+        private final EventLoop loop;
+        private final CacheRequest request;
+        private final Route route;
+        private final Object client;
+        private final Witness witness;
+        private final RequestHead original;
+        private final long requestedNanos;
+        private final boolean isRepeatable;
+
+        /**
+         * The request without anything that is specific to the visitor, except for the headers that
+         * select the variant.
+         */
+        private CacheRequest anonymous;
+
+        private boolean isOfCachedResponse;
+
+        PendingCheck(
+                Exchange exchange,
+                CacheRequest request,
+                Route route,
+                Fields response,
+                long requestedNanos,
+                boolean isRepeatable) {
+            this.loop = exchange.eventLoop();
+            this.request = request;
+            this.route = route;
+            this.client = exchange.visitor().client();
+            this.witness = witness(exchange);
+            RequestHead sent = Observer.withKnownCodings(forwarder.toOrigin(exchange, request));
+            this.original =
+                    sent.withFields(
+                            sent.fields()
+                                    .without(line ->
+                                            line.is(FieldKind.NOT_SHARED)
+                                                    && !line.isNamed("Host")));
+            this.requestedNanos = requestedNanos;
+            this.isRepeatable = isRepeatable;
+            this.anonymous = request.ofEdge(route.storePolicy().keyFields().addToVary(response));
+        }
+
+        /**
+         * Compares a response with the stored response, unless that has been replaced in the
+         * meantime.
+         */
+        void compareWithCache(RecordedResponse own, int checksum) {
+            try (ObjectRef object = stored.acquire(request)) {
+                if (object != null
+                        && object.checksum() == checksum
+                        && isComparable(object)
+                        && object.head().verdict(context.cluster().activePurges(), request.key())
+                                != ActivePurges.Verdict.PURGED) {
+                    // The stored Vary header decides who shares this response, even if the
+                    // visitor's response lists more headers.
+                    anonymous = request.ofEdge(object.head().fields());
+                    isOfCachedResponse = true;
+                    comparisons.compare(this, own, RecordedResponse.of(object));
+                }
+            } catch (IOException e) {
+                LOG.debug(
+                        "cannot read {} for a check: {}",
+                        UrlText.of(request.key()),
+                        e.getMessage());
+            }
+        }
+
+        @Override
+        public String variant() {
+            StringBuilder text =
+                    new StringBuilder(request.key()).append('\n').append(route.identity());
+            anonymous
+                    .head()
+                    .without("Accept-Encoding")
+                    .fields()
+                    .forEach((name, value) ->
+                            text.append('\n').append(Tokens.lower(name)).append(':').append(value));
+            return HexFormat.of().formatHex(Sha256.of(text.toString()));
+        }
+
+        @Override
+        public long requestedNanos() {
+            return requestedNanos;
+        }
+
+        @Override
+        public boolean isExcluded() {
+            return pages.excludes(request.key(), witness);
+        }
+
+        @Override
+        public boolean isRepeatable() {
+            return isRepeatable;
+        }
+
+        @Override
+        public void repeat(Consumer<Optional<RecordedResponse>> callback) {
+            send(original, callback);
+        }
+
+        @Override
+        public void sample(Consumer<Optional<RecordedResponse>> callback) {
+            if (isRepeatable || Credentials.find(anonymous.unkeyedFields()) == null) {
+                send(
+                        upstreams
+                                .requests()
+                                .shared(
+                                        anonymous.client(
+                                                Visitor.none(CacheKey.scheme(request.key())))),
+                        callback);
+            } else {
+                // The response varies by this visitor's credentials, so the cache would not share
+                // it anyway.
+                if (!isOfCachedResponse) {
+                    pages.agreed(request.key(), witness);
+                }
+                worker.execute(() -> callback.accept(Optional.empty()));
+            }
+        }
+
+        private void send(RequestHead toOrigin, Consumer<Optional<RecordedResponse>> callback) {
+            CheckBudget budget = budgetOf(route);
+            var extra =
+                    new CheckRequest((response, bytes) -> {
+                        budget.ended();
+                        context.counters().checkRequests.increment();
+                        context.observer().checked(route, bytes);
+                        worker.execute(() -> callback.accept(response));
+                    });
+            Runnable start =
+                    () -> {
+                        try {
+                            loop.execute(() -> extra.send(upstreams, loop, request, toOrigin));
+                        } catch (RejectedExecutionException closed) {
+                            LOG.debug("skipped a check because the edge has been closed");
+                        }
+                    };
+            if (upstreams.origins().isFailing(request.group()) || !budget.trySend(route, start)) {
+                worker.execute(() -> callback.accept(Optional.empty()));
+            }
+        }
+
+        @Override
+        public void concluded(AuditLog.Result result, boolean mayLeak) {
+            if (isOfCachedResponse) {
+                context.counters().audit.checked(route.site(), request.key(), result, 1);
+            }
+            Optional<String> notice = Optional.empty();
+            if (result != AuditLog.Result.PERSONALIZED) {
+                pages.agreed(request.key(), witness);
+            } else if (route.get(RouteKey.CHECK_HITS)) {
+                notice = pages.differed(route.site(), request.key(), witness);
+            }
+            notice.ifPresent(this::purge);
+            if ((mayLeak || notice.isPresent()) && !route.isObserved()) {
+                purge(CacheKey.unconditional(request.key()));
+            }
+        }
+
+        private void purge(String name) {
+            invalidator.purge(loop, client, Invalidator.Cause.GUEST, Purge.Target.KEYS, name);
+        }
+    }
+}

@@ -1,0 +1,246 @@
+package io.neurocache.edge.cache.audit;
+
+import io.neurocache.base.AtomicFiles;
+import io.neurocache.base.LruTable;
+import io.neurocache.edge.http.rules.CacheKey;
+import io.neurocache.edge.model.coherence.Purge;
+import io.neurocache.edge.model.environment.SteadyClock;
+import io.neurocache.edge.model.environment.Worker;
+import io.neurocache.edge.model.insight.AuditLog;
+import io.neurocache.edge.model.insight.PersonalizedPage;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Holds the {@link Evidence} for the pages that differ between visitors.
+ *
+ * <p>When an edge stops sharing a page, it purges the page together with a <i>notice</i>, a
+ * reserved key that names the page. The notice thereby reaches every edge, with the same guarantees
+ * as any purge. Each edge saves its notices in a file, and uses its own checks to decide when to
+ * resume sharing.
+ *
+ * <p>This class is thread-safe.
+ */
+public final class PersonalizedPages {
+    private static final Logger LOG = LoggerFactory.getLogger(PersonalizedPages.class);
+    private static final String NOTICE_PREFIX = "neurocache/unshared/";
+    private static final Pattern NOTICE =
+            Pattern.compile(NOTICE_PREFIX + "(members|all)/([^/]+)/(https?://[!-~]+)");
+    private static final int MAX_PAGES = 1_024;
+
+    /**
+     * The minimum time for which a witness counts. It grows whenever a page relapses, so that
+     * sharing does not keep resuming between the visits of a rare kind of visitor.
+     */
+    private static final List<Duration> HOLDS =
+            List.of(Duration.ofSeconds(30), Duration.ofMinutes(30), Duration.ofDays(1));
+
+    private final SteadyClock clock;
+    private final Worker worker;
+    private final Path file;
+
+    /**
+     * The evidence for each URL. It is read without a lock, but modified only while holding this
+     * object's lock.
+     */
+    private final Map<String, Evidence> pages = new ConcurrentHashMap<>();
+
+    /** How often sharing has resumed for each URL. Guarded by this. */
+    private final LruTable<Integer> resumptions = new LruTable<>(256 << 10);
+
+    private final AtomicBoolean isSaveQueued = new AtomicBoolean();
+
+    /** Restores the notices from a file, if it exists. The worker is used to write that file. */
+    public PersonalizedPages(SteadyClock clock, Worker worker, Path file) {
+        this.clock = clock;
+        this.worker = worker;
+        this.file = file;
+        try {
+            if (Files.exists(file)) {
+                Files.readAllLines(file, StandardCharsets.ISO_8859_1).forEach(this::adopt);
+            }
+        } catch (IOException e) {
+            LOG.warn(
+                    "cannot read {}, so personalized pages are shared until they are detected"
+                            + " again: {}",
+                    file,
+                    e.getMessage());
+        }
+    }
+
+    /**
+     * Returns whether there is any evidence about a page. This is cheap enough to call for every
+     * request.
+     */
+    public boolean contains(String key) {
+        return !pages.isEmpty() && find(key) != null;
+    }
+
+    private @Nullable Evidence find(String key) {
+        return pages.get(CacheKey.unconditional(key));
+    }
+
+    /** Returns whether a visitor must get a page from the origin. */
+    public boolean excludes(String key, Witness visitor) {
+        Evidence evidence = find(key);
+        return evidence != null && evidence.excludes(visitor);
+    }
+
+    /** Returns whether a hit should be checked out of turn, because its page is under suspicion. */
+    public boolean takeFollowUp(String key, Witness visitor) {
+        Evidence evidence = find(key);
+        return evidence != null && evidence.takeFollowUp(visitor);
+    }
+
+    /**
+     * Records that a visitor received a personalized response. Returns the notice for the other
+     * edges if this ends the sharing of the page.
+     */
+    public synchronized Optional<String> differed(String site, String key, Witness witness) {
+        String url = CacheKey.unconditional(key);
+        Evidence evidence = open(site, url);
+        boolean wasShared = evidence.isShared();
+        evidence.differed(witness, clock.nanoTime());
+        if (wasShared == evidence.isShared()) {
+            return Optional.empty();
+        }
+        saveLater();
+        return Optional.of(notice(url, evidence));
+    }
+
+    /** Records that a visitor received the same page as everyone else. */
+    public synchronized void agreed(String key, Witness witness) {
+        String url = CacheKey.unconditional(key);
+        Evidence evidence = pages.get(url);
+        if (evidence == null) {
+            return;
+        }
+        boolean wasShared = evidence.isShared();
+        evidence.agreed(witness, clock.nanoTime());
+        if (evidence.isShared() && !wasShared) {
+            LOG.info(
+                    "sharing {} again, because it no longer differs between visitors",
+                    AuditLog.urlOf(url));
+            resumptions.put(url, Math.min(resumptionsOf(url) + 1, HOLDS.size() - 1), 0);
+            pages.remove(url);
+            saveLater();
+        } else if (isObsolete(evidence)) {
+            pages.remove(url);
+        }
+    }
+
+    /** Stops sharing the pages for which a purge contains notices. This method does not block. */
+    public void apply(Purge purge) {
+        if (purge.target() == Purge.Target.KEYS) {
+            for (String name : purge.names()) {
+                if (name.startsWith(NOTICE_PREFIX)) {
+                    adopt(name);
+                    saveLater();
+                }
+            }
+        }
+    }
+
+    private synchronized void adopt(String notice) {
+        Matcher parts = NOTICE.matcher(notice);
+        if (parts.matches()) {
+            Evidence evidence = open(parts.group(2), parts.group(3));
+            if (evidence.isShared()) {
+                evidence.adopt(parts.group(1).equals("members"), clock.nanoTime());
+            }
+        }
+    }
+
+    private static String notice(String url, Evidence evidence) {
+        return NOTICE_PREFIX
+                + (evidence.concernsOnlyMembers() ? "members/" : "all/")
+                + evidence.site()
+                + "/"
+                + url;
+    }
+
+    /**
+     * Finds or creates the evidence for a page. If the table is full, it drops the weakest entry.
+     */
+    private Evidence open(String site, String url) {
+        if (pages.size() >= MAX_PAGES && !pages.containsKey(url)) {
+            long now = clock.nanoTime();
+            Comparator<Evidence> strength =
+                    Comparator.<Evidence, Boolean>comparing(each -> !each.isShared())
+                            .thenComparing(each -> each.isRecent(now));
+            pages.remove(
+                    Collections.min(pages.entrySet(), Map.Entry.comparingByValue(strength))
+                            .getKey());
+        }
+        return pages.computeIfAbsent(url, _ -> new Evidence(site, HOLDS.get(resumptionsOf(url))));
+    }
+
+    private int resumptionsOf(String url) {
+        return Objects.requireNonNullElse(resumptions.get(url), 0);
+    }
+
+    private boolean isObsolete(Evidence evidence) {
+        return evidence.isShared() && !evidence.isRecent(clock.nanoTime());
+    }
+
+    /**
+     * Returns the pages in the order of their URLs, after dropping any evidence that has become
+     * obsolete.
+     */
+    public synchronized List<PersonalizedPage> list() {
+        pages.values().removeIf(this::isObsolete);
+        List<PersonalizedPage> list = new ArrayList<>();
+        new TreeMap<>(pages)
+                .forEach((url, each) ->
+                        list.add(
+                                new PersonalizedPage(
+                                        each.site(),
+                                        AuditLog.urlOf(url),
+                                        each.isShared(),
+                                        each.isRecent(clock.nanoTime()))));
+        return list;
+    }
+
+    private void saveLater() {
+        if (!isSaveQueued.getAndSet(true)) {
+            worker.execute(this::save);
+        }
+    }
+
+    private void save() {
+        isSaveQueued.set(false);
+        StringBuilder text = new StringBuilder();
+        pages.forEach((url, evidence) -> {
+            if (!evidence.isShared()) {
+                text.append(notice(url, evidence)).append('\n');
+            }
+        });
+        try {
+            AtomicFiles.writeSecret(file, text.toString().getBytes(StandardCharsets.ISO_8859_1));
+        } catch (IOException e) {
+            LOG.warn(
+                    "cannot write {}, so personalized pages must be detected again after a restart:"
+                            + " {}",
+                    file,
+                    e.getMessage());
+        }
+    }
+}

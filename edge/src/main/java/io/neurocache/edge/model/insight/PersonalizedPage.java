@@ -1,0 +1,17 @@
+package io.neurocache.edge.model.insight;
+
+/**
+ * A page that the origin was found to send differently to different visitors.
+ *
+ * @param url the URL, with any secrets redacted
+ * @param isShared whether the cache still serves the page to visitors for whom no difference was
+ *     found
+ * @param isRecent whether a difference was seen within the last hour
+ */
+public record PersonalizedPage(String site, String url, boolean isShared, boolean isRecent) {
+    /** Tells an operator what to do about such a page. */
+    public static final String ADVICE =
+            "Have the origin mark personalized pages as private, or set \"cache: off\" for them. If"
+                    + " a page has only a few versions, list what selects them in key-cookies or"
+                    + " key-headers.";
+}

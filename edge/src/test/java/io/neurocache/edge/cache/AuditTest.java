@@ -1,0 +1,363 @@
+package io.neurocache.edge.cache;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.neurocache.edge.cache.upstream.RecordedResponse;
+import io.neurocache.edge.http.address.AddressRange;
+import io.neurocache.edge.http.address.HostMap;
+import io.neurocache.edge.http.glob.Glob;
+import io.neurocache.edge.model.config.RouteKey;
+import io.neurocache.edge.model.config.Routes;
+import io.neurocache.edge.model.config.Rule;
+import io.neurocache.edge.model.insight.AuditLog;
+import io.neurocache.edge.testing.Conversation;
+import io.neurocache.edge.testing.EdgeRig;
+import io.neurocache.edge.testing.FakeOrigin;
+import io.neurocache.edge.testing.Rules;
+import io.neurocache.edge.testing.Unobserved;
+import io.neurocache.edge.testing.VirtualEdge;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Random;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+import java.util.zip.GZIPOutputStream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/**
+ * Checks cached responses against the origin, both on observed routes and for a share of ordinary
+ * hits.
+ */
+@SuppressWarnings("NullAway.Init") // Each test starts its own edge.
+class AuditTest {
+    private static final String CACHEABLE = "Cache-Control: public, max-age=3600\r\n";
+
+    @TempDir Path folder;
+
+    private final Random random = new Random(1);
+    private final FakeOrigin origin = FakeOrigin.inMemory(FakeOrigin.each(this::respond));
+    private VirtualEdge edge;
+    private Function<Conversation.Request, String> page = _ -> "Welcome";
+    private String headers = CACHEABLE;
+    private int chargedRequests;
+
+    private void respond(Conversation.Request request, Conversation with) throws IOException {
+        byte[] body =
+                ("<html><body><h1>A shop</h1><p>" + page.apply(request) + "</p></body></html>")
+                        .getBytes(StandardCharsets.UTF_8);
+        if (headers.contains("gzip")) {
+            var packed = new ByteArrayOutputStream();
+            try (var out = new GZIPOutputStream(packed)) {
+                out.write(body);
+            }
+            body = packed.toByteArray();
+        }
+        with.send(
+                "HTTP/1.1 200 OK\r\nContent-Type: text/html\r\n"
+                        + headers
+                        + "Content-Length: "
+                        + body.length
+                        + "\r\n\r\n");
+        with.send(body);
+    }
+
+    private Routes routes(UnaryOperator<Rule> settings) {
+        Rule rule = settings.apply(Rules.of(Glob.of("**"), List.of(origin.address())));
+        return new Routes(
+                new HostMap<>(Map.of()), List.of(rule), List.of(AddressRange.parse("127.0.0.1")));
+    }
+
+    private void start(UnaryOperator<Rule> settings) throws IOException {
+        edge =
+                VirtualEdge.startObserved(
+                        folder, routes(settings), Unobserved.checking(() -> chargedRequests++));
+    }
+
+    private void observe() throws IOException {
+        start(rule -> rule.with(RouteKey.OBSERVE, true));
+    }
+
+    @AfterEach
+    void stop() throws IOException {
+        try (origin) {
+            edge.close();
+        }
+    }
+
+    private HttpResponse<String> visit(int visitor, String... fields) throws IOException {
+        return edge.get(
+                "/",
+                Stream.concat(
+                                Stream.of("X-Forwarded-For", "198.51.100." + visitor),
+                                Stream.of(fields))
+                        .toArray(String[]::new));
+    }
+
+    private HttpResponse<String> visitSignedIn(int visitor) throws IOException {
+        return visit(visitor, "Cookie", "user=member" + visitor);
+    }
+
+    private AuditLog.Report report() {
+        edge.pass(Duration.ofSeconds(2));
+        return edge.edge().counters().audit.reports().getOrDefault("*", AuditLog.Report.EMPTY);
+    }
+
+    private String nonce() {
+        return Long.toHexString(random.nextLong());
+    }
+
+    private static String greeting(Conversation.Request request) {
+        return "Hello " + Objects.requireNonNullElse(request.field("Cookie"), "guest");
+    }
+
+    @Test
+    void observingPredictsTheSavingWithoutExtraRequests() throws IOException {
+        headers = "Cache-Control: max-age=10\r\n";
+        observe();
+        int bytes = 0;
+        for (int i = 0; i < 12; i++) {
+            var response = visit(i);
+            assertThat(EdgeRig.status(response)).contains("fwd=bypass", "detail=observed");
+            bytes = response.body().length();
+            edge.pass(Duration.ofSeconds(3));
+        }
+        assertThat(origin.requests()).hasSize(12);
+        assertThat(report().saved()).isEqualTo(new AuditLog.Load(9, 9L * bytes, 0));
+        assertThat(report().counts()).isEqualTo(new AuditLog.Counts(9, 0, 0, 0));
+
+        edge.edge().activate(routes(rule -> rule));
+        for (int i = 0; i < 12; i++) {
+            visit(i);
+            edge.pass(Duration.ofSeconds(3));
+        }
+        assertThat(origin.requests()).hasSize(12 + 3);
+    }
+
+    @Test
+    void nothingThatWasStoredWhileObservingIsServedLater() throws IOException {
+        page = AuditTest::greeting;
+        observe();
+        visitSignedIn(1);
+        edge.edge().activate(routes(rule -> rule));
+        assertThat(visit(2).body()).contains("guest");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "max-age=60",
+                "public, max-age=60",
+                "no-store",
+                "max-age=60\r\nVary: Cookie"
+            })
+    void observingSendsEachSignedInRequestExactlyOnce(String directives) throws IOException {
+        headers = "Cache-Control: " + directives + "\r\n";
+        page = request -> greeting(request) + " " + nonce();
+        observe();
+        for (int i = 0; i < 6; i++) {
+            String cookies = "_ga=1; user=member" + i % 3;
+            assertThat(visit(i % 3, "Cookie", cookies).body()).contains(cookies);
+            edge.pass(Duration.ofSeconds(2));
+        }
+        assertThat(origin.requests()).filteredOn(each -> each.field("Cookie") != null).hasSize(6);
+    }
+
+    @Test
+    void observingAdmitsCookiesAsUsual() throws IOException {
+        headers = "Cache-Control: max-age=60\r\n";
+        observe();
+        for (int i = 0; i < 5; i++) {
+            visitSignedIn(i);
+        }
+        assertThat(report().saved().requests()).isEqualTo(4);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"wordpress, a=b", "'',"})
+    void observingKeepsTheCookiesThatOnlyAPresetRemoves(String preset, @Nullable String expected)
+            throws IOException {
+        start(rule ->
+                new Rule(rule.pattern(), rule.conditions(), new Rule.Source(0, preset, false))
+                        .with(RouteKey.ORIGIN, List.of(origin.address()))
+                        .with(RouteKey.OBSERVE, true)
+                        .with(RouteKey.REQUEST_HEADERS, Rules.fields(Map.of("Cookie", ""))));
+        visit(1, "Cookie", "a=b");
+        assertThat(origin.requests().getFirst().field("Cookie")).isEqualTo(expected);
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+                    Welcome | SAME
+                    Welcome NONCE | VOLATILE
+                    Printed at TIME | VOLATILE
+                    Rendered in DELAY ms | VOLATILE
+                    <q>QUOTE</q> | VOLATILE
+                    Edition EDITION | OUTDATED
+                    EDITION NONCE TIME | OUTDATED
+                    BOT is welcome to read edition EDITION | OUTDATED
+                    USER | PERSONALIZED
+                    USER NONCE | PERSONALIZED
+                    NONCE ADDRESS TIME | PERSONALIZED
+                    LANGUAGE EDITION | PERSONALIZED
+                    <q>QUOTE</q></p><p>Signed in as USER | PERSONALIZED
+                    """)
+    void differencesAreToldApart(String template, AuditLog.Result expected) throws IOException {
+        var edition = new AtomicInteger();
+        headers += "Content-Encoding: gzip\r\n";
+        page =
+                request ->
+                        template.replace("NONCE", nonce())
+                                .replace("TIME", edge.now().toString())
+                                .replace("DELAY", random.nextInt(4) == 0 ? "9" : "1")
+                                .replace(
+                                        "QUOTE",
+                                        String.join(
+                                                " ",
+                                                Stream.generate(this::nonce)
+                                                        .limit(2 + random.nextInt(20))
+                                                        .toList()))
+                                .replace("EDITION", "number" + edition)
+                                .replace(
+                                        "BOT",
+                                        request.field("User-Agent") == null
+                                                ? "Everyone"
+                                                : "A robot")
+                                .replace("USER", greeting(request))
+                                .replace("ADDRESS", "" + request.field("X-Forwarded-For"))
+                                .replace(
+                                        "LANGUAGE",
+                                        "de".equals(request.field("Accept-Language"))
+                                                ? "Hallo"
+                                                : "Hello");
+        start(rule ->
+                rule.with(RouteKey.OBSERVE, true)
+                        .with(RouteKey.PASS_COOKIES, List.of(Glob.ofText("none"))));
+        for (int i = 0; i < 10; i++) {
+            edition.set(i / 6);
+            visit(
+                    i,
+                    "Cookie",
+                    "user=member" + i,
+                    "Accept-Encoding",
+                    "gzip, zstd",
+                    "Accept-Language",
+                    i % 2 == 0 ? "de" : "en");
+            edge.pass(Duration.ofSeconds(20));
+        }
+        assertThat(report().counts().worst()).isEqualTo(expected);
+        assertThat(report().counts().checked()).isEqualTo(10);
+        assertThat(report().toString()).doesNotContain("member", "198.51");
+    }
+
+    @Test
+    void aRareBannerIsNotMistakenForPersonalization() throws IOException {
+        page = _ -> origin.requests().size() % 10 == 0 ? "Sale" : "Welcome";
+        observe();
+        for (int i = 0; i < 40; i++) {
+            visit(i);
+            edge.pass(Duration.ofSeconds(2));
+        }
+        assertThat(report().counts().worst()).isEqualTo(AuditLog.Result.VOLATILE);
+    }
+
+    @Test
+    void aLargeResponseIsCountedButNotCompared() throws IOException {
+        page = _ -> "x".repeat(RecordedResponse.MAX_BYTES);
+        observe();
+        visit(1);
+        assertThat(visit(2).body()).hasSizeGreaterThan(RecordedResponse.MAX_BYTES);
+        assertThat(report().saved().requests()).isOne();
+        assertThat(report().counts().checked()).isZero();
+    }
+
+    @Test
+    @Tag("long")
+    void checksAreEarnedByHitsAndCharged() throws IOException {
+        start(rule -> rule);
+        for (int i = 0; i < 500; i++) {
+            visit(1);
+        }
+        assertThat(origin.requests()).hasSize(1);
+        visitUntilChecked(1);
+        assertThat(report().counts()).isEqualTo(new AuditLog.Counts(1, 0, 0, 0));
+        assertThat(origin.requests()).hasSize(2);
+        assertThat(chargedRequests).isOne();
+    }
+
+    private void visitUntilChecked(int visitor) throws IOException {
+        for (int i = 0; i < 2_000 && chargedRequests == 0; i++) {
+            visitSignedIn(visitor);
+        }
+        edge.pass(Duration.ofSeconds(2));
+    }
+
+    @Test
+    void aLeakingPageIsNotSharedUntilItIsFixedEvenAfterARestart() throws IOException {
+        page = request -> greeting(request) + " " + nonce();
+        start(rule -> rule);
+        visitSignedIn(9);
+        visitUntilChecked(1);
+        assertThat(visit(8).body()).as("the leaked copy is purged").contains("guest");
+        visitSignedIn(2);
+        visitSignedIn(3);
+        assertThat(visitSignedIn(4).body()).contains("member4");
+
+        edge.close();
+        start(rule -> rule);
+        for (int i = 0; i < 25; i++) {
+            visit(i);
+            edge.pass(Duration.ofSeconds(2));
+        }
+        assertThat(EdgeRig.status(visitSignedIn(5)))
+                .as("guests cannot vouch for members")
+                .contains("detail=personalized");
+
+        page = _ -> "Welcome " + nonce();
+        for (int i = 0; i < 45; i++) {
+            visitSignedIn(i);
+            edge.pass(Duration.ofSeconds(2));
+        }
+        assertThat(EdgeRig.status(visitSignedIn(5))).contains("hit");
+        assertThat(edge.edge().personalizedPages()).isEmpty();
+    }
+
+    @Test
+    @Tag("long")
+    void oneAddressCannotStopSharingForOthers() throws IOException {
+        page =
+                request ->
+                        String.valueOf(request.field("X-Forwarded-For")).startsWith("198.51.100.66")
+                                ? greeting(request)
+                                : "Welcome";
+        start(rule -> rule);
+        visit(1);
+        visitUntilChecked(66);
+        for (int i = 0; i < 30; i++) {
+            visit(66, "Cookie", "user=" + nonce());
+            edge.pass(Duration.ofSeconds(1));
+        }
+        assertThat(EdgeRig.status(visitSignedIn(66))).contains("detail=personalized");
+        assertThat(EdgeRig.status(visitSignedIn(2))).contains("hit");
+        assertThat(EdgeRig.status(visit(66))).contains("hit");
+        assertThat(chargedRequests).isLessThan(25);
+    }
+}

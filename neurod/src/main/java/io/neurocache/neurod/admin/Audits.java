@@ -1,0 +1,185 @@
+package io.neurocache.neurod.admin;
+
+import io.neurocache.cluster.admin.AdminReply;
+import io.neurocache.edge.EdgeCore;
+import io.neurocache.edge.model.config.Route;
+import io.neurocache.edge.model.config.Routes;
+import io.neurocache.edge.model.config.Units;
+import io.neurocache.edge.model.insight.AuditLog;
+import io.neurocache.edge.model.insight.PersonalizedPage;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * One node's results of checking cached responses, as sent to the other nodes from {@code
+ * /admin/checks}. This class also combines the results into the report that operators see.
+ *
+ * @param unshared the pages that the node no longer serves from its cache
+ * @param observed the sites that the node is observing
+ */
+record Audits(
+        Map<String, AuditLog.Report> sites, List<PersonalizedPage> unshared, Set<String> observed) {
+    /** Returns the results of the local node. */
+    static Audits of(EdgeCore edge) {
+        return new Audits(
+                edge.counters().audit.reports(),
+                edge.personalizedPages().stream().filter(page -> !page.isShared()).toList(),
+                edge.routes().all().stream()
+                        .map(Routes.Listed::route)
+                        .filter(Route::isObserved)
+                        .map(Route::site)
+                        .collect(Collectors.toCollection(TreeSet::new)));
+    }
+
+    /** Combines the results of several nodes for one site. */
+    static AdminReply.SiteAudit report(String site, List<Audits> nodes) {
+        AuditLog.Report sum =
+                nodes.stream()
+                        .map(node -> node.sites.getOrDefault(site, AuditLog.Report.EMPTY))
+                        .reduce(AuditLog.Report.EMPTY, AuditLog.Report::plus);
+        Set<String> unshared =
+                nodes.stream()
+                        .flatMap(node -> node.unshared.stream())
+                        .filter(page -> page.site().equals(site))
+                        .map(PersonalizedPage::url)
+                        .collect(Collectors.toSet());
+        boolean isObserving = nodes.stream().anyMatch(node -> node.observed.contains(site));
+        AuditLog.Counts counts = sum.counts();
+        List<String> summary = new ArrayList<>(isObserving ? savings(sum) : List.of());
+        summary.add(checks(counts, isObserving));
+        return new AdminReply.SiteAudit(
+                site,
+                isObserving,
+                counts.checked(),
+                counts.outdated() + counts.personalized(),
+                counts.outdated(),
+                counts.personalized(),
+                load(sum.observed()),
+                load(sum.saved()),
+                summary,
+                groups(sum.pages(), unshared, isObserving));
+    }
+
+    private static AdminReply.AuditedLoad load(AuditLog.Load load) {
+        return new AdminReply.AuditedLoad(load.requests(), load.bytes(), load.waitMicros() / 1_000);
+    }
+
+    private static List<String> savings(AuditLog.Report report) {
+        AuditLog.Load all = report.observed();
+        AuditLog.Load saved = report.saved();
+        String state =
+                "The site is being observed, so visitors get every response from the origin.";
+        if (all.requests() == 0) {
+            return List.of(state);
+        }
+        return List.of(
+                state,
+                String.format(
+                        Locale.ROOT,
+                        "Caching would have saved %,d of %,d requests (%d %%), %s of %s, and %s of"
+                                + " %s of waiting.",
+                        saved.requests(),
+                        all.requests(),
+                        100 * saved.requests() / all.requests(),
+                        size(saved.bytes()),
+                        size(all.bytes()),
+                        Diagnosis.duration(saved.waitMicros() / 1_000),
+                        Diagnosis.duration(all.waitMicros() / 1_000)));
+    }
+
+    private static String size(long bytes) {
+        return bytes < 1 << 20
+                ? String.format(Locale.ROOT, "%.1f KiB", bytes / 1024.0)
+                : String.format(Locale.ROOT, "%,.1f MiB", bytes / 1024.0 / 1024);
+    }
+
+    private static String checks(AuditLog.Counts counts, boolean isObserving) {
+        if (counts.checked() == 0) {
+            return "No cached response has been checked against the origin yet.";
+        }
+        long wrong = counts.outdated() + counts.personalized();
+        String verb = wrong == 1 ? "was" : "were";
+        return String.format(
+                Locale.ROOT,
+                "Of %s checked against the origin, %,d %s wrong.",
+                responses(counts.checked()),
+                wrong,
+                isObserving ? "would have been" : verb);
+    }
+
+    private static String responses(long count) {
+        return String.format(Locale.ROOT, "%,d response%s", count, count == 1 ? "" : "s");
+    }
+
+    private static List<AdminReply.AuditedGroup> groups(
+            Map<String, AuditLog.Counts> checked, Set<String> unshared, boolean isObserving) {
+        Map<String, AuditLog.Counts> pages = new TreeMap<>(checked);
+        unshared.forEach(url -> pages.putIfAbsent(url, AuditLog.Counts.NONE));
+        List<AdminReply.AuditedPage> personalized = new ArrayList<>();
+        List<AdminReply.AuditedPage> outdated = new ArrayList<>();
+        List<AdminReply.AuditedPage> volatiles = new ArrayList<>();
+        pages.forEach((url, counts) -> {
+            if (counts.personalized() > 0 || unshared.contains(url)) {
+                personalized.add(
+                        page(
+                                url,
+                                counts.personalized() + counts.outdated(),
+                                !unshared.contains(url)));
+            } else if (counts.outdated() > 0) {
+                outdated.add(page(url, counts.outdated(), true));
+            } else {
+                volatiles.add(page(url, counts.volatiles(), true));
+            }
+        });
+        return Stream.of(
+                        group(
+                                AuditLog.Result.PERSONALIZED,
+                                isObserving
+                                        ? "Pages that differ between visitors and would have leaked"
+                                        : "Pages that differ between visitors",
+                                PersonalizedPage.ADVICE,
+                                personalized),
+                        group(
+                                AuditLog.Result.OUTDATED,
+                                isObserving
+                                        ? "Pages that would have been outdated"
+                                        : "Pages that were outdated",
+                                "Purge these pages when they change, or give them a shorter"
+                                        + " lifetime.",
+                                outdated),
+                        group(
+                                AuditLog.Result.VOLATILE,
+                                "Pages that differ every time",
+                                "These pages contain a timestamp, a nonce or random content. They"
+                                        + " are safe to cache unless each visitor needs a value of"
+                                        + " their own.",
+                                volatiles))
+                .filter(group -> !group.pages().isEmpty())
+                .toList();
+    }
+
+    private static AdminReply.AuditedPage page(String url, long responses, boolean isShared) {
+        String text =
+                responses == 0
+                        ? "no longer shared"
+                        : responses(responses) + (isShared ? "" : ", no longer shared");
+        return new AdminReply.AuditedPage(url, responses, isShared, text);
+    }
+
+    private static AdminReply.AuditedGroup group(
+            AuditLog.Result result,
+            String title,
+            String advice,
+            List<AdminReply.AuditedPage> pages) {
+        pages.sort(Comparator.comparingLong(AdminReply.AuditedPage::responses).reversed());
+        return new AdminReply.AuditedGroup(Units.label(result), title, advice, pages);
+    }
+}
