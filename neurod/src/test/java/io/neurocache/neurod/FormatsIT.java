@@ -23,6 +23,7 @@ import java.io.OutputStream;
 import java.io.RandomAccessFile;
 import java.net.URI;
 import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -59,6 +60,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Timeout(TestTimeouts.TEST_SECONDS)
 final class FormatsIT {
     private static final Path PROJECT = Path.of("..");
+    private static final String SEGMENT = "raft/log-0000000001.seg";
+    private static final String SNAPSHOT = "raft/raft-1.snap";
 
     @TempDir Path data;
 
@@ -134,8 +137,8 @@ final class FormatsIT {
         unpack(VersionRange.OF_BUILD.min());
         for (int format : List.of(1, 9)) {
             assertRejected("has state format " + format, 8, format, "raft/state-0", "raft/state-1");
-            assertRejected("has log format " + format, 8, format, "raft/log-0000000001.seg");
-            assertRejected("has snapshot format " + format, 16, format, "raft/raft-1.snap");
+            assertRejected("has log format " + format, SEGMENT, segmentOf(format));
+            assertRejected("has snapshot format " + format, SNAPSHOT, snapshotOf(format));
             assertRejected("has slab format version " + format, 8, format, "slab/slab.dat");
         }
         assertRejected("has cluster version 0", "VERSION", "neurocache-data 0\n".getBytes(UTF_8));
@@ -152,7 +155,25 @@ final class FormatsIT {
         try (OutputStream out = new GZIPOutputStream(snapshot)) {
             out.write("{\"format\":\"neurocache-kv\",\"version\":99,".getBytes(UTF_8));
         }
-        assertRejected("has content format 99", "raft/raft-1.snap", snapshot.toByteArray());
+        assertRejected("has content format 99", SNAPSHOT, snapshot.toByteArray());
+    }
+
+    /** Returns the recorded log segment with an intact header of the given format. */
+    private byte[] segmentOf(int format) throws IOException {
+        ByteBuffer file = read(SEGMENT).putInt(8, format);
+        return file.putInt(48, Crc32c.of(file.slice(0, 48))).array();
+    }
+
+    /** Returns the recorded snapshot with an intact header of the given format. */
+    private byte[] snapshotOf(int format) throws IOException {
+        ByteBuffer file = read(SNAPSHOT).putInt(16, format);
+        int checkedBytes = file.getShort(14) - Integer.BYTES;
+        return file.putInt(16 + checkedBytes, Crc32c.of(file.slice(16, checkedBytes))).array();
+    }
+
+    private ByteBuffer read(String file) throws IOException {
+        return ByteBuffer.wrap(Files.readAllBytes(data.resolve(file)))
+                .order(ByteOrder.LITTLE_ENDIAN);
     }
 
     /** Changes the number of the format, and the bytes after it so that it is no single error. */

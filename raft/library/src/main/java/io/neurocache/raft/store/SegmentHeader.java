@@ -22,6 +22,9 @@ import java.nio.file.Path;
  * 48 CRC-32C of bytes 0 to 48
  * </pre>
  *
+ * <p>Future formats must keep the version and the checksum at these offsets. A reader trusts the
+ * version only if the checksum matches, because corruption can produce any number.
+ *
  * @param logId a random number that was chosen when the directory was created
  * @param generation the segment's sequence number within the log, which is never reused
  * @param firstIndex the index that follows the previous segment's last entry. The first record has
@@ -40,9 +43,6 @@ record SegmentHeader(
 
     static final int BYTES = 4096;
     static final int FORMAT_VERSION = 2;
-
-    /** The highest plausible format version. A higher number is treated as corruption. */
-    private static final int MAX_VERSION = 99;
 
     /** "NEUROLOG" read as a little-endian long. */
     static final long MAGIC = 0x474f4c4f5255454eL;
@@ -77,15 +77,12 @@ record SegmentHeader(
             throw StorageException.corrupt(
                     path, 0, "the file does not start with a log segment header");
         }
-        int version = bytes.getInt(8);
-        // Compute the checksum with our own version number. If it matches, a different version in
-        // the file indicates corruption rather than another format.
-        boolean fits = bytes.getInt(CRC_OFFSET) == crc(bytes.putInt(8, FORMAT_VERSION));
-        if (version != FORMAT_VERSION && !fits && version >= 1 && version <= MAX_VERSION) {
-            throw StorageException.otherVersion(path, "log", version, FORMAT_VERSION);
-        }
-        if (version != FORMAT_VERSION || !fits) {
+        if (bytes.getInt(CRC_OFFSET) != crc(bytes)) {
             throw StorageException.corrupt(path, 0, "the header does not match its checksum");
+        }
+        int version = bytes.getInt(8);
+        if (version != FORMAT_VERSION) {
+            throw StorageException.otherVersion(path, "log", version, FORMAT_VERSION);
         }
         SegmentHeader header =
                 new SegmentHeader(

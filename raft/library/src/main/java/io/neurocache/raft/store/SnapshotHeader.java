@@ -24,12 +24,13 @@ import java.nio.file.Path;
  * 28 configuration, as encoded by {@link Payloads}
  *  . CRC-32C of the preceding subfield data
  * </pre>
+ *
+ * <p>Future formats may extend the subfield, but must still start it with the version and end it
+ * with the checksum. A reader trusts the version only if the checksum matches, because corruption
+ * can produce any number.
  */
 record SnapshotHeader(long snapshotId, SnapshotMeta meta) {
     static final int FORMAT_VERSION = 2;
-
-    /** The highest plausible format version. A higher number is treated as corruption. */
-    private static final int MAX_VERSION = 99;
 
     private static final int GZIP_BYTES = 10;
     private static final int FIXED_BYTES = GZIP_BYTES + 2 + 4;
@@ -77,24 +78,20 @@ record SnapshotHeader(long snapshotId, SnapshotMeta meta) {
         int end = FIXED_BYTES + Short.toUnsignedInt(fixed.getShort(14));
         ByteBuffer bytes = ByteBuffer.allocate(end).order(ByteOrder.LITTLE_ENDIAN);
         file.read(bytes, 0);
-        // Compute the checksum with our own version number. If it matches, a different version in
-        // the file indicates corruption rather than another format.
-        boolean fits = !bytes.hasRemaining() && fitsOurVersion(bytes, end);
-        if (version != FORMAT_VERSION && !fits && version >= 1 && version <= MAX_VERSION) {
-            throw StorageException.otherVersion(path, "snapshot", version, FORMAT_VERSION);
-        }
-        if (version != FORMAT_VERSION || !fits) {
+        if (bytes.hasRemaining() || !matchesChecksum(bytes, end)) {
             throw StorageException.corrupt(
                     path, FIXED_BYTES, "the header does not match its checksum");
+        }
+        if (version != FORMAT_VERSION) {
+            throw StorageException.otherVersion(path, "snapshot", version, FORMAT_VERSION);
         }
         return decoded(bytes, path);
     }
 
-    private static boolean fitsOurVersion(ByteBuffer bytes, int end) {
+    private static boolean matchesChecksum(ByteBuffer bytes, int end) {
         int crcOffset = end - Integer.BYTES;
         return crcOffset >= FIXED_BYTES + META_BYTES
-                && bytes.getInt(crcOffset)
-                        == crc(bytes.putInt(FIXED_BYTES, FORMAT_VERSION), crcOffset);
+                && bytes.getInt(crcOffset) == crc(bytes, crcOffset);
     }
 
     private static SnapshotHeader decoded(ByteBuffer bytes, Path path) throws StorageException {

@@ -7,12 +7,15 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.neurocache.base.Crc32c;
 import io.neurocache.raft.Configuration;
 import io.neurocache.raft.Entry;
 import io.neurocache.raft.HardState;
 import io.neurocache.raft.SnapshotMeta;
 import io.neurocache.testing.TestSize;
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
@@ -343,10 +346,19 @@ class CorruptionTest {
     }
 
     @Test
+    void twoErrorsInASegmentHeaderAreNotMistakenForAnotherVersion() {
+        disk.flip("log-0000000001.seg", 8, 1);
+        disk.flip("log-0000000001.seg", 30, 1);
+        refused(StorageException.Kind.CORRUPT, "log-0000000001.seg");
+    }
+
+    @Test
     void otherFormatsAndFilesOfAnotherNodeAreRejected() {
-        // Another version also has another checksum.
-        disk.flip("log-0000000002.seg", 8, 1);
-        disk.flip("log-0000000002.seg", 48, 1);
+        ByteBuffer segment =
+                ByteBuffer.wrap(disk.bytes("log-0000000002.seg")).order(ByteOrder.LITTLE_ENDIAN);
+        segment.putInt(8, SegmentHeader.FORMAT_VERSION + 1);
+        segment.putInt(48, Crc32c.of(segment.slice(0, 48)));
+        disk.put("log-0000000002.seg", segment.array());
         refused(StorageException.Kind.OTHER_VERSION, "log-0000000002.seg");
         disk.flip("state-0", 8, 2);
         disk.flip("state-1", 8, 2);

@@ -199,6 +199,18 @@ class SnapshotStoreTest {
     }
 
     @Test
+    void twoErrorsInTheHeaderAreNotMistakenForAnotherVersion() throws IOException {
+        try (SnapshotStore store = open(disk)) {
+            write(store, META, json(1));
+        }
+        disk.flip("raft-1.snap", 16, 1);
+        disk.flip("raft-1.snap", 30, 1);
+        try (SnapshotStore store = open(disk)) {
+            assertNotNull(store.corruption());
+        }
+    }
+
+    @Test
     void corruptSnapshotIsNotSentButReplaced() throws IOException {
         try (SnapshotStore leader = open(disk)) {
             write(leader, META, json(1));
