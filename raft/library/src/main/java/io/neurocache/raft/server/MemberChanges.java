@@ -283,6 +283,9 @@ public final class MemberChanges {
     }
 
     private void begin(Confirmation request, int newVoter, Configuration target) {
+        if (!target.all().containsAll(members().all())) {
+            stopWaitingForLearner();
+        }
         if (change != null) {
             request.failed(BUSY);
             return;
@@ -301,6 +304,19 @@ public final class MemberChanges {
             return;
         }
         propose(request, newVoter, target);
+    }
+
+    /**
+     * Abandons the promotion of a learner that is still catching up. A learner with a mistyped
+     * address never catches up, and waiting for it must not prevent an operator from removing that
+     * learner or a failed voter.
+     */
+    private void stopWaitingForLearner() {
+        Change pending = change;
+        if (pending != null && pending.isCatchingUp) {
+            change = null;
+            pending.request.failed(NOT_CAUGHT_UP);
+        }
     }
 
     private void propose(Confirmation request, int newVoter, Configuration target) {
