@@ -32,7 +32,7 @@ class DnsIT {
     private String dns(int exitCode, String options, Reply.Member... members) throws IOException {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         Neuroctl neuroctl =
-                new Neuroctl(
+                TestNeuroctl.create(
                         InputStream.nullInputStream(),
                         out,
                         new PrintStream(out, true, UTF_8),

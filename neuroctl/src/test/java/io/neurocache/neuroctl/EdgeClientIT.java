@@ -50,7 +50,7 @@ public class EdgeClientIT {
     private final ByteArrayOutputStream err = new ByteArrayOutputStream();
 
     private int run(String... args) {
-        return new Neuroctl(
+        return TestNeuroctl.create(
                         InputStream.nullInputStream(),
                         out,
                         new PrintStream(err, true),

@@ -75,7 +75,6 @@ class LoginIT {
     @BeforeEach
     void createCluster() throws IOException {
         environment.put("XDG_CONFIG_HOME", folder.toString());
-        environment.put("NEURO_TIMEOUT", "1m");
         SharedSecret.createIfMissing(folder.resolve("secret"));
         secret = SharedSecret.read(folder.resolve("secret"));
         token = "nc_secret." + secret.authority().hash().substring(0, 32);
@@ -90,7 +89,7 @@ class LoginIT {
         ByteArrayOutputStream data = new ByteArrayOutputStream();
         ByteArrayOutputStream messages = new ByteArrayOutputStream();
         int code =
-                new Neuroctl(
+                TestNeuroctl.create(
                                 new ByteArrayInputStream(stdin.getBytes(UTF_8)),
                                 data,
                                 new PrintStream(messages, true),

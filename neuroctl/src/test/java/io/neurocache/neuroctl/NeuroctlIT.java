@@ -240,6 +240,8 @@ class NeuroctlIT {
     @Test
     void aVoterThatIsSlowToCatchUpCanBePromotedLater() throws IOException {
         Reply late = new Reply.Failed(ErrorCode.TIMEOUT, "still catching up");
+        // The command keeps trying to promote the node until the timeout expires.
+        environment.put("NEURO_TIMEOUT", "5s");
         assertEquals(4, against(r -> late, "cluster", "add", "3", "localhost:7003"));
         assertThat(err.toString(UTF_8)).contains("neuroctl cluster promote 3");
     }
@@ -549,7 +551,7 @@ class NeuroctlIT {
     }
 
     private int run(OutputStream to, String... args) {
-        return new Neuroctl(
+        return TestNeuroctl.create(
                         new ByteArrayInputStream(new byte[0]),
                         to,
                         new PrintStream(err, true),

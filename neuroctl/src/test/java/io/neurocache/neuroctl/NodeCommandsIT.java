@@ -139,7 +139,7 @@ class NodeCommandsIT {
         String[] all = Arrays.copyOf(args, args.length + 2);
         all[args.length] = "--endpoints";
         all[args.length + 1] = raft.endpoint().toString();
-        return new Neuroctl(
+        return TestNeuroctl.create(
                         InputStream.nullInputStream(),
                         out,
                         new PrintStream(err, true),
@@ -281,7 +281,7 @@ class NodeCommandsIT {
                 "/admin/objects",
                 "{\"objects\":[" + OBJECT + "],\"more\":true,\"missing_nodes\":[2,4]}");
         assertEquals(0, run("cache", "ls", "/a*", "--after", "0", "--limit", "1"));
-        assertEquals(List.of("/admin/objects?prefix=%2Fa*&after=0&limit=1&timeout=20000"), targets);
+        assertEquals(List.of("/admin/objects?prefix=%2Fa*&after=0&limit=1&timeout=40000"), targets);
         assertEquals("a\t10\tn1,n3\t7\t0f0f0f0f\n", out.toString(UTF_8));
         assertThat(err.toString(UTF_8)).as(err::toString).contains("n2,n4 did not reply");
         assertThat(err.toString(UTF_8)).as(err::toString).contains("continue with --after \"a\"");
@@ -429,7 +429,7 @@ class NodeCommandsIT {
         URI.create("http://" + address() + "/health/live").toURL().openStream().close();
         String[] get = {"get", "a", "--timeout", "300ms", "--endpoints", address()};
         Neuroctl program =
-                new Neuroctl(
+                TestNeuroctl.create(
                         InputStream.nullInputStream(),
                         out,
                         new PrintStream(err, true),
@@ -467,7 +467,7 @@ class NodeCommandsIT {
             "cache", "get", "large", "--edge", address(), "--out", file.toString(), "-q"
         };
         for (String[] words : List.of(get, Arrays.copyOf(get, get.length - 1))) {
-            new Neuroctl(
+            TestNeuroctl.create(
                             InputStream.nullInputStream(),
                             out,
                             new PrintStream(err, true),

@@ -37,7 +37,7 @@ class SnapshotCommandsIT {
     private final ByteArrayOutputStream err = new ByteArrayOutputStream();
 
     private int run(String... args) {
-        return new Neuroctl(
+        return TestNeuroctl.create(
                         InputStream.nullInputStream(),
                         OutputStream.nullOutputStream(),
                         new PrintStream(err, true, UTF_8),

@@ -66,7 +66,7 @@ class StatusIT {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         String endpoints = first.endpoint() + "," + second.endpoint();
         Neuroctl neuroctl =
-                new Neuroctl(
+                TestNeuroctl.create(
                         InputStream.nullInputStream(),
                         out,
                         new PrintStream(out, true, UTF_8),
@@ -83,7 +83,7 @@ class StatusIT {
         Map<String, String> environment =
                 Map.of("XDG_CONFIG_HOME", folder.toString(), "CLICOLOR_FORCE", "1");
         try (FakeServer node = restored()) {
-            new Neuroctl(
+            TestNeuroctl.create(
                             InputStream.nullInputStream(),
                             out,
                             new PrintStream(out, true, UTF_8),

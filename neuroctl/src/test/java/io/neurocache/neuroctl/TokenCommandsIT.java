@@ -92,7 +92,7 @@ class TokenCommandsIT {
         all[args.length] = "--endpoints";
         all[args.length + 1] = server.endpoint().toString();
         out.reset();
-        return new Neuroctl(
+        return TestNeuroctl.create(
                         InputStream.nullInputStream(),
                         out,
                         new PrintStream(err, true),
