@@ -13,6 +13,8 @@ recognize:
 # pages that it renders on demand.
 default-ttl: 10s
 ignore-cache-control: zero-max-age
+# Pages that are rendered on demand change without a purge, so they must not be served stale.
+stale-while-revalidate: off
 routes:
   # Astro does not add Vary when a page chooses its format based on the Accept header.
   - { header: "Accept=*{json,markdown}*", key-headers: [Accept] }

@@ -17,6 +17,8 @@ recognize:
 
 # The lifetime is short, because Django views often show live data without any caching headers.
 default-ttl: 10s
+# Changes outside the admin site purge nothing, so they must appear as soon as the lifetime ends.
+stale-while-revalidate: off
 # The usual list of tracking parameters includes pk_*, which in Django often means a primary key.
 ignore-query: [utm_*, gclid, gbraid, wbraid, gad_*, fbclid, msclkid, srsltid]
 routes:

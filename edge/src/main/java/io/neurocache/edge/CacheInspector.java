@@ -2,6 +2,7 @@ package io.neurocache.edge;
 
 import io.neurocache.edge.cache.CacheRequest;
 import io.neurocache.edge.cache.fill.ActiveFills;
+import io.neurocache.edge.cache.fill.ChangeTracker;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.address.HostMap;
@@ -12,6 +13,7 @@ import io.neurocache.edge.http.rules.VariantSet;
 import io.neurocache.edge.model.coherence.ActivePurges;
 import io.neurocache.edge.model.coherence.ActivePurges.Verdict;
 import io.neurocache.edge.model.config.NameParser;
+import io.neurocache.edge.model.config.Route;
 import io.neurocache.edge.model.config.Routes;
 import io.neurocache.edge.model.config.Site;
 import io.neurocache.edge.model.environment.EdgeContext;
@@ -42,14 +44,20 @@ import org.jspecify.annotations.Nullable;
  */
 public final class CacheInspector {
     private final ActiveFills fills;
+    private final ChangeTracker changes;
     private final RequestHistory history;
     private final StoredObjects objects;
     private final ResponseStore store;
     private final EdgeContext context;
 
     CacheInspector(
-            EdgeContext context, StoredObjects objects, ActiveFills fills, RequestHistory history) {
+            EdgeContext context,
+            StoredObjects objects,
+            ActiveFills fills,
+            ChangeTracker changes,
+            RequestHistory history) {
         this.fills = fills;
+        this.changes = changes;
         this.history = history;
         this.objects = objects;
         this.store = objects.store();
@@ -233,13 +241,13 @@ public final class CacheInspector {
 
     private UrlReport report(CacheRequest request, @Nullable Site site) {
         String key = request.key();
-        StoredCopy copy = copy(key, request.routeIdentity());
+        StoredCopy copy = copy(key, request);
         int scheme = CacheKey.schemeLength(key);
         if (copy == null && scheme > 0) {
             // Try the other scheme as well, because an edge behind a TLS-terminating proxy may see
             // http while visitors see https.
             String other = (key.startsWith("https") ? "http:" : "https:") + key.substring(scheme);
-            copy = copy(other, request.routeIdentity());
+            copy = copy(other, request);
             key = copy == null ? key : other;
         }
         KeyHistory known = history.find(key);
@@ -253,13 +261,13 @@ public final class CacheInspector {
                 copy == null ? null : copy.shiftedBy(toWall));
     }
 
-    private @Nullable StoredCopy copy(String key, long route) {
-        try (ObjectRef stored = acquire(key, route)) {
-            return stored == null ? null : copy(key, stored);
+    private @Nullable StoredCopy copy(String key, CacheRequest request) {
+        try (ObjectRef stored = acquire(key, request.routeIdentity())) {
+            return stored == null ? null : copy(key, request.route(), stored);
         }
     }
 
-    private @Nullable StoredCopy copy(String key, ObjectRef stored) {
+    private @Nullable StoredCopy copy(String key, @Nullable Route route, ObjectRef stored) {
         StoredHead head = stored.head();
         ActivePurges purges = context.cluster().activePurges();
         Verdict verdict = head.verdict(purges, key);
@@ -275,6 +283,7 @@ public final class CacheInspector {
                         freshness,
                         head.isUpload(),
                         stored.contentLength(),
-                        objects.variants().count(key));
+                        objects.variants().count(key),
+                        changes.describe(route, key, stored));
     }
 }

@@ -10,8 +10,10 @@ import io.neurocache.edge.cache.Refresher;
 import io.neurocache.edge.cache.Uploads;
 import io.neurocache.edge.cache.audit.PersonalizedPages;
 import io.neurocache.edge.cache.fill.ActiveFills;
+import io.neurocache.edge.cache.fill.ChangeTracker;
 import io.neurocache.edge.cache.fill.KeyHints;
 import io.neurocache.edge.cache.fill.OriginAllowance;
+import io.neurocache.edge.cache.fill.StaleRules;
 import io.neurocache.edge.cache.upstream.OriginProbe;
 import io.neurocache.edge.cache.upstream.PeerSet;
 import io.neurocache.edge.cache.upstream.UpstreamSelector;
@@ -50,6 +52,7 @@ import io.neurocache.edge.model.insight.OriginSample;
 import io.neurocache.edge.model.insight.PersonalizedPage;
 import io.neurocache.edge.model.insight.RefusedPurges;
 import io.neurocache.edge.model.insight.RequestHistory;
+import io.neurocache.edge.model.insight.RouteChanges;
 import io.neurocache.edge.model.insight.TrafficRecorder;
 import io.neurocache.edge.model.insight.UploadStatus;
 import io.neurocache.edge.model.insight.UrlReport;
@@ -108,6 +111,7 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
     private final RefusedPurges refusedPurges;
     private final UploadRepair repair;
     private final KeyRuleFile keyRules;
+    private final StaleRules staleRules;
     private final Outside outside;
     private volatile List<Integer> sitePorts = List.of();
     private volatile List<Integer> ownPort = List.of();
@@ -188,9 +192,20 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
         Uploads uploads = new UploadLocator(context, objects.stagedPuts(), resolver);
         var hints = new KeyHints(objects.clock(), store);
         var allowance = new OriginAllowance(clock);
-        fills = new ActiveFills(context, objects, upstreams, history, compressor, hints, allowance);
-        var invalidator = new Invalidator(context, objects.variants(), upstreams);
         inspections = environment.worker("edge-catalog");
+        staleRules = new StaleRules(Path.of(storage.slab().home() + ".changes"), inspections);
+        var changes = new ChangeTracker(context, staleRules);
+        fills =
+                new ActiveFills(
+                        context,
+                        objects,
+                        upstreams,
+                        history,
+                        compressor,
+                        changes,
+                        hints,
+                        allowance);
+        var invalidator = new Invalidator(context, objects.variants(), upstreams);
         personalizedPages =
                 new PersonalizedPages(
                         objects.clock(), inspections, Path.of(storage.slab().home() + ".unshared"));
@@ -201,6 +216,7 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
                         compressor,
                         upstreams,
                         fills,
+                        changes,
                         hints,
                         allowance,
                         invalidator,
@@ -216,7 +232,7 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
                         observers.starts().andThen(history::add),
                         observers.responses(),
                         counters.bytesToPeers);
-        inspector = new CacheInspector(context, objects, fills, history);
+        inspector = new CacheInspector(context, objects, fills, changes, history);
 
         Path buildFile = Path.of(storage.slab().home() + ".builds");
         builds =
@@ -228,6 +244,7 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
                         store,
                         objects.variants(),
                         fills,
+                        changes,
                         invalidator,
                         upstreams,
                         routes::get,
@@ -399,6 +416,11 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
         return personalizedPages.list();
     }
 
+    /** Returns how often the expired responses of each route turned out to have changed. */
+    public List<RouteChanges> changes() {
+        return staleRules.counts();
+    }
+
     public EdgeCounters counters() {
         return counters;
     }
@@ -555,6 +577,7 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
         repair.close();
 
         inspections.close();
+        staleRules.save();
         objects.close();
         store.close();
     }

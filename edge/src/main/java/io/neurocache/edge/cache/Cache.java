@@ -2,6 +2,7 @@ package io.neurocache.edge.cache;
 
 import io.neurocache.edge.cache.audit.PersonalizedPages;
 import io.neurocache.edge.cache.fill.ActiveFills;
+import io.neurocache.edge.cache.fill.ChangeTracker;
 import io.neurocache.edge.cache.fill.KeyHints;
 import io.neurocache.edge.cache.fill.OriginAllowance;
 import io.neurocache.edge.cache.fill.PrivateKeys;
@@ -145,6 +146,7 @@ public final class Cache {
             Compressor compressor,
             UpstreamSelector upstreams,
             ActiveFills fills,
+            ChangeTracker changes,
             KeyHints hints,
             OriginAllowance allowance,
             Invalidator invalidator,
@@ -164,7 +166,7 @@ public final class Cache {
         var throttle = new Throttle(allowance, counters);
         var originLog = new OriginLog(clock, history);
         var backoff = new UploadBackoff(cluster);
-        this.stalePolicy = new StalePolicy(clock);
+        this.stalePolicy = new StalePolicy(clock, changes, upstreams.origins());
         this.errors = new CacheErrors(responses, upstreams::self);
         this.responder = new Responder(clock, upstreams, allowance);
         this.forwarder =

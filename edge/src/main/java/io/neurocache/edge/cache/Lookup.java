@@ -50,6 +50,9 @@ final class Lookup {
      */
     private static final String LEASE_LOST = "lease-lost";
 
+    /** The {@code Cache-Status} detail for a hit under {@code stale-while-revalidate: auto}. */
+    private static final String AUTO_STALE = "auto-stale";
+
     private final SteadyClock clock;
     private final Cluster cluster;
     private final EdgeCounters counters;
@@ -191,13 +194,47 @@ final class Lookup {
             action = adjust(action, requester, request);
         }
 
+        if (RequestRules.isMerelyExpired(action, reuse, verdict, leased)
+                && stalePolicy.tryAutoStale(request, directives, object)) {
+            perform(
+                    exchange,
+                    request,
+                    attempt,
+                    Action.SERVE_AND_REVALIDATE,
+                    object,
+                    verdict,
+                    AUTO_STALE);
+        } else {
+            perform(
+                    exchange,
+                    request,
+                    attempt,
+                    action,
+                    object,
+                    verdict,
+                    mayServe && !leased ? LEASE_LOST : "");
+        }
+    }
+
+    /**
+     * Carries out an action, taking ownership of the reference.
+     *
+     * @param detail the detail to add to the {@code Cache-Status} of a hit, or an empty string
+     */
+    private void perform(
+            Exchange exchange,
+            CacheRequest request,
+            Attempt attempt,
+            Action action,
+            ObjectRef object,
+            Verdict verdict,
+            String detail) {
         if (request.isObserved()) {
             observations.found(exchange, request, action, object);
         } else if (action.isHit()) {
-            hit(exchange, request, attempt, action, object, mayServe && !leased ? LEASE_LOST : "");
+            hit(exchange, request, attempt, action, object, detail);
         } else {
-            MissReason reason = verdict == Verdict.CURRENT ? MissReason.EXPIRED : MissReason.PURGED;
-            countMiss(exchange, request, attempt, reason);
+            countMiss(exchange, request, attempt, whyUnusable(verdict));
             replace(exchange, request, attempt, action, object);
         }
     }
@@ -319,7 +356,7 @@ final class Lookup {
         } else {
             auditor.hit(exchange, request, object);
         }
-        if (attempt.isFirst() && request.peer() == null && !detail.isEmpty()) {
+        if (attempt.isFirst() && request.peer() == null && detail.equals(LEASE_LOST)) {
             counters.servedUnleased.increment();
         }
         object.recordHit();
@@ -398,6 +435,10 @@ final class Lookup {
             exchange.missed(reason);
             observer.missed(request.key(), request.route(), request.head(), exchange.visitor());
         }
+    }
+
+    private static MissReason whyUnusable(Verdict verdict) {
+        return verdict == Verdict.CURRENT ? MissReason.EXPIRED : MissReason.PURGED;
     }
 
     private MissReason whyAbsent(String key) {

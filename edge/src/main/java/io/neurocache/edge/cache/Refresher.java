@@ -3,6 +3,7 @@ package io.neurocache.edge.cache;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import io.neurocache.edge.cache.fill.ActiveFills;
+import io.neurocache.edge.cache.fill.ChangeTracker;
 import io.neurocache.edge.cache.fill.FillRequest;
 import io.neurocache.edge.cache.fill.StaleResponse;
 import io.neurocache.edge.cache.upstream.RecordedResponse;
@@ -39,6 +40,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
@@ -101,6 +103,7 @@ public final class Refresher implements CacheRefresher {
     private final ResponseStore store;
     private final Variants variants;
     private final ActiveFills fills;
+    private final ChangeTracker changes;
     private final Invalidator invalidator;
     private final UpstreamSelector upstreams;
     private final Supplier<Routes> routes;
@@ -119,6 +122,7 @@ public final class Refresher implements CacheRefresher {
             ResponseStore store,
             Variants variants,
             ActiveFills fills,
+            ChangeTracker changes,
             Invalidator invalidator,
             UpstreamSelector upstreams,
             Supplier<Routes> routes,
@@ -129,6 +133,7 @@ public final class Refresher implements CacheRefresher {
         this.store = store;
         this.variants = variants;
         this.fills = fills;
+        this.changes = changes;
         this.invalidator = invalidator;
         this.upstreams = upstreams;
         this.routes = routes;
@@ -193,7 +198,13 @@ public final class Refresher implements CacheRefresher {
             return State.FORBIDDEN;
         }
         try (ObjectRef object = stored.acquire(request)) {
-            return object == null ? State.ABSENT : state(key, object.head());
+            if (object == null) {
+                return State.ABSENT;
+            }
+            Route route = Objects.requireNonNull(request.route());
+            return changes.makesRefreshUseless(route, key, object)
+                    ? State.SERVED_STALE
+                    : state(key, object.head());
         }
     }
 

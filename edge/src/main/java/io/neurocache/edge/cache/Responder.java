@@ -161,7 +161,8 @@ final class Responder {
                     status instanceof CacheStatus.Forwarded fetch
                             && fetch.sharing() != CacheStatus.Sharing.COLLAPSED,
                     head.isUpload(),
-                    selected.body().checksum());
+                    selected.body().checksum(),
+                    head.changes());
         }
 
         private void send(long now) {

@@ -1,22 +1,28 @@
 package io.neurocache.edge.cache;
 
 import io.neurocache.base.Crawlers;
+import io.neurocache.edge.cache.fill.ChangeTracker;
+import io.neurocache.edge.client.OriginClient;
 import io.neurocache.edge.http.CopyVersion;
+import io.neurocache.edge.http.rules.CacheControl;
 import io.neurocache.edge.http.rules.Freshness;
 import io.neurocache.edge.model.config.Route;
 import io.neurocache.edge.model.config.RouteKey;
 import io.neurocache.edge.model.environment.SteadyClock;
 import io.neurocache.edge.model.exchange.Exchange;
+import io.neurocache.edge.store.ObjectRef;
 import io.neurocache.edge.store.StoredHead;
 import java.util.Objects;
 
 /**
- * Supplements the HTTP caching rules by deciding when crawlers and peers may receive a stale
- * response. Neither is ever given a response that may have been soft-purged. This class is
- * thread-safe.
+ * Supplements the HTTP caching rules by deciding when crawlers, peers and the clients of routes
+ * with {@code stale-while-revalidate: auto} may receive a stale response. None of these exceptions
+ * applies to a response that may have been soft-purged. This class is thread-safe.
  */
 final class StalePolicy {
     private final SteadyClock clock;
+    private final ChangeTracker changes;
+    private final OriginClient origins;
 
     /**
      * The time of the most recent soft purge. It is initialized to the startup time, because
@@ -24,14 +30,35 @@ final class StalePolicy {
      */
     private volatile long softPurgeMillis;
 
-    StalePolicy(SteadyClock clock) {
+    StalePolicy(SteadyClock clock, ChangeTracker changes, OriginClient origins) {
         this.clock = clock;
+        this.changes = changes;
+        this.origins = origins;
         this.softPurgeMillis = clock.millis();
     }
 
     /** Records that a soft purge is about to be applied. */
     void softPurged() {
         softPurgeMillis = clock.millis();
+    }
+
+    /**
+     * Decides whether to serve an expired response because it has probably not changed. If the
+     * result is true, the caller must serve and revalidate the response.
+     *
+     * <p>A client can decline stale responses, as a browser does on a reload. This adds no load,
+     * because the response has to be revalidated anyway. While the origin is failing, only the
+     * route's settings for outages apply.
+     */
+    boolean tryAutoStale(CacheRequest request, CacheControl.Request directives, ObjectRef object) {
+        Route route = request.route();
+        return route != null
+                && request.peer() == null
+                && !directives.noCache()
+                && directives.maxAge() == CacheControl.ABSENT
+                && directives.minFresh() == CacheControl.ABSENT
+                && !origins.isFailing(request.group())
+                && changes.tryServe(route, request.key(), object);
     }
 
     /**

@@ -1,6 +1,7 @@
 package io.neurocache.edge.http;
 
 import io.neurocache.edge.http.StructuredDictionary.IntegerItem;
+import io.neurocache.edge.http.StructuredDictionary.StringItem;
 import java.util.Map;
 import java.util.OptionalInt;
 import org.jspecify.annotations.Nullable;
@@ -18,9 +19,15 @@ import org.jspecify.annotations.Nullable;
  * @param checksum the CRC-32C that was computed when the body was first stored. It covers the whole
  *     body, even if this response is a 206. If the body is still arriving, the checksum is sent in
  *     a trailer of the same name.
+ * @param changes what the responding edge knows about how often the object changes
  */
 public record PeerResponseInfo(
-        int member, long asOfIndex, boolean isFetched, boolean isUpload, OptionalInt checksum) {
+        int member,
+        long asOfIndex,
+        boolean isFetched,
+        boolean isUpload,
+        OptionalInt checksum,
+        ChangeRecord changes) {
     /** The {@code asOfIndex} of an object that was fetched for the current request. */
     public static final long NOW = -1;
 
@@ -29,7 +36,8 @@ public record PeerResponseInfo(
      * origin.
      */
     public static PeerResponseInfo relayedBy(int member) {
-        return new PeerResponseInfo(member, NOW, true, false, OptionalInt.empty());
+        return new PeerResponseInfo(
+                member, NOW, true, false, OptionalInt.empty(), ChangeRecord.NONE);
     }
 
     /**
@@ -37,7 +45,7 @@ public record PeerResponseInfo(
      * response.
      */
     public PeerResponseInfo passedOnBy(int other) {
-        return new PeerResponseInfo(other, asOfIndex, isFetched, isUpload, checksum);
+        return new PeerResponseInfo(other, asOfIndex, isFetched, isUpload, checksum, changes);
     }
 
     /** Parses the header from a response, or returns null if it is missing or invalid. */
@@ -63,7 +71,10 @@ public record PeerResponseInfo(
                 StructuredDictionary.TRUE.equals(members.get("upload")),
                 members.get("crc") instanceof IntegerItem(long crc)
                         ? OptionalInt.of((int) crc)
-                        : OptionalInt.empty());
+                        : OptionalInt.empty(),
+                members.get("changes") instanceof StringItem(String text)
+                        ? ChangeRecord.ofHex(text)
+                        : ChangeRecord.NONE);
     }
 
     public String fieldValue() {
@@ -74,6 +85,9 @@ public record PeerResponseInfo(
                 + (isUpload ? ", upload" : "")
                 + (checksum.isPresent()
                         ? ", crc=" + Integer.toUnsignedString(checksum.getAsInt())
-                        : "");
+                        : "")
+                + (changes.equals(ChangeRecord.NONE)
+                        ? ""
+                        : ", changes=\"" + changes.toHex() + "\"");
     }
 }

@@ -3,6 +3,7 @@ package io.neurocache.edge.store;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.neurocache.base.Check;
+import io.neurocache.edge.http.ChangeRecord;
 import io.neurocache.edge.http.Credentials;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.ResponseHead;
@@ -34,7 +35,8 @@ import org.jspecify.annotations.Nullable;
  * <pre>
  * byte  0      layout version: {@value #LAYOUT}
  * byte  1      1 for an uploaded object, 2 for an origin response;
- *              bit 7: the headers include Cache-Status; bit 6: the body is stored in slices
+ *              bit 7: the headers include Cache-Status; bit 6: the body is stored in slices;
+ *              bit 5: the response has a change record
  * bytes 2-3    status code
  * bytes 4-45   freshness (see Freshness.writeTo)
  * bytes 46-53  the applied log index at the time the response was requested
@@ -44,6 +46,7 @@ import org.jspecify.annotations.Nullable;
  * bytes 67-68  size of the tags, in 8-byte words
  * from  69     the tags (see TagHashes)
  * then         origin responses only: a 2-byte length and the audience (see Audience.encode)
+ * then         the change record, if there is one (see ChangeRecord.encode)
  * then         17 bytes per copy: coding, body length, header length and dictionary ID
  * then         the original's header lines, each ending in CRLF, followed by each copy's lines
  * </pre>
@@ -83,7 +86,8 @@ public final class StoredHead {
             ValueLayout.JAVA_LONG_UNALIGNED.withOrder(ByteOrder.BIG_ENDIAN);
     private static final int CACHE_STATUS_BIT = 0x80;
     private static final int SLICED_BIT = 0x40;
-    private static final int PROVENANCE_BITS = 0x3F;
+    private static final int CHANGES_BIT = 0x20;
+    private static final int PROVENANCE_BITS = 0x1F;
     private static final int UPLOAD_CODE = 1;
 
     /**
@@ -200,6 +204,20 @@ public final class StoredHead {
         return meta.array();
     }
 
+    /** Adds a change record to the result of {@link #encode}, without modifying the given array. */
+    public static byte[] withChanges(byte[] meta, ChangeRecord changes) {
+        if (changes.equals(ChangeRecord.NONE)) {
+            return meta;
+        }
+        int at = changesAt(MemorySegment.ofArray(meta));
+        return ByteBuffer.allocate(meta.length + ChangeRecord.ENCODED_BYTES)
+                .put(meta, 0, at)
+                .put(changes.encode())
+                .put(meta, at, meta.length - at)
+                .put(1, (byte) (meta[1] | CHANGES_BIT))
+                .array();
+    }
+
     private static byte[] withLength(byte[] bytes) {
         return ByteBuffer.allocate(Short.BYTES + bytes.length)
                 .putShort((short) bytes.length)
@@ -264,16 +282,18 @@ public final class StoredHead {
 
     private byte[] with(
             Freshness fresh, Audience audience, long index, Fields lines, CompressedCopies copies) {
-        return encode(
-                provenance(),
-                routeIdentity(),
-                status,
-                fresh,
-                audience,
-                index,
-                lines,
-                copies,
-                tags());
+        byte[] encoded =
+                encode(
+                        provenance(),
+                        routeIdentity(),
+                        status,
+                        fresh,
+                        audience,
+                        index,
+                        lines,
+                        copies,
+                        tags());
+        return withChanges(encoded, changes());
     }
 
     /**
@@ -381,6 +401,15 @@ public final class StoredHead {
     /** Returns the information that determines the response's age and freshness lifetime. */
     public Freshness freshness() {
         return freshness;
+    }
+
+    /** Returns what earlier refetches have revealed about how often the object changes. */
+    public ChangeRecord changes() {
+        if (!hasChanges(meta)) {
+            return ChangeRecord.NONE;
+        }
+        MemorySegment encoded = meta.asSlice(changesAt(meta), ChangeRecord.ENCODED_BYTES);
+        return ChangeRecord.decode(encoded.toArray(ValueLayout.JAVA_BYTE));
     }
 
     /**
@@ -536,8 +565,17 @@ public final class StoredHead {
     }
 
     private static int copyAt(MemorySegment meta, int i) {
-        int first = isUpload(meta) ? tagsEnd(meta) : audienceAt(meta) + audienceLength(meta);
-        return first + i * COPY_BYTES;
+        return changesAt(meta)
+                + (hasChanges(meta) ? ChangeRecord.ENCODED_BYTES : 0)
+                + i * COPY_BYTES;
+    }
+
+    private static int changesAt(MemorySegment meta) {
+        return isUpload(meta) ? tagsEnd(meta) : audienceAt(meta) + audienceLength(meta);
+    }
+
+    private static boolean hasChanges(MemorySegment meta) {
+        return (meta.get(ValueLayout.JAVA_BYTE, 1) & CHANGES_BIT) != 0;
     }
 
     private static int tagsEnd(MemorySegment meta) {

@@ -56,6 +56,7 @@ final class Causes {
     static final String PRESET = "preset";
 
     private static final long SHORT_MILLIS = 300_000;
+    private static final int UNCHANGED_LIFETIMES = 5;
 
     private final Function<String, UrlReport> explain;
     private final List<ChangeWatch.Regression> regressions;
@@ -122,7 +123,7 @@ final class Causes {
         if (fullPresetWouldShare(request, route, report)) {
             return PRESET;
         }
-        if (request.source() == Outcome.REVALIDATED) {
+        if (wasUnchanged(request, copy)) {
             boolean isShort =
                     copy != null
                             && copy.status() == 200
@@ -148,6 +149,18 @@ final class Causes {
                             : "";
             default -> "";
         };
+    }
+
+    /**
+     * Returns whether the origin responded with a 304, or has been sending the same body again for
+     * several lifetimes, as applications without validators do.
+     */
+    private static boolean wasUnchanged(SampledRequest request, @Nullable StoredCopy copy) {
+        return request.source() == Outcome.REVALIDATED
+                || (request.source() == Outcome.MISS
+                        && copy != null
+                        && copy.changes().unchangedMillis()
+                                > UNCHANGED_LIFETIMES * copy.freshness().freshnessLifetimeMillis());
     }
 
     private static boolean fullPresetWouldShare(

@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  * @param field the name of the header that determined the outcome, or an empty string if no header
  *     did
  * @param title a short summary of the outcome
- * @param text an explanation in one or two sentences
+ * @param text an explanation in a few sentences
  */
 record Diagnosis(
         Verdict verdict,
@@ -270,7 +270,14 @@ record Diagnosis(
                 && error == null) {
             return expiredOnArrival(freshness);
         }
-        return ofLifetime(report, freshness, now);
+        Diagnosis diagnosis = ofLifetime(report, freshness, now);
+        return error == null
+                ? diagnosis.followedBy(StaleAdvice.explain(copy.changes()))
+                : diagnosis;
+    }
+
+    private Diagnosis followedBy(String more) {
+        return new Diagnosis(verdict, code, decider, field, title, text + more, change);
     }
 
     /** Describes how long a usable copy stays fresh and what determined its lifetime. */

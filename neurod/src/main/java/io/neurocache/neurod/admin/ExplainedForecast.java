@@ -59,6 +59,8 @@ record ExplainedForecast(
             case FORBIDDEN ->
                     "Not refreshed: the route does not allow prefetching, the origin is failing, or"
                             + " the node is busy.";
+            case SERVED_STALE ->
+                    "Not refreshed: visitors will get the expired copy without waiting.";
             case OFF -> "Not refreshed: prefetching is off.";
         };
     }

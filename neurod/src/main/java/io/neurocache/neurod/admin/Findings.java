@@ -148,8 +148,8 @@ final class Findings {
 
     /**
      * Returns the findings that account for the most origin requests, in descending order, preceded
-     * by any offers to undo a change. The sampled requests must already be labeled with their
-     * {@link Causes}.
+     * by any offers to undo a change. Offers to serve stale responses come last, because they save
+     * no origin requests. The sampled requests must already be labeled with their {@link Causes}.
      */
     static List<Finding> in(Traffic traffic, Routes routes, Causes causes) {
         var bySite = traffic.requests().stream().collect(groupingBy(SampledRequest::site));
@@ -168,6 +168,7 @@ final class Findings {
                         .map(requests -> where(requests, Findings::failedAfterChange))
                         .filter(failed -> !failed.isEmpty())
                         .map(Findings::undo);
+        found.addAll(StaleAdvice.offers(routes, traffic.changes()));
         return Stream.concat(undos, found.stream()).limit(MAX_FINDINGS).toList();
     }
 

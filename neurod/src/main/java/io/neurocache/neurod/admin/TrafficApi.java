@@ -11,6 +11,7 @@ import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.address.HostMap;
 import io.neurocache.edge.model.config.Routes;
 import io.neurocache.edge.model.config.Site;
+import io.neurocache.edge.model.insight.RouteChanges;
 import io.neurocache.neurod.common.config.Origins;
 import io.neurocache.neurod.common.http.Query;
 import io.neurocache.neurod.common.http.RequestException;
@@ -267,7 +268,17 @@ record TrafficApi(
 
     private Traffic read(String site, Window window, int size, boolean hasCauses) {
         Traffic traffic = node.traffic().read(site, window, size);
-        return hasCauses ? traffic.withReasons(causes()::of) : traffic;
+        if (!hasCauses) {
+            return traffic;
+        }
+        List<RouteChanges> avoidable =
+                node.edge().changes().stream()
+                        .filter(each -> site.isEmpty() || each.site().equals(site))
+                        .filter(each -> each.counts().avoidableWaits() > 0)
+                        .sorted(Comparator.comparingLong(each -> -each.counts().avoidableWaits()))
+                        .limit(size)
+                        .toList();
+        return traffic.withReasons(causes()::of).withChanges(avoidable);
     }
 
     /** Collects traffic samples from all nodes for the site in the {@code site} parameter. */

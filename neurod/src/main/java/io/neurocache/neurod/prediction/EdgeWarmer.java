@@ -313,6 +313,7 @@ final class EdgeWarmer implements WarmedCache {
         return switch (refresher.state(key, variant)) {
             case FRESH -> State.FRESH;
             case STALE -> State.STALE;
+            case SERVED_STALE -> State.SERVED_STALE;
             case ABSENT -> State.ABSENT;
             case FORBIDDEN -> State.FORBIDDEN;
         };

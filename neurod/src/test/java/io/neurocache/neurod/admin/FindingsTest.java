@@ -27,6 +27,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -50,6 +51,7 @@ class FindingsTest {
     private final TrafficSampler sampler = new TrafficSampler(0);
     private volatile Predicate<Conversation.Request> fails = _ -> false;
     private long nanos;
+    private final AtomicInteger edits = new AtomicInteger();
     private final ChangeWatch changes = new ChangeWatch(sampler, () -> nanos);
     private volatile Function<Conversation.Request, String> fields = _ -> FRESH;
 
@@ -63,6 +65,9 @@ class FindingsTest {
                                 request.target().endsWith(".css")
                                         ? "p {}"
                                         : "for " + request.field("Cookie");
+                        if (request.target().endsWith("/live")) {
+                            body = "at " + edits.incrementAndGet();
+                        }
                         with.send(
                                 FakeOrigin.lines(
                                         isSame ? "HTTP/1.1 304 Same" : "HTTP/1.1 " + status,
@@ -131,7 +136,7 @@ class FindingsTest {
                         rig.now().toEpochMilli());
         Traffic traffic =
                 sampler.read("", TrafficSampler.Window.MINUTES, 4_096).withReasons(causes::of);
-        return Findings.in(traffic, routes, causes);
+        return Findings.in(traffic.withChanges(rig.edge().changes()), routes, causes);
     }
 
     private Finding only() {
@@ -464,6 +469,33 @@ class FindingsTest {
         }
         rig.pass(Duration.ofMinutes(2));
         assertThat(get(VISITOR, "/news/a")).doesNotContain("; hit");
+    }
+
+    @Test
+    void namesPagesThatComeAgainWithTheSameBody() throws Exception {
+        start();
+        for (int i = 0; i < 20; i++) {
+            repeat(2, VISITOR, "/plain/#");
+            rig.pass(Duration.ofSeconds(61));
+        }
+        assertThat(only().title()).endsWith("needless revalidation of shop.example/plain/*");
+    }
+
+    @Test
+    void offersToServeUnchangedContentWhileRevalidating() throws Exception {
+        fields = _ -> "Content-Type: text/html";
+        start("default-ttl: 6m");
+        for (int i = 0; i < 5; i++) {
+            repeat(25, VISITOR, "/page/#");
+            rig.pass(Duration.ofSeconds(361));
+        }
+        assertThat(only().text())
+                .matches("Of the requests for expired pages, \\d+ could .* and 0 of those .*");
+        assertThat(commands(only())).containsExactly("stale-while-revalidate=auto");
+
+        apply(only().fixes().getFirst());
+        assertThat(get(VISITOR, "/page/1")).contains("detail=auto-stale");
+        assertThat(findings()).isEmpty();
     }
 
     @Test

@@ -1,6 +1,7 @@
 package io.neurocache.neurod.prediction;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
@@ -18,6 +19,7 @@ import io.neurocache.edge.model.coherence.Purge;
 import io.neurocache.edge.model.config.RouteKey;
 import io.neurocache.edge.model.config.Routes;
 import io.neurocache.edge.model.config.Rule;
+import io.neurocache.edge.model.config.StaleWindow;
 import io.neurocache.edge.testing.Await;
 import io.neurocache.edge.testing.Call;
 import io.neurocache.edge.testing.Conversation;
@@ -517,6 +519,23 @@ class EdgeWarmerTest implements PredictionListener {
         pass(8);
         assertEquals(1, prefetches().size());
         assertTrue(isHit(get("/")));
+    }
+
+    @Test
+    void stopsRefreshingWhatWillBeServedStale() throws IOException {
+        rig.edge().activate(routes(rule().with(RouteKey.STALE_WHILE_REVALIDATE, StaleWindow.AUTO)));
+        makePopular("/");
+        visitForAMinute();
+        int whileLearning = prefetches().size();
+        visitForAMinute();
+        assertThat(prefetches()).isNotEmpty().hasSize(whileLearning);
+    }
+
+    private void visitForAMinute() throws IOException {
+        for (int i = 0; i < 30; i++) {
+            pass(2);
+            assertThat(get("/")).matches(EdgeWarmerTest::isHit);
+        }
     }
 
     @Test

@@ -30,7 +30,7 @@ final class Members {
 
     /** The settings of the site. */
     enum Settings {
-        DEFAULT("prefetch: on", "sid"),
+        DEFAULT("stale-while-revalidate: auto", "sid"),
         TTL("ttl: 2s", "sid"),
         WORDPRESS("preset: wordpress", "wordpress_logged_in_1"),
         DRUPAL("preset: drupal", "SESS1"),
@@ -220,7 +220,9 @@ final class Members {
     /** Films are compared by their validators, which are those of the template. */
     private boolean mustBePersonal(int number, ResponseHead head) {
         Page page = application.page(number);
-        boolean replacesError = status(head).matches(".*(unreachable|stale-if-error|ttl=-).*");
+        boolean replacesError =
+                status(head).matches(".*(unreachable|stale-if-error|ttl=-).*")
+                        && !status(head).contains("auto-stale");
         return page.statesLifetime()
                 && !page.isFilm()
                 && !onceOpen.contains(number)

@@ -106,6 +106,11 @@ final class Origin {
             // These pages come from a server whose clock is years behind.
             fields.add("Date", "Wed, 01 Jan 2020 00:00:00 GMT");
         }
+        if (key.number() % 4 == 1 && !isFilm(key) && version % 3 != 0) {
+            // These versions expire on arrival, so that the edges see them unchanged often enough
+            // to serve them stale before the next purge.
+            fields.add("Age", "1");
+        }
         if (key.number() % 5 == 3) {
             fields.add("Vary", "Accept-Language");
         }

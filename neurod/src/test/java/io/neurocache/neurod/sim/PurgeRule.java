@@ -13,7 +13,8 @@ import java.util.List;
  * <ul>
  *   <li>A read that starts after a hard purge was confirmed gets nothing that the origin sent
  *       before the purge began.
- *   <li>After a soft purge, it gets that only as stale, or after a validation.
+ *   <li>After a soft purge, it gets that only as stale, or after a validation. It never gets that
+ *       through {@code stale-while-revalidate: auto}.
  *   <li>A node that has applied a hard purge does not replace an error by what the purge covers.
  *   <li>All bytes of a film are of the version in its entity tag. If that tag never changes, the
  *       first rule holds for each byte.
@@ -115,7 +116,8 @@ final class PurgeRule {
                 Traffic.number(String.valueOf(read.head().fields().first(Origin.VERSION)));
         String status = String.valueOf(read.head().fields().first("Cache-Status"));
         boolean replacesError = status.contains("stale-if-error") || status.contains("unreachable");
-        boolean isStale = replacesError || status.contains("ttl=-");
+        boolean isStale =
+                replacesError || (status.contains("ttl=-") && !status.contains("auto-stale"));
         int page = read.key().number();
         for (Ban ban : page < bans.size() ? bans.get(page) : List.<Ban>of()) {
             Purge purge = ban.order().purge;

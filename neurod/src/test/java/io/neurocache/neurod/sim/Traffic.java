@@ -200,6 +200,9 @@ final class Traffic {
                                     status != null && status.contains("hit")
                                             ? "hits"
                                             : "other reads");
+                            if (status != null && status.contains("auto-stale")) {
+                                simulation.count("auto-stale hits");
+                            }
                             then.accept(head);
                         });
         if (exchange != null && !simulation.isCalm() && random.chance(30)) {

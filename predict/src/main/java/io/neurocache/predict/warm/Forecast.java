@@ -34,6 +34,8 @@ public record Forecast(
         ONE_CLIENT,
         /** The object has been refreshed too many times in a row without being requested. */
         UNUSED,
+        /** A refresh would save no waiting, because clients will get the expired copy. */
+        SERVED_STALE,
         /** The response cannot be refreshed, or the last attempt to refresh it failed. */
         NOT_CACHEABLE,
         /**

@@ -14,6 +14,11 @@ public interface WarmedCache {
         /** The object is stored but must be revalidated. */
         STALE,
         /**
+         * The object needs no refresh, because clients will get the expired copy without waiting
+         * while it is revalidated.
+         */
+        SERVED_STALE,
+        /**
          * The object is unavailable because it was evicted, purged or stored under a different
          * configuration.
          */

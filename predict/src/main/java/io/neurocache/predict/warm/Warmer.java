@@ -695,7 +695,9 @@ public final class Warmer {
         State state = cache.state(object.key, object.variant);
         // Do not refresh an object that has been evicted, because it would only displace a more
         // valuable object.
-        if (state == State.FORBIDDEN || (state == State.ABSENT && reason == Reason.EXPIRY)) {
+        if (state == State.FORBIDDEN
+                || state == State.SERVED_STALE
+                || (state == State.ABSENT && reason == Reason.EXPIRY)) {
             return;
         }
         if (state == State.ABSENT) {
@@ -834,8 +836,12 @@ public final class Warmer {
             Agent.Expiry expiry = new Agent.Expiry(history, object.lifetime);
             worth = agent.expectedVisitsIfRefreshed(List.of(expiry), now)[0] * object.slowness();
         }
-        boolean isForbidden = cache.state(key, object.variant) == State.FORBIDDEN;
-        Decision decision = isForbidden ? Decision.FORBIDDEN : decide(object, worth);
+        Decision decision =
+                switch (cache.state(key, object.variant)) {
+                    case FORBIDDEN -> Decision.FORBIDDEN;
+                    case SERVED_STALE -> Decision.SERVED_STALE;
+                    case FRESH, STALE, ABSENT -> decide(object, worth);
+                };
         List<String> files =
                 object.files == null ? List.of() : object.files.likely(MIN_FILE_CHANCE);
         return new Forecast(object.lifetime, chance, worth, object.price(), decision, files);

@@ -98,6 +98,7 @@ public final class ActiveFills {
             UpstreamSelector upstreams,
             RequestHistory history,
             Compressor compressor,
+            ChangeTracker changes,
             KeyHints hints,
             OriginAllowance allowance) {
         this.cluster = context.cluster();
@@ -122,6 +123,7 @@ public final class ActiveFills {
                                 fillStore,
                                 slicing,
                                 guestChecks,
+                                changes,
                                 hints,
                                 budget,
                                 reports,

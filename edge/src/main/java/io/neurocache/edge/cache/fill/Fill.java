@@ -31,6 +31,7 @@ import io.neurocache.edge.cache.upstream.UpstreamSelector;
 import io.neurocache.edge.client.OriginFailure;
 import io.neurocache.edge.client.OriginFailure.Kind;
 import io.neurocache.edge.client.OriginListener;
+import io.neurocache.edge.http.ChangeRecord;
 import io.neurocache.edge.http.Credentials;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.PeerResponseInfo;
@@ -38,6 +39,7 @@ import io.neurocache.edge.http.ResponseHead;
 import io.neurocache.edge.http.rules.Audience;
 import io.neurocache.edge.http.rules.CacheStatus;
 import io.neurocache.edge.http.rules.Conditional;
+import io.neurocache.edge.http.rules.Freshness;
 import io.neurocache.edge.http.rules.ResponseTimes;
 import io.neurocache.edge.http.rules.Slice;
 import io.neurocache.edge.http.rules.Slices;
@@ -230,6 +232,7 @@ final class Fill implements OriginListener {
             FillStore fillStore,
             Slicing slicing,
             GuestChecks guestChecks,
+            ChangeTracker changes,
             KeyHints hints,
             FillBudget budget,
             FillReports reports,
@@ -275,6 +278,7 @@ final class Fill implements OriginListener {
                                 store,
                                 fillStore,
                                 guestChecks,
+                                changes,
                                 request,
                                 purgeGuard,
                                 number,
@@ -685,10 +689,9 @@ final class Fill implements OriginListener {
         transitionTo(new Freshening(call));
         reportForwarded(true);
         PeerResponseInfo peer = received.peer();
-        boolean isFromPeerCopy = peer != null && peer.checksum().isPresent();
         boolean isValid =
-                isFromPeerCopy
-                        ? stale.sameAsPeer(received.head(), received.times())
+                peer != null && peer.checksum().isPresent()
+                        ? stale.sameAsPeer(received.head(), received.times(), peer.changes())
                         : stale.notModified(received.head(), received.times());
         stopFetching(state);
         stale.renewAsGuest(received.times(), loop);
@@ -793,7 +796,10 @@ final class Fill implements OriginListener {
                         storable.freshness(),
                         audience,
                         purgeGuard,
-                        choice.copies());
+                        choice.copies(),
+                        provenance == Provenance.UPLOAD
+                                ? ChangeRecord.NONE
+                                : changesOf(received, bodyLength, storable.freshness()));
         Variants.Placement placement = fillStore.place(request, choice.selecting());
         Reason obstacle = fillStore.makeRoom(client, placement.key(), meta, bodyLength);
         if (obstacle != null) {
@@ -826,6 +832,19 @@ final class Fill implements OriginListener {
         }
     }
 
+    /**
+     * Returns the change record to store with a new response. A peer's record is preferred, because
+     * the edge that contacts the origin has seen more of the object's refetches.
+     */
+    private ChangeRecord changesOf(ResponseHead head, long bodyLength, Freshness freshness) {
+        ChangeRecord own =
+                validation == null
+                        ? ChangeRecord.NONE
+                        : validation.refetch().replacing(head, bodyLength, freshness);
+        PeerResponseInfo peer = call().peerInfo();
+        return peer == null ? own : peer.changes().orElse(own);
+    }
+
     /** Called when the writer has written more bytes, committed the response, or failed. */
     private void written() {
         if (!(state instanceof Storing storing)) {
@@ -850,6 +869,9 @@ final class Fill implements OriginListener {
                     && flushing.isComplete()
                     && writer.isDone()) {
                 response.committed(sourceOf(flushing.call()).peer(), number);
+                if (validation != null) {
+                    validation.refetch().received(writer.slabWriter().checksum());
+                }
             }
             response.body().wakeReaders();
             continueForReaders();
@@ -940,7 +962,7 @@ final class Fill implements OriginListener {
             stopCollapsing(head.status(), reason);
         }
         if (validation != null && (guestCheck == null || reason != Reason.ADDRESS)) {
-            validation.notStored(head.status());
+            validation.notStored(head.status(), reason);
             validation.excludeIfPersonal(head.status(), reason, loop);
         }
         // Server errors, a lack of space and an exceeded client allowance are likely to be

@@ -1,5 +1,6 @@
 package io.neurocache.edge.cache.fill;
 
+import io.neurocache.edge.http.ChangeRecord;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.PeerRequestInfo;
 import io.neurocache.edge.http.ResponseHead;
@@ -147,7 +148,8 @@ final class FillStore {
             Freshness freshness,
             Audience audience,
             PurgeGuard purgeGuard,
-            CompressedCopies copies) {
+            CompressedCopies copies,
+            ChangeRecord changes) {
         Fields fields =
                 head.fields().toBuilder()
                         .remove("Content-Length")
@@ -155,15 +157,17 @@ final class FillStore {
                         .remove(TagHashes.FIELD)
                         .set("Accept-Ranges", "bytes")
                         .build();
-        return StoredHead.encode(
-                provenance,
-                purgeGuard.routeIdentity(),
-                head.status(),
-                freshness,
-                audience,
-                purgeGuard.index(),
-                fields,
-                copies,
-                purgeGuard.tags());
+        byte[] meta =
+                StoredHead.encode(
+                        provenance,
+                        purgeGuard.routeIdentity(),
+                        head.status(),
+                        freshness,
+                        audience,
+                        purgeGuard.index(),
+                        fields,
+                        copies,
+                        purgeGuard.tags());
+        return StoredHead.withChanges(meta, changes);
     }
 }

@@ -2,6 +2,7 @@ package io.neurocache.edge.cache.fill;
 
 import io.netty.channel.EventLoop;
 import io.neurocache.edge.cache.upstream.FetchRequest;
+import io.neurocache.edge.http.ChangeRecord;
 import io.neurocache.edge.http.CopyVersion;
 import io.neurocache.edge.http.Credentials;
 import io.neurocache.edge.http.Fields;
@@ -61,6 +62,7 @@ final class Validation implements AutoCloseable {
     private final long number;
     private final ObjectRef stale;
     private final StaleResponse.Fallback fallback;
+    private final Refetch refetch;
 
     /** The encoded metadata after a 304 has been applied to it. */
     private byte[] meta = {};
@@ -88,6 +90,7 @@ final class Validation implements AutoCloseable {
             ResponseStore store,
             FillStore fillStore,
             GuestChecks guestChecks,
+            ChangeTracker changes,
             FillRequest request,
             PurgeGuard purgeGuard,
             long number,
@@ -103,6 +106,7 @@ final class Validation implements AutoCloseable {
         this.number = number;
         this.stale = stale.object().share();
         this.fallback = stale.fallback();
+        this.refetch = new Refetch(changes, request, this.stale, clock.millis());
         purgeGuard.setTags(stale.head().tags());
     }
 
@@ -110,6 +114,11 @@ final class Validation implements AutoCloseable {
     boolean needsAddressCheck() {
         return request.storePolicy()
                 .needsAddressCheck(stale.head().fields(), stale.head().freshness());
+    }
+
+    /** Returns the comparison that determines whether the response has changed. */
+    Refetch refetch() {
+        return refetch;
     }
 
     ResponseHead stored() {
@@ -184,24 +193,29 @@ final class Validation implements AutoCloseable {
         // Keep the existing tags as well, because the body has not changed.
         Fields fields = notModified.fields();
         purgeGuard.setTags(request.withSiteTags(fields, TagHashes.of(fields, purgeGuard.tags())));
-        return update(stored(), notModified, responseTimes);
+        return update(stored(), notModified, responseTimes, ChangeRecord.NONE);
     }
 
     /**
      * Applies a 304 from a peer that has an identical body. The peer's headers and tags replace the
      * stored ones, just as if the whole response had been copied from the peer.
      */
-    boolean sameAsPeer(ResponseHead notModified, ResponseTimes responseTimes) {
+    boolean sameAsPeer(
+            ResponseHead notModified, ResponseTimes responseTimes, ChangeRecord changes) {
         Fields fields = notModified.fields();
         purgeGuard.setTags(request.withSiteTags(fields, TagHashes.ofPeer(fields)));
         return update(
                 new ResponseHead(stale.head().status(), notModified.fields()),
                 notModified,
-                responseTimes);
+                responseTimes,
+                changes);
     }
 
     private boolean update(
-            ResponseHead stored, ResponseHead notModified, ResponseTimes responseTimes) {
+            ResponseHead stored,
+            ResponseHead notModified,
+            ResponseTimes responseTimes,
+            ChangeRecord peerChanges) {
         Route route = request.client().route();
         if (!Freshening.validates(notModified, stored)
                 || (route != null && route.isForOneClient(notModified.fields()))
@@ -221,13 +235,14 @@ final class Validation implements AutoCloseable {
                         Audience.of(updated.head(), updated.freshness(), request.storePolicy())
                                 .keeping(stale.head().audience()),
                         purgeGuard,
-                        stale.head().copies());
+                        stale.head().copies(),
+                        peerChanges.orElse(refetch.confirmed(updated.freshness())));
         if (updated.notStored() == null) {
             select(vary(updated.head()));
         } else if (updated.notStored() == Storability.Reason.NOT_PUBLIC) {
             needsGuest = true;
         } else if (updated.notStored() != Storability.Reason.SET_COOKIE) {
-            notStored(notModified.status());
+            notStored(notModified.status(), updated.notStored());
         }
         return true;
     }
@@ -238,7 +253,7 @@ final class Validation implements AutoCloseable {
      * served as stale content. Fresh and sliced responses are kept, because a client could
      * deliberately provoke a 403 to evict them.
      */
-    void notStored(int status) {
+    void notStored(int status, Storability.Reason reason) {
         StoredHead old = stale.head();
         Fields fields = request.unkeyedFields();
         boolean isExpired =
@@ -253,6 +268,9 @@ final class Validation implements AutoCloseable {
                 && isGuest
                 && !old.isSliced()) {
             stale.discard();
+            if ((status != 304 && status != old.status()) || PERSONAL.contains(reason)) {
+                refetch.withdrawn();
+            }
         }
     }
 
@@ -346,6 +364,8 @@ final class Validation implements AutoCloseable {
 
     @Override
     public void close() {
-        stale.close();
+        try (stale) {
+            refetch.end();
+        }
     }
 }

@@ -29,6 +29,7 @@ import org.jspecify.annotations.Nullable;
  *     no-cache}
  * @param staleForbidden whether the origin forbids serving the response stale, even to clients that
  *     would accept it
+ * @param isSoftPurged whether a soft purge has announced that the content has changed
  * @param source how the lifetime was determined
  */
 public record Freshness(
@@ -39,6 +40,7 @@ public record Freshness(
         long staleIfErrorSeconds,
         boolean alwaysValidate,
         boolean staleForbidden,
+        boolean isSoftPurged,
         Source source) {
 
     /** The number of bytes that {@link #writeTo} writes. */
@@ -51,6 +53,9 @@ public record Freshness(
     private static final long MAX_HEURISTIC_MILLIS = 24L * 3600 * 1000;
     private static final int ALWAYS_VALIDATE_BIT = 1;
     private static final int STALE_FORBIDDEN_BIT = 2;
+    private static final int SOFT_PURGED_BIT = 4;
+    private static final int KNOWN_BITS =
+            ALWAYS_VALIDATE_BIT | STALE_FORBIDDEN_BIT | SOFT_PURGED_BIT;
 
     /** Describes how the freshness lifetime of a response was determined. */
     public enum Source {
@@ -136,7 +141,7 @@ public record Freshness(
         if (!stated.source.isExplicit()) {
             long forever = CacheControl.MAX_DELTA_SECONDS * 1000;
             return new Freshness(
-                    stated.responseTimeMillis, 0, forever, 0, 0, false, false, Source.FIXED);
+                    stated.responseTimeMillis, 0, forever, 0, 0, false, false, false, Source.FIXED);
         }
         return stated.staleForbidden
                 ? new Freshness(
@@ -147,6 +152,7 @@ public record Freshness(
                         0,
                         stated.alwaysValidate,
                         true,
+                        /* isSoftPurged= */ false,
                         stated.source)
                 : stated;
     }
@@ -188,6 +194,7 @@ public record Freshness(
                 explicitlyForbidden ? 0 : directives.staleIfError(),
                 noCache,
                 explicitlyForbidden || shared,
+                /* isSoftPurged= */ false,
                 directives.allowsReuse(ignored) && !directives.allowsReuse(Set.of())
                         ? Source.OVERRIDDEN
                         : lifetime.source());
@@ -359,6 +366,18 @@ public record Freshness(
     }
 
     /**
+     * Returns whether the edge may decide for itself how long to serve this response stale. It must
+     * not if the response has no lifetime, forbids stale use, already has a fixed window or has
+     * been soft-purged.
+     */
+    public boolean permitsAutoStale() {
+        return freshnessLifetimeMillis > 0
+                && staleWhileRevalidateSeconds == 0
+                && !staleForbidden
+                && !isSoftPurged;
+    }
+
+    /**
      * Returns the number of seconds until the response expires, which is negative if it has already
      * expired. This is the {@code ttl} parameter of Cache-Status (RFC 9211 §2.4).
      */
@@ -368,7 +387,7 @@ public record Freshness(
 
     /** Returns a copy that must be validated before each use, as with no-cache. */
     public Freshness requiringValidation() {
-        return with(freshnessLifetimeMillis, true);
+        return with(freshnessLifetimeMillis, true, isSoftPurged);
     }
 
     /**
@@ -376,7 +395,8 @@ public record Freshness(
      * applied.
      */
     public Freshness staleFrom(long millis) {
-        return with(Math.min(freshnessLifetimeMillis, currentAgeMillis(millis)), alwaysValidate);
+        return with(
+                Math.min(freshnessLifetimeMillis, currentAgeMillis(millis)), alwaysValidate, true);
     }
 
     /**
@@ -392,10 +412,11 @@ public record Freshness(
                 staleIfErrorSeconds,
                 alwaysValidate,
                 staleForbidden,
+                isSoftPurged,
                 source);
     }
 
-    private Freshness with(long lifetimeMillis, boolean validates) {
+    private Freshness with(long lifetimeMillis, boolean validates, boolean isPurged) {
         return new Freshness(
                 responseTimeMillis,
                 correctedInitialAgeMillis,
@@ -404,6 +425,7 @@ public record Freshness(
                 staleIfErrorSeconds,
                 validates,
                 staleForbidden,
+                isPurged,
                 source);
     }
 
@@ -414,7 +436,8 @@ public record Freshness(
     public void writeTo(ByteBuffer buffer) {
         int flags =
                 (alwaysValidate ? ALWAYS_VALIDATE_BIT : 0)
-                        | (staleForbidden ? STALE_FORBIDDEN_BIT : 0);
+                        | (staleForbidden ? STALE_FORBIDDEN_BIT : 0)
+                        | (isSoftPurged ? SOFT_PURGED_BIT : 0);
         buffer.putLong(responseTimeMillis)
                 .putLong(correctedInitialAgeMillis)
                 .putLong(freshnessLifetimeMillis)
@@ -434,7 +457,7 @@ public record Freshness(
         }
         int flags = bytes.get(ValueLayout.JAVA_BYTE, at + 5 * Long.BYTES);
         Source source = Source.of(bytes.get(ValueLayout.JAVA_BYTE, at + 5 * Long.BYTES + 1));
-        if (source == null || (flags & ~(ALWAYS_VALIDATE_BIT | STALE_FORBIDDEN_BIT)) != 0) {
+        if (source == null || (flags & ~KNOWN_BITS) != 0) {
             return null;
         }
         try {
@@ -446,6 +469,7 @@ public record Freshness(
                     bytes.get(LONG, at + 4 * Long.BYTES),
                     (flags & ALWAYS_VALIDATE_BIT) != 0,
                     (flags & STALE_FORBIDDEN_BIT) != 0,
+                    (flags & SOFT_PURGED_BIT) != 0,
                     source);
         } catch (IllegalArgumentException negative) {
             return null;

@@ -9,6 +9,7 @@ import io.neurocache.edge.http.address.OriginAddress;
 import io.neurocache.edge.http.glob.Glob;
 import io.neurocache.edge.http.rules.CacheKey;
 import io.neurocache.edge.http.rules.CacheTag;
+import io.neurocache.edge.http.rules.Freshness;
 import io.neurocache.edge.http.rules.KeyFields;
 import io.neurocache.edge.http.rules.StaleIfError;
 import io.neurocache.edge.http.rules.StorePolicy;
@@ -198,7 +199,7 @@ public final class Route {
                         : ttl == null ? byDefault : Caching.FIXED_TTL,
                 get(RouteKey.COMPRESS),
                 byStatus,
-                get(RouteKey.STALE_WHILE_REVALIDATE).toSeconds(),
+                get(RouteKey.STALE_WHILE_REVALIDATE, StaleWindow.OFF).fixed().toSeconds(),
                 Set.copyOf(get(RouteKey.IGNORE_CACHE_CONTROL)),
                 keyFields,
                 hasSecret ? 0 : get(RouteKey.MIN_TTL).toSeconds(),
@@ -440,6 +441,26 @@ public final class Route {
         return hasSecret || !usesDefault
                 ? newStorePolicy(storePolicy.keyFields(), hasSecret, usesDefault)
                 : storePolicy;
+    }
+
+    /**
+     * Returns whether {@code stale-while-revalidate: auto} applies to a response whose lifetime has
+     * the given source. By default, it applies only if neither the origin nor the operator chose
+     * the lifetime.
+     */
+    public boolean usesAutoStale(Freshness.Source lifetime) {
+        StaleWindow window = find(RouteKey.STALE_WHILE_REVALIDATE);
+        if (window != null) {
+            return window.isAuto();
+        }
+        return lifetime == Freshness.Source.HEURISTIC
+                || (lifetime == Freshness.Source.DEFAULT && hasPresetLifetime());
+    }
+
+    private boolean hasPresetLifetime() {
+        return applied.stream()
+                .filter(each -> each.keys.contains(RouteKey.DEFAULT_TTL))
+                .anyMatch(each -> !each.rule.source().preset().isEmpty());
     }
 
     /** Returns the settings for serving stale responses when the origin fails. */

@@ -22,6 +22,11 @@ public interface CacheRefresher {
         FRESH,
         /** The object is stored, but must be revalidated before it is served. */
         STALE,
+        /**
+         * The object needs no refresh, because clients will get the expired copy without waiting
+         * while it is revalidated.
+         */
+        SERVED_STALE,
         /** The object is not stored for the current routes, or has been purged. */
         ABSENT,
         /**

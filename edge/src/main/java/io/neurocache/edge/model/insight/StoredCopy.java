@@ -18,13 +18,14 @@ public record StoredCopy(
         Freshness freshness,
         boolean isUpload,
         long bytes,
-        int variants) {
+        int variants,
+        CopyChanges changes) {
 
     /**
      * Returns this record with its times shifted by an offset, to convert them to another clock.
      */
     public StoredCopy shiftedBy(long millis) {
         return new StoredCopy(
-                status, fields, freshness.shiftedBy(millis), isUpload, bytes, variants);
+                status, fields, freshness.shiftedBy(millis), isUpload, bytes, variants, changes);
     }
 }

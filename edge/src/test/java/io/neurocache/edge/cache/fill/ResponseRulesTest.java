@@ -10,6 +10,7 @@ import io.neurocache.edge.cache.fill.ResponsePlan.StoreSliced;
 import io.neurocache.edge.cache.fill.ResponsePlan.StoreUpload;
 import io.neurocache.edge.cache.upstream.ClientRequest;
 import io.neurocache.edge.cache.upstream.FetchPath.Hop;
+import io.neurocache.edge.http.ChangeRecord;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.PeerResponseInfo;
 import io.neurocache.edge.http.RequestHead;
@@ -144,7 +145,12 @@ class ResponseRulesTest {
             }
             var peer =
                     new PeerResponseInfo(
-                            2, 1, false, given.contains(Given.UPLOAD), OptionalInt.empty());
+                            2,
+                            1,
+                            false,
+                            given.contains(Given.UPLOAD),
+                            OptionalInt.empty(),
+                            ChangeRecord.NONE);
             return new ResponseRules.Received(
                     new ResponseHead(status, fields.build()),
                     given.contains(Given.LARGE) ? 1 << 30 : 100,

@@ -7,6 +7,7 @@ import io.neurocache.edge.model.config.Conditions;
 import io.neurocache.edge.model.config.NamedPattern;
 import io.neurocache.edge.model.config.RouteKey;
 import io.neurocache.edge.model.config.Rule;
+import io.neurocache.edge.model.config.StaleWindow;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -56,8 +57,12 @@ final class RecognizedRules {
             case "sharing" -> rule.isRestriction(key);
             // A shorter lifetime does not change who may receive a response.
             case "max-ttl" -> true;
+
+            case "stale-while-revalidate" ->
+                    StaleWindow.OFF.equals(rule.find(RouteKey.STALE_WHILE_REVALIDATE));
             // A default lifetime applies only to anonymous requests. However, combined with the
             // operator's set-cookie or ignore-cache-control, it could make private pages cacheable.
+
             case "default-ttl" -> !setsAny(own, RouteKey.SET_COOKIE, RouteKey.IGNORE_CACHE_CONTROL);
             case "ignore-cache-control" ->
                     List.of(StorePolicy.Directive.ZERO_MAX_AGE)

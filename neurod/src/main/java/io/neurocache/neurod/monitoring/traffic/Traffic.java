@@ -3,10 +3,12 @@ package io.neurocache.neurod.monitoring.traffic;
 import static java.util.Comparator.comparing;
 import static java.util.stream.Collectors.groupingBy;
 
+import io.neurocache.edge.model.insight.RouteChanges;
 import io.neurocache.neurod.monitoring.traffic.SampledRequest.Kind;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.function.Function;
 
@@ -16,8 +18,21 @@ import java.util.function.Function;
  *
  * @param fills a sample of the last day's cacheable misses, used to estimate the origins' response
  *     times
+ * @param changes how often each route's expired responses had changed. These counts are not limited
+ *     to the period, and are included only for findings.
  */
-public record Traffic(long seconds, List<Part> parts, List<SampledRequest> fills) {
+public record Traffic(
+        long seconds, List<Part> parts, List<SampledRequest> fills, List<RouteChanges> changes) {
+    public Traffic {
+        // A node that runs an earlier release does not send any changes.
+        changes = Objects.requireNonNullElse(changes, List.of());
+    }
+
+    /** Creates a summary without any counts of changes. */
+    Traffic(long seconds, List<Part> parts, List<SampledRequest> fills) {
+        this(seconds, parts, fills, List.of());
+    }
+
     /**
      * The requests of one kind for one site.
      *
@@ -33,7 +48,8 @@ public record Traffic(long seconds, List<Part> parts, List<SampledRequest> fills
         return new Traffic(
                 nodes.stream().mapToLong(Traffic::seconds).max().orElse(0),
                 nodes.stream().flatMap(each -> each.parts.stream()).toList(),
-                nodes.stream().flatMap(each -> each.fills.stream()).toList());
+                nodes.stream().flatMap(each -> each.fills.stream()).toList(),
+                nodes.stream().flatMap(each -> each.changes.stream()).toList());
     }
 
     public List<SampledRequest> requests() {
@@ -52,6 +68,11 @@ public record Traffic(long seconds, List<Part> parts, List<SampledRequest> fills
             changed.add(new Part(part.site, part.kind, part.requests, part.bytes, sample.toList()));
         }
         return new Traffic(seconds, changed, List.of());
+    }
+
+    /** Returns a copy that includes the given counts of changes. */
+    public Traffic withChanges(List<RouteChanges> counts) {
+        return new Traffic(seconds, parts, fills, counts);
     }
 
     public boolean isEstimated() {

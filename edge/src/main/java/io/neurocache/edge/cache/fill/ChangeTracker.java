@@ -1,0 +1,201 @@
+package io.neurocache.edge.cache.fill;
+
+import io.neurocache.base.staleness.ContentKind;
+import io.neurocache.base.staleness.ExpiredCopy;
+import io.neurocache.base.staleness.StaleRule;
+import io.neurocache.edge.cache.fill.Fingerprint.Comparison;
+import io.neurocache.edge.http.UrlText;
+import io.neurocache.edge.http.rules.CacheControl;
+import io.neurocache.edge.http.rules.Freshness;
+import io.neurocache.edge.http.rules.Slice;
+import io.neurocache.edge.model.coherence.ActivePurges.Verdict;
+import io.neurocache.edge.model.coherence.Cluster;
+import io.neurocache.edge.model.config.Route;
+import io.neurocache.edge.model.config.RouteKey;
+import io.neurocache.edge.model.environment.EdgeContext;
+import io.neurocache.edge.model.environment.SteadyClock;
+import io.neurocache.edge.model.insight.AuditLog;
+import io.neurocache.edge.model.insight.CopyChanges;
+import io.neurocache.edge.model.insight.CopyChanges.Decision;
+import io.neurocache.edge.model.insight.EdgeCounters;
+import io.neurocache.edge.model.insight.RouteChanges;
+import io.neurocache.edge.store.ObjectRef;
+import io.neurocache.edge.store.StoredHead;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Implements {@code stale-while-revalidate: auto}. It reports the result of each {@link Refetch} to
+ * the route's {@link StaleRule}, and asks that rule whether an expired response has probably not
+ * changed. The rule only estimates the risk. This class decides which responses may be considered
+ * at all, so that purges and the origin's directives always take precedence.
+ *
+ * <p>This class is thread-safe. It takes locks, but fresh hits never use it.
+ */
+public final class ChangeTracker {
+    private static final Logger LOG = LoggerFactory.getLogger(ChangeTracker.class);
+
+    private final SteadyClock clock;
+    private final Cluster cluster;
+    private final EdgeCounters counters;
+    private final StaleRules rules;
+    private final UncheckedResponses unchecked = new UncheckedResponses();
+
+    /** Creates a tracker that consults and updates the given rules. */
+    public ChangeTracker(EdgeContext context, StaleRules rules) {
+        this.clock = context.clock();
+        this.cluster = context.cluster();
+        this.counters = context.counters();
+        this.rules = rules;
+    }
+
+    /**
+     * Decides whether to serve an expired response. If the result is true, the response has been
+     * counted, and the caller must both serve and revalidate it.
+     */
+    public boolean tryServe(Route route, String key, ObjectRef object) {
+        boolean isServed =
+                decide(route, key, object, ageMillis(object)) == Decision.SERVE
+                        && unchecked.tryAdd(object);
+        if (isServed && !route.isObserved()) {
+            counters.autoStale.increment();
+        }
+        return isServed;
+    }
+
+    /**
+     * Returns whether clients would get the response without waiting even if it were not refreshed.
+     * For a response that is still fresh, this must hold throughout the additional lifetime that a
+     * refresh would provide.
+     */
+    public boolean makesRefreshUseless(Route route, String key, ObjectRef object) {
+        long lifetime = object.head().freshness().freshnessLifetimeMillis();
+        long age = ageMillis(object);
+        return decide(route, key, object, age < lifetime ? 2 * lifetime : age) == Decision.SERVE;
+    }
+
+    /** Describes what is known about the changes of a stored response. */
+    public CopyChanges describe(@Nullable Route route, String key, ObjectRef object) {
+        long unchangedMillis = object.history().unchangedMillis();
+        if (route == null) {
+            return new CopyChanges(unchangedMillis, Decision.OFF, null);
+        }
+        long lifetime = object.head().freshness().freshnessLifetimeMillis();
+        ContentKind kind = kindOf(object);
+        StaleRule.Counts counts = rules.of(route).counts(kind);
+        return new CopyChanges(
+                unchangedMillis,
+                decide(route, key, object, Math.max(ageMillis(object), lifetime)),
+                counts.refetches() == 0
+                        ? null
+                        : new RouteChanges(route.site(), route.name(), kind, counts));
+    }
+
+    private long ageMillis(ObjectRef object) {
+        return object.head().freshness().currentAgeMillis(clock.millis());
+    }
+
+    private Decision decide(Route route, String key, ObjectRef object, long ageMillis) {
+        if (!route.usesAutoStale(object.head().freshness().source())) {
+            return Decision.OFF;
+        }
+        if (!isEligible(key, object.head())) {
+            return Decision.FORBIDDEN;
+        }
+        StaleRule rule = rules.of(route);
+        ExpiredCopy copy = copyAt(ageMillis, object);
+        if (rule.allows(copy, route.get(RouteKey.MAX_OUTDATED)) && !unchecked.isClosed(object)) {
+            return Decision.SERVE;
+        }
+        return rule.isStopped(copy.kind()) ? Decision.STOPPED : Decision.UNCERTAIN;
+    }
+
+    /**
+     * Returns whether a response could be served stale if the route asked for it. Sliced responses
+     * are excluded because a download would fail if its missing slices had changed. URLs that
+     * contain a secret are excluded because such links often expire.
+     */
+    private boolean isEligible(String key, StoredHead head) {
+        return head.status() == 200
+                && head.freshness().permitsAutoStale()
+                && head.verdict(cluster.activePurges(), key) == Verdict.CURRENT
+                && !head.isUpload()
+                && !head.isSliced()
+                && !Slice.isKey(key)
+                && CacheControl.ofResponse(head.fields()).staleWhileRevalidate()
+                        == CacheControl.ABSENT
+                && UrlText.of(key).equals(key);
+    }
+
+    private static ContentKind kindOf(ObjectRef object) {
+        return ContentKind.ofMediaType(object.head().fields().first("Content-Type"));
+    }
+
+    private static ExpiredCopy copyAt(long ageMillis, ObjectRef object) {
+        long lifetime = object.head().freshness().freshnessLifetimeMillis();
+        return new ExpiredCopy(kindOf(object), object.history(), ageMillis, lifetime);
+    }
+
+    /**
+     * Records the end of a refetch, whether or not it succeeded.
+     *
+     * @param old the copy that was in the cache when the refetch began
+     * @param startMillis when the refetch began
+     */
+    void refetched(FillRequest request, ObjectRef old, long startMillis, Comparison result) {
+        unchecked.close(old);
+        Route route = request.client().route();
+        if (result == Comparison.UNKNOWN || route == null) {
+            return;
+        }
+        boolean isChanged = result == Comparison.DIFFERENT;
+        long staleResponses = unchecked.take(old);
+        count(route, request.key(), isChanged, staleResponses);
+
+        Freshness freshness = old.head().freshness();
+        if (staleResponses > 0
+                || (!freshness.isFresh(startMillis) && isEligible(request.key(), old.head()))) {
+            // A peer counts the wait of its own client.
+            boolean wasWaitAvoidable =
+                    !route.usesAutoStale(freshness.source())
+                            && !request.isPrefetch()
+                            && !request.isForPeer();
+            ExpiredCopy copy = copyAt(freshness.currentAgeMillis(startMillis), old);
+            StaleRule rule = rules.of(route);
+            boolean wasStopped = rule.isStopped(copy.kind());
+            double tolerance = route.get(RouteKey.MAX_OUTDATED);
+            rule.refetched(copy, isChanged, staleResponses, wasWaitAvoidable, tolerance);
+            rules.saveLater();
+            if (rule.isStopped(copy.kind()) != wasStopped
+                    && route.usesAutoStale(freshness.source())) {
+                announce(route, copy.kind(), !wasStopped);
+            }
+        }
+    }
+
+    private void count(Route route, String key, boolean isChanged, long staleResponses) {
+        (isChanged ? counters.refetchedChanged : counters.refetchedUnchanged).increment();
+        // An observed route sends no stale responses, and checks each potential hit separately.
+        if (staleResponses > 0 && !route.isObserved()) {
+            counters.autoOutdated.add(isChanged ? staleResponses : 0);
+            counters.audit.checked(
+                    route.site(),
+                    key,
+                    isChanged ? AuditLog.Result.OUTDATED : AuditLog.Result.SAME,
+                    staleResponses);
+        }
+    }
+
+    private void announce(Route route, ContentKind kind, boolean isStopped) {
+        if (isStopped) {
+            counters.autoStops.increment();
+            LOG.info(
+                    "route {} has stopped serving stale {} because too many were outdated",
+                    route.name(),
+                    kind.plural());
+        } else {
+            LOG.info("route {} has resumed serving stale {}", route.name(), kind.plural());
+        }
+    }
+}
