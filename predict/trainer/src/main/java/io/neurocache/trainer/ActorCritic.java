@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.function.DoubleConsumer;
+import java.util.function.IntFunction;
 import java.util.function.ToDoubleFunction;
 import java.util.random.RandomGenerator;
 
@@ -50,6 +51,31 @@ final class ActorCritic {
     private final Network critic;
     private final RandomGenerator random;
 
+    /** A series of decisions about whether to pay a price. */
+    interface Task {
+        /**
+         * Returns whether the task has ended, either because no decisions remain or because the log
+         * ends before the next outcome is known.
+         */
+        boolean isOver();
+
+        Observation observe();
+
+        double price();
+
+        /**
+         * Returns the lambda parameter of generalized advantage estimation, which controls how much
+         * later rewards contribute to a decision's advantage.
+         */
+        double lambda();
+
+        /** Pays the price, advances to the next decision, and returns the reward. */
+        double accept();
+
+        /** Declines to pay and advances to the next decision. The reward is 0. */
+        void decline();
+    }
+
     /** A single decision by the agent, together with its outcome. */
     private static final class Step {
         final float[] inputs;
@@ -63,15 +89,15 @@ final class ActorCritic {
         double reward;
         double advantage;
 
-        Step(Episode episode) {
+        Step(Task episode) {
             Observation observation = episode.observe();
             inputs = observation.inputs();
-            margin = (float) (observation.logExpectedVisits() - Math.log(episode.price));
+            margin = (float) (observation.logExpectedVisits() - Math.log(episode.price()));
         }
     }
 
     /** An episode and the steps that the agent has taken in it. */
-    private record Trajectory(Episode episode, List<Step> steps) {}
+    private record Trajectory(Task episode, List<Step> steps) {}
 
     ActorCritic(NDManager manager, float[] actorWeights, RandomGenerator random) {
         this.actor = new Network(manager, Weights.ACTOR, actorWeights);
@@ -85,11 +111,24 @@ final class ActorCritic {
      * @param progress a callback that receives the completed fraction, from 0 to 1
      */
     float[] train(List<World> worlds, int rounds, DoubleConsumer progress) {
+        return train(
+                number -> {
+                    World world = worlds.get(random.nextInt(worlds.size()));
+                    return number % 2 == 0
+                            ? new Episode.Refresh(world, random)
+                            : new Episode.Keep(world, random);
+                },
+                rounds,
+                progress);
+    }
+
+    /** Trains the actor on episodes that are created from their number within a round. */
+    float[] train(IntFunction<Task> episodes, int rounds, DoubleConsumer progress) {
         int updates = rounds * EPOCHS * MINIBATCHES;
         Tracker decay = update -> LEARNING_RATE * (updates + 1 - update) / updates;
         Optimizer adam = Optimizer.adam().optLearningRateTracker(decay).optBeta2(.99f).build();
         for (int round = 1; round <= rounds; round++) {
-            List<Step> steps = play(worlds);
+            List<Step> steps = play(episodes);
             int size = steps.size() / MINIBATCHES;
             for (int epoch = 0; epoch < EPOCHS && size > 0; epoch++) {
                 Collections.shuffle(steps, random);
@@ -105,15 +144,10 @@ final class ActorCritic {
     }
 
     /** Runs many episodes in lockstep so that the networks can be evaluated in batches. */
-    private List<Step> play(List<World> worlds) {
+    private List<Step> play(IntFunction<Task> episodes) {
         List<Trajectory> all = new ArrayList<>();
         for (int i = 0; i < EPISODES_PER_ROUND; i++) {
-            World world = worlds.get(random.nextInt(worlds.size()));
-            Episode episode =
-                    i % 2 == 0
-                            ? new Episode.Refresh(world, random)
-                            : new Episode.Keep(world, random);
-            all.add(new Trajectory(episode, new ArrayList<>()));
+            all.add(new Trajectory(episodes.apply(i), new ArrayList<>()));
         }
         List<Trajectory> running = new ArrayList<>(all);
         for (int step = 0; step < MAX_EPISODE_STEPS; step++) {
@@ -154,7 +188,7 @@ final class ActorCritic {
         double advantage = 0;
         for (Step step : trajectory.steps().reversed()) {
             double surprise = step.reward + DISCOUNT * nextValue - step.value;
-            advantage = surprise + DISCOUNT * trajectory.episode().lambda * advantage;
+            advantage = surprise + DISCOUNT * trajectory.episode().lambda() * advantage;
             step.advantage = advantage;
             nextValue = step.value;
         }

@@ -13,14 +13,10 @@ import java.util.random.RandomGenerator;
  * each step, the agent decides whether to pay a fixed price to refresh or keep the object. Objects
  * are simulated independently, so every reward can be attributed to the decision that caused it.
  */
-abstract sealed class Episode {
+abstract sealed class Episode implements ActorCritic.Task {
     private static final double MAX_SPAN_SECONDS = 86_400;
 
-    /**
-     * The lambda parameter of generalized advantage estimation, which controls how much later
-     * rewards contribute to a decision's advantage.
-     */
-    final double lambda;
+    private final double lambda;
 
     final Visits visits;
     private final List<Forecast> forecasts;
@@ -42,19 +38,15 @@ abstract sealed class Episode {
         now = visits.time(visit);
     }
 
-    /**
-     * Returns whether the episode has ended, either because no decisions remain or because the log
-     * ends before the next outcome is known.
-     */
-    abstract boolean isOver();
+    @Override
+    public final double price() {
+        return price;
+    }
 
-    abstract Observation observe();
-
-    /** Pays the price, advances to the next decision, and returns the reward. */
-    abstract double accept();
-
-    /** Declines to pay and advances to the next decision. The reward is 0. */
-    abstract void decline();
+    @Override
+    public final double lambda() {
+        return lambda;
+    }
 
     final State state() {
         double loadThen = Fact.LOAD.value(visits.facts(visit, visit + 1)[0]);
@@ -93,12 +85,12 @@ abstract sealed class Episode {
         }
 
         @Override
-        boolean isOver() {
+        public boolean isOver() {
             return now + lifetime > visits.end();
         }
 
         @Override
-        Observation observe() {
+        public Observation observe() {
             return Observation.toRefresh(state(), lifetime);
         }
 
@@ -107,14 +99,14 @@ abstract sealed class Episode {
          * because a refresh is an extra request only if it does not prevent a miss.
          */
         @Override
-        double accept() {
+        public double accept() {
             double reward = savedMisses() - price / (1 + price);
             expireAfter(now);
             return reward;
         }
 
         @Override
-        void decline() {
+        public void decline() {
             expireAfter(visits.nextTime(visit));
         }
 
@@ -169,17 +161,17 @@ abstract sealed class Episode {
         }
 
         @Override
-        boolean isOver() {
+        public boolean isOver() {
             return now >= visits.nextTime(visit) || now + step() > visits.end();
         }
 
         @Override
-        Observation observe() {
+        public Observation observe() {
             return Observation.toKeep(state(), horizon);
         }
 
         @Override
-        double accept() {
+        public double accept() {
             double wait = visits.nextTime(visit) - now;
             double step = step();
             now += step;
@@ -187,7 +179,7 @@ abstract sealed class Episode {
         }
 
         @Override
-        void decline() {
+        public void decline() {
             now = Double.POSITIVE_INFINITY;
         }
 

@@ -22,6 +22,7 @@ import io.neurocache.predict.gpt.Weights;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.DoubleConsumer;
+import java.util.function.Function;
 import java.util.random.RandomGenerator;
 
 /**
@@ -40,7 +41,11 @@ final class Gpt {
     private final Network network;
 
     Gpt(NDManager manager, float[] weights) {
-        network = new Network(manager, Weights.GPT, weights);
+        this(new Network(manager, Weights.GPT, weights));
+    }
+
+    Gpt(Network network) {
+        this.network = network;
     }
 
     /**
@@ -49,6 +54,20 @@ final class Gpt {
      * @param progress a callback that receives the completed fraction, from 0 to 1
      */
     float[] train(List<Visits> logs, int steps, RandomGenerator random, DoubleConsumer progress) {
+        return minimize(manager -> loss(manager, sample(logs, random)), steps, progress);
+    }
+
+    private static Batch sample(List<Visits> logs, RandomGenerator random) {
+        Batch batch = new Batch();
+        for (int row = 0; row < ROWS; row++) {
+            Visits visits = logs.get(random.nextInt(logs.size()));
+            batch.addRow(visits, visits.sample(random));
+        }
+        return batch;
+    }
+
+    /** Minimizes a loss, which draws a new batch at every step, and returns the weights. */
+    float[] minimize(Function<NDManager, NDArray> loss, int steps, DoubleConsumer progress) {
         Tracker warmUpThenDecay =
                 step ->
                         LEARNING_RATE
@@ -60,12 +79,7 @@ final class Gpt {
                         .optWeightDecays(WEIGHT_DECAY)
                         .build();
         for (int step = 1; step <= steps; step++) {
-            Batch batch = new Batch();
-            for (int row = 0; row < ROWS; row++) {
-                Visits visits = logs.get(random.nextInt(logs.size()));
-                batch.addRow(visits, visits.sample(random));
-            }
-            network.minimize(optimizer, manager -> loss(manager, batch));
+            network.minimize(optimizer, loss);
             progress.accept((double) step / steps);
         }
         return network.weights();
@@ -131,10 +145,18 @@ final class Gpt {
 
     /** Runs the forward pass and returns the log hazards as a tensor of shape [tokens, bins]. */
     NDArray logHazards(NDManager manager, Tokens tokens) {
+        return forward(manager, tokens, tokens.gaps(), tokens.facts());
+    }
+
+    /**
+     * Runs the forward pass on the given gaps and facts. Only the positions and the attention mask
+     * are taken from {@code tokens}.
+     */
+    NDArray forward(NDManager manager, Tokens tokens, float[] gaps, float[] facts) {
         NDArray mask = manager.create(tokens.mask(), new Shape(tokens.rows(), 1, CONTEXT, CONTEXT));
         NDArray x =
-                network.linear(manager.create(tokens.facts()).reshape(-1, Tokens.FACTS), "facts")
-                        .add(rows("gaps", manager.create(tokens.gaps())))
+                network.linear(manager.create(facts).reshape(-1, Tokens.FACTS), "facts")
+                        .add(rows("gaps", manager.create(gaps)))
                         .add(rows("positions", manager.create(tokens.positions())));
         for (int layer = 0; layer < Weights.LAYERS; layer++) {
             String block = "block" + layer;
