@@ -170,7 +170,7 @@ final class Answer {
             same.forEach(row -> line.add(format("%.1f", percent(row))));
             if (isPriced) {
                 ReplayRow cheapest = cheapest(same);
-                double missed = (1 - cheapest.byteHit()) * trace.allBytes() * months(trace);
+                double missed = cheapest.originBytes() * months(trace);
                 line.add(format("%.1f", missed / 1e9));
                 line.add(format("%.2f", cheapest.monthlyCost()));
                 line.add(cheapest.policy().label());
@@ -186,7 +186,7 @@ final class Answer {
         ofBestSize.forEach(row -> notes.add(savings(row)));
         notes.add(misses());
         if (options.lifetime().budget() > 0) {
-            long missed = Math.round((1 - best.objectHit()) * trace.allRequests());
+            long missed = Math.round((1 - best.objectHit() + best.stale()) * trace.allRequests());
             notes.add(
                     format(
                             "The origins received %,d requests, of which %,d were prefetches. Every"
@@ -212,11 +212,11 @@ final class Answer {
         }
 
         notes.add(
-                "These results assume that all replayed responses are cacheable and never change."
+                "These results assume that all replayed responses are cacheable"
                         + (options.lifetime().expires()
-                                ? ""
-                                : " If your responses expire, specify their lifetime, for example"
-                                        + " with --ttl 10m."));
+                                ? "."
+                                : " and never expire. If your responses expire, specify their"
+                                        + " lifetime, for example with --ttl 10m."));
         if (trace.sized() && Double.isNaN(best.monthlyCost())) {
             notes.add(
                     "Costs are not shown because estimating them requires a log that covers at"

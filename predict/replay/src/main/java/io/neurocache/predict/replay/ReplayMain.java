@@ -67,7 +67,11 @@ public record ReplayMain(
                     try {
                         CacheSize size = sizes.get(run / policies.size());
                         return SiteReplay.run(
-                                trace, options, policies.get(run % policies.size()), size);
+                                trace,
+                                options,
+                                options.lifetime(),
+                                policies.get(run % policies.size()),
+                                size);
                     } catch (IOException e) {
                         throw new UncheckedIOException(e.getMessage(), e);
                     } finally {
@@ -81,6 +85,7 @@ public record ReplayMain(
         progress.accept("");
         if (isAnswer) {
             new Answer(trace, options, rows).print(out);
+            new ExpiryReport(trace, options).print(out, progress);
         } else {
             err.printf(
                     Locale.ROOT,

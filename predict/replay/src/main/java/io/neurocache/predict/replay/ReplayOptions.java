@@ -1,8 +1,10 @@
 package io.neurocache.predict.replay;
 
 import io.neurocache.base.Check;
+import io.neurocache.base.staleness.StaleRule;
 import io.neurocache.predict.accesslog.LogFormat;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Iterator;
 import java.util.List;
 import java.util.stream.Stream;
@@ -19,12 +21,13 @@ import picocli.CommandLine.Parameters;
         sortOptions = false,
         description = {
             "",
-            "Replays a website's access logs to find the best cache size and eviction policy.",
+            "Replays a website's access logs to find the best cache size and eviction policy,",
+            "and to compare the gains and risks of serving stale responses.",
             "",
             "Examples:",
             "  neurod replay /var/log/nginx/access.log*",
             "  neurod replay access.log --sizes 8GiB --plot sizes.svg",
-            "  neurod replay access.log --ttl 10m",
+            "  neurod replay access.log --ttl 10m --stale-while-revalidate auto",
             "  neurod replay access.log --price cache=1.5,gb=0.05",
             "  zstdcat logs/*.zst | neurod replay -",
             "",
@@ -72,8 +75,25 @@ final class ReplayOptions {
     @Option(
             names = "--ttl",
             paramLabel = "TIME",
-            description = "How long responses stay fresh, such as 10m. Default: forever.")
+            description =
+                    "How long responses stay fresh, such as 10m. Default: forever when comparing"
+                            + " cache sizes, and 10m when comparing ways to handle expiry.")
     private String ttl = "";
+
+    @Option(
+            names = "--stale-while-revalidate",
+            paramLabel = "TIME",
+            description =
+                    "How long expired responses are served while they are revalidated: a duration,"
+                            + " auto or off. Requires --ttl. Default: off.")
+    private String stale = "off";
+
+    @Option(
+            names = "--max-outdated",
+            paramLabel = "SHARE",
+            description =
+                    "Percentage of stale responses that may be outdated with auto. Default: 10%%.")
+    private String maxOutdated = "";
 
     @Option(
             names = "--prefetch-budget",
@@ -157,7 +177,11 @@ final class ReplayOptions {
                         + " to change their weights, use --price");
         sizes();
         contenders();
-        lifetime();
+        finiteLifetime();
+        Check.argument(tolerance() <= 1, "--max-outdated must be at most 100%");
+        Check.argument(
+                stale.equals("off") || !ttl.isEmpty(),
+                "--stale-while-revalidate requires a lifetime, such as --ttl 10m");
         prices();
         Check.argument(
                 !files.isEmpty(),
@@ -186,7 +210,45 @@ final class ReplayOptions {
     }
 
     Lifetime lifetime() {
-        return Lifetime.parse(ttl, budget);
+        return ttl.isEmpty() ? Lifetime.FOREVER : finiteLifetime();
+    }
+
+    /** Returns the expiry settings, assuming a typical lifetime if none was specified. */
+    Lifetime finiteLifetime() {
+        Staleness staleness =
+                switch (stale) {
+                    case "off", "0" -> Staleness.OFF;
+                    case "auto" -> new Staleness.Auto(tolerance());
+                    default ->
+                            new Staleness.Fixed(
+                                    seconds(
+                                            stale,
+                                            "--stale-while-revalidate must be auto, off or"));
+                };
+        double share = share(budget, "--prefetch-budget");
+        return ttl.isEmpty()
+                ? Lifetime.TYPICAL
+                : new Lifetime((double) seconds(ttl, "--ttl must be"), share, staleness);
+    }
+
+    double tolerance() {
+        return maxOutdated.isEmpty()
+                ? StaleRule.DEFAULT_TOLERANCE
+                : share(maxOutdated, "--max-outdated");
+    }
+
+    private static long seconds(String text, String errorPrefix) {
+        Check.argument(
+                text.matches("[1-9][0-9]{0,8}[smhd]"),
+                errorPrefix + " a duration such as 30s, 10m, 1h or 7d, not \"" + text + '"');
+        return Duration.parse((text.endsWith("d") ? "P" : "PT") + text).toSeconds();
+    }
+
+    private static double share(String text, String option) {
+        Check.argument(
+                text.matches("0|[0-9]{1,4}([.][0-9]+)?%"),
+                option + " must be 0 or a percentage such as 25%, not \"" + text + '"');
+        return Double.parseDouble(text.replace("%", "")) / 100;
     }
 
     Prices prices() {

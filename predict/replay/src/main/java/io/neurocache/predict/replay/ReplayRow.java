@@ -22,6 +22,10 @@ import java.util.stream.Stream;
  *     or spans less than an hour
  * @param misses the fraction of all requests that missed, broken down by cause
  * @param originRequests the number of requests sent to origins
+ * @param originBytes the number of body bytes that origins sent
+ * @param stale the fraction of requests that were served stale, which count as hits
+ * @param outdated the fraction of all responses whose content the origin had already replaced
+ * @param outdatedOfStale the fraction of the stale responses that were outdated
  * @param nanosPerRequest the average processing time per request, including the simulator's
  *     overhead
  */
@@ -38,10 +42,14 @@ record ReplayRow(
         double monthlyCost,
         Map<Miss, Double> misses,
         long originRequests,
+        double originBytes,
+        double stale,
+        double outdated,
+        double outdatedOfStale,
         double nanosPerRequest) {
     static final List<String> HEADER =
             List.of(
-                    "trace,policy,fraction,capacity,object_hit,byte_hit,saved,monthly_cost,%s,origin_requests,ns_per_request"
+                    "trace,policy,fraction,capacity,object_hit,byte_hit,saved,monthly_cost,%s,origin_requests,origin_bytes,stale,outdated,outdated_of_stale,ns_per_request"
                             .formatted(Miss.columns())
                             .split(","));
 
@@ -58,6 +66,9 @@ record ReplayRow(
         cells.add(Double.isNaN(monthlyCost) ? "" : format("%.2f", monthlyCost));
         misses.values().forEach(share -> cells.add(format("%.6f", share)));
         cells.add(Long.toString(originRequests));
+        cells.add(format("%.0f", originBytes));
+        Stream.of(stale, outdated, outdatedOfStale)
+                .forEach(share -> cells.add(format("%.6f", share)));
         cells.add(format("%.1f", nanosPerRequest));
         return cells;
     }

@@ -32,8 +32,9 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Replays a trace against a single eviction policy and cache size. In the simulation, objects can
- * expire but their content never changes, and origin fetches complete instantly.
+ * Replays a trace against a single eviction policy and cache size. In the simulation, origin
+ * fetches complete instantly, and an object changes just before the first request that saw its new
+ * content.
  *
  * <p>If the size is given in bytes and is valid for a real node, the replay models the overhead and
  * limits of the node's object store (the slab). Smaller sizes and percentage sizes use an idealized
@@ -65,7 +66,7 @@ final class SiteReplay implements WarmedCache {
     /** For each key, the miss reason to report if the object is not in the cache. */
     private final Miss[] absence;
 
-    private final double[] expires;
+    private final CachedCopies copies;
     private final Map<Miss, Long> misses = new EnumMap<>(Miss.class);
     private final Simulation cache;
     private final Histories histories = new Histories(Histories.NODE_LIMIT);
@@ -81,11 +82,19 @@ final class SiteReplay implements WarmedCache {
     private @Nullable EvictionAdvisor advisor;
 
     private long prefetches;
-    private double missedBytes;
+    private long staleResponses;
+    private long outdatedFresh;
+    private long outdatedStale;
+    private double originBytes;
     private double missedMillis;
 
     /** The simulated time, in seconds since the first request. */
     private double now;
+
+    /** Where the cache got an object for a request, and how many bytes the origin sent for it. */
+    private record Outcome(Source source, long bytes) {
+        static final Outcome HIT = new Outcome(Source.CACHE, 0);
+    }
 
     /**
      * Creates a replay that starts with an empty cache.
@@ -96,6 +105,7 @@ final class SiteReplay implements WarmedCache {
     private SiteReplay(
             Trace trace,
             ReplayOptions options,
+            Lifetime lifetime,
             ReplayPolicy policy,
             CacheSize size,
             Agent agent,
@@ -104,7 +114,7 @@ final class SiteReplay implements WarmedCache {
         this.agent = agent;
         this.trace = trace;
         this.options = options;
-        this.lifetime = options.lifetime();
+        this.lifetime = lifetime;
         this.prices = options.prices();
         this.policy = policy;
         this.size = size;
@@ -116,22 +126,29 @@ final class SiteReplay implements WarmedCache {
                         && policy != ReplayPolicy.BELADY
                         && policy != ReplayPolicy.CAFFEINE;
         this.absence = new Miss[trace.keys()];
-        this.expires = new double[trace.keys()];
+        this.copies = new CachedCopies(trace, lifetime);
         Arrays.fill(absence, Miss.FIRST);
         this.warmer = new Warmer(this, histories, agent, lifetime.budget());
         this.cache = simulation(isBySize);
     }
 
-    static ReplayRow run(Trace trace, ReplayOptions options, ReplayPolicy policy, CacheSize size)
+    static ReplayRow run(
+            Trace trace,
+            ReplayOptions options,
+            Lifetime lifetime,
+            ReplayPolicy policy,
+            CacheSize size)
             throws IOException {
-        boolean needsAgent = policy == ReplayPolicy.PPO || warms(options.lifetime(), policy);
+        boolean needsAgent = policy == ReplayPolicy.PPO || warms(lifetime, policy);
         try (OnnxAgent models = needsAgent ? load(options.model) : null) {
             Agent agent = models == null ? new RateAgent() : models;
-            ReplayRow row = new SiteReplay(trace, options, policy, size, agent, false).run();
+            ReplayRow row =
+                    new SiteReplay(trace, options, lifetime, policy, size, agent, false).run();
             if (policy != ReplayPolicy.BELADY || !trace.sized()) {
                 return row;
             }
-            ReplayRow bySize = new SiteReplay(trace, options, policy, size, agent, true).run();
+            ReplayRow bySize =
+                    new SiteReplay(trace, options, lifetime, policy, size, agent, true).run();
             return bySize.saved() > row.saved() ? bySize : row;
         }
     }
@@ -212,24 +229,18 @@ final class SiteReplay implements WarmedCache {
             int key = trace.key(i);
             double time = Math.max(now, (double) trace.second(i));
 
-            Miss miss;
             if (warms(lifetime, policy)) {
                 boolean hasReferrer = !hasReferrers || trace.referrer(i) != Trace.NO_KEY;
-                miss = serveWarmed(key, request(i, hasReferrer), time);
+                serveWarmed(i, request(i, hasReferrer), time);
             } else {
                 now = time;
-                miss = serve(key);
+                serve(i);
                 if (advisor != null) {
                     histories.of(trace.keyHash(key)).request(now, client(i), trace.isCrawler(i));
                 }
             }
             if (advisor != null) {
                 advisor.advise(histories, agent, now);
-            }
-            if (miss != null) {
-                misses.merge(miss, 1L, Long::sum);
-                missedBytes += miss == Miss.EXPIRED ? 0 : trace.size(key);
-                missedMillis += trace.millis(key);
             }
         }
     }
@@ -254,7 +265,7 @@ final class SiteReplay implements WarmedCache {
         return trace.client(request) == Trace.NO_CLIENT ? ~request : trace.client(request);
     }
 
-    private @Nullable Miss serveWarmed(int key, Request request, double time) {
+    private void serveWarmed(int i, Request request, double time) {
         while (warmer.nextTimer() <= time) {
             now = Math.max(now, warmer.nextTimer());
             warmer.advance(now);
@@ -263,56 +274,86 @@ final class SiteReplay implements WarmedCache {
         now = time;
         warmer.requested(request, now);
         prefetch();
-        Miss miss = serve(key);
-        Source source =
-                miss == null
-                        ? Source.CACHE
-                        : miss == Miss.TOO_LARGE ? Source.UNCACHEABLE : Source.ORIGIN;
-        if (miss != null) {
+        Outcome outcome = serve(i);
+        Source source = outcome.source();
+        if (source != Source.CACHE) {
             warmer.forwarded(request.key(), request.origin(), source == Source.ORIGIN, now);
         }
-        warmer.served(request, response(key, source), now);
-        if (source == Source.ORIGIN && miss != Miss.EXPIRED) {
-            warmer.transferred(request.key(), request.origin(), trace.size(key));
+        warmer.served(request, response(trace.key(i), source), now);
+        if (source == Source.ORIGIN && outcome.bytes() > 0) {
+            warmer.transferred(request.key(), request.origin(), outcome.bytes());
         }
-        return miss;
     }
 
     private void prefetch() {
         for (String name = wanted.poll(); name != null; name = wanted.poll()) {
             int key = key(name);
             prefetches++;
-            long bytes = cache.holds(key) ? 0 : trace.size(key);
-            missedBytes += bytes;
-            if (!cache.holds(key)) {
-                serve(key);
+            boolean isCached = cache.holds(key);
+            if (!isCached) {
+                lookUp(key);
             }
-            expires[key] = now + lifetime.seconds();
+            long bytes = isCached ? copies.revalidate(key, now, 0) : copies.fetch(key, now);
+            originBytes += bytes;
             warmer.fetched(name, response(key, Source.ORIGIN), bytes, now);
         }
     }
 
     private Response response(int key, Source source) {
-        return cache.holds(key)
-                ? new Response(source, expires[key] - now, lifetime.seconds(), 0)
-                : new Response(source, 0, 0, 0);
+        if (!cache.holds(key)) {
+            return new Response(source, 0, 0, 0);
+        }
+        double stale =
+                lifetime.staleness() instanceof Staleness.Fixed(long seconds)
+                        ? (double) seconds
+                        : 0;
+        return new Response(
+                source,
+                copies.expiresAt(key) + stale - now,
+                lifetime.seconds() + stale,
+                stale,
+                0,
+                0);
     }
 
-    /** Serves a request and returns the reason for the miss, or null if the request was a hit. */
-    private @Nullable Miss serve(int key) {
+    /** Serves and counts a request, including the revalidation that follows a stale response. */
+    private Outcome serve(int request) {
+        int key = trace.key(request);
+        if (trace.isChange(request)) {
+            copies.changedAtOrigin(key);
+        }
+        Miss miss = lookUp(key);
+        if (miss == null) {
+            outdatedFresh += copies.isOutdated(key) ? 1 : 0;
+            return Outcome.HIT;
+        }
+        long bytes;
+        if (miss == Miss.EXPIRED && copies.allowsStale(key, now)) {
+            staleResponses++;
+            outdatedStale += copies.isOutdated(key) ? 1 : 0;
+            bytes = copies.revalidate(key, now, 1);
+        } else {
+            misses.merge(miss, 1L, Long::sum);
+            missedMillis += trace.millis(key);
+            bytes = miss == Miss.EXPIRED ? copies.revalidate(key, now, 0) : copies.fetch(key, now);
+        }
+        originBytes += bytes;
+        return new Outcome(miss == Miss.TOO_LARGE ? Source.UNCACHEABLE : Source.ORIGIN, bytes);
+    }
+
+    /**
+     * Looks up an object, and offers it to the eviction policy if it is absent. Returns the reason
+     * for the miss, or null if the cache has a fresh copy.
+     */
+    private @Nullable Miss lookUp(int key) {
         if (isNode && trace.size(key) > SlabConfig.maxBodyBytes(capacity)) {
             return Miss.TOO_LARGE;
         }
-        Miss miss = absence[key];
         if (cache.request(key)) {
-            if (now < expires[key]) {
-                return null;
-            }
-            miss = Miss.EXPIRED;
-        } else {
-            absence[key] = cache.holds(key) ? Miss.EVICTED : Miss.NOT_ADMITTED;
+            return now < copies.expiresAt(key) ? null : Miss.EXPIRED;
         }
-        expires[key] = now + lifetime.seconds();
+        Miss miss = absence[key];
+        absence[key] = cache.holds(key) ? Miss.EVICTED : Miss.NOT_ADMITTED;
         return miss;
     }
 
@@ -324,7 +365,16 @@ final class SiteReplay implements WarmedCache {
     @Override
     public State state(String name, long variant) {
         int key = key(name);
-        return !cache.holds(key) ? State.ABSENT : now < expires[key] ? State.FRESH : State.STALE;
+        if (!cache.holds(key)) {
+            return State.ABSENT;
+        }
+        boolean isFresh = now < copies.expiresAt(key);
+        // Refreshing a fresh copy is useless if it can be served stale for another lifetime.
+        double neededAt = isFresh ? copies.expiresAt(key) + lifetime.seconds() : now;
+        if (lifetime.staleness() instanceof Staleness.Auto && copies.allowsStale(key, neededAt)) {
+            return State.SERVED_STALE;
+        }
+        return isFresh ? State.FRESH : State.STALE;
     }
 
     @Override
@@ -353,8 +403,8 @@ final class SiteReplay implements WarmedCache {
             shares.put(miss, count / Math.max(1, allRequests));
             missed += count;
         }
-        double fetches = missed + prefetches / trace.sampling();
-        double fetchedBytes = missedBytes / trace.sampling();
+        double fetches = missed + (prefetches + staleResponses) / trace.sampling();
+        double fetchedBytes = originBytes / trace.sampling();
 
         double charge = prices.fetch().of(fetches, fetchedBytes);
         double saved = share(charge, prices.fetch().of(allRequests, allBytes));
@@ -371,6 +421,10 @@ final class SiteReplay implements WarmedCache {
                 charge * Answer.months(trace) + prices.cacheOf(capacity),
                 shares,
                 Math.round(fetches),
+                fetchedBytes,
+                staleResponses / trace.sampling() / Math.max(1, allRequests),
+                (double) (outdatedFresh + outdatedStale) / Math.max(1, trace.requests()),
+                (double) outdatedStale / Math.max(1, staleResponses),
                 (double) nanos / Math.max(1, trace.requests()));
     }
 

@@ -62,7 +62,7 @@ class ReplayMainTest {
         List<String> lines =
                 out.toString(UTF_8)
                         .lines()
-                        .map(line -> line.replaceFirst("(,[^,]*){7}$", ""))
+                        .map(line -> line.replaceFirst("(,[^,]*){11}$", ""))
                         .toList();
         assertEquals(
                 List.of(
@@ -199,6 +199,9 @@ class ReplayMainTest {
                 "--log-format|%h %b|the log format has no URL: add",
                 "--ttl|10|--ttl must be a duration such as 30s",
                 "--prefetch-budget|25|--prefetch-budget must be 0 or a percentage such as 25%",
+                "--stale-while-revalidate|on|must be auto, off or a duration",
+                "--stale-while-revalidate|auto|requires a lifetime",
+                "--max-outdated|101%|must be at most 100%",
                 "--seed|x|--seed must be a whole number",
                 "--output|xml|--output must be one of table, csv, json, not",
                 "--what|x|Unknown option",

@@ -44,7 +44,7 @@ class ReplayTest {
         List<String> lines = run("lru,belady", ReplayOutput.CSV).lines().toList();
         assertEquals(
                 "trace,policy,fraction,capacity,object_hit,byte_hit,saved,monthly_cost,"
-                    + "first,expired,evicted,not_admitted,too_large,origin_requests,ns_per_request",
+                    + "first,expired,evicted,not_admitted,too_large,origin_requests,origin_bytes,stale,outdated,outdated_of_stale,ns_per_request",
                 lines.getFirst());
         assertEquals(5, lines.size());
         assertThat(lines.get(1)).startsWith("\"a \"\"day\"\", short\",lru,0.05,");

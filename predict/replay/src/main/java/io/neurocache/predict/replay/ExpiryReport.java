@@ -1,0 +1,149 @@
+package io.neurocache.predict.replay;
+
+import static io.neurocache.predict.replay.Answer.format;
+
+import io.neurocache.base.staleness.StaleRule;
+import io.neurocache.predict.trace.Trace;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+
+/**
+ * The part of the replay report that compares the ways of handling expired responses. For each
+ * choice, it shows how many waits the choice avoids, what it costs the origin, and how many
+ * responses would have been outdated. The cache holds every object, so eviction plays no part.
+ */
+final class ExpiryReport {
+    private static final long HOUR = 3_600;
+    private static final long DAY = 24 * HOUR;
+    private static final double STRICT_TOLERANCE = 0.01;
+    private static final int LONGER_LIFETIME_FACTOR = 6;
+
+    private static final List<String> HEADER =
+            List.of("choice", "waits_%", "requests_%", "bytes_%", "outdated_%", "of_stale_%");
+
+    private final Trace trace;
+    private final ReplayOptions options;
+    private final Lifetime given;
+
+    ExpiryReport(Trace trace, ReplayOptions options) {
+        this.trace = trace;
+        this.options = options;
+        this.given = options.finiteLifetime();
+    }
+
+    /**
+     * Replays each choice and prints the results, unless the trace is too short for anything to
+     * expire.
+     *
+     * @throws IOException if the prefetching model cannot be loaded
+     */
+    void print(PrintStream out, Consumer<String> progress) throws IOException {
+        if (trace.seconds() < given.seconds()) {
+            return;
+        }
+        boolean hasChanges = IntStream.range(0, trace.requests()).anyMatch(trace::isChange);
+        List<ReplayRow> rows = new ArrayList<>();
+        List<List<String>> lines = new ArrayList<>();
+        for (Lifetime choice : choices()) {
+            progress.accept("replaying " + label(choice));
+            rows.add(
+                    SiteReplay.run(
+                            trace, options, choice, ReplayPolicy.LRU, new CacheSize.Share(1)));
+            lines.add(cells(choice, rows.getLast(), rows.getFirst(), hasChanges));
+        }
+        progress.accept("");
+        out.println();
+        out.println(
+                format(
+                        "With a lifetime of %s and room for every object, %,d requests would have"
+                                + " waited for the origin.",
+                        duration((long) given.seconds()), rows.getFirst().originRequests()));
+        out.println(
+                "The table shows how each choice changes those waits and the origin's requests and"
+                        + " bytes.");
+        out.println();
+        ReplayOutput.TABLE.write(HEADER, lines, out);
+        out.println();
+        out.println(
+                hasChanges
+                        ? """
+                        A response is outdated if the origin had already replaced its content. The last two columns
+                        give the outdated share of all responses and of the stale ones. Changes are inferred from
+                        response sizes, and purges are not simulated.\
+                        """
+                        : "The risk of outdated responses is unknown, because no object in the log"
+                                + " changes its size.");
+        if (!options.lifetime().expires()) {
+            out.println("To use another lifetime, or to compare prefetching as well, add --ttl.");
+        }
+    }
+
+    /** Returns the settings to compare, starting with the baseline of waiting at every expiry. */
+    private Set<Lifetime> choices() {
+        double seconds = given.seconds();
+        Staleness auto = new Staleness.Auto(options.tolerance());
+        return new LinkedHashSet<>(
+                List.of(
+                        new Lifetime(seconds, 0, Staleness.OFF),
+                        new Lifetime(seconds, given.budget(), Staleness.OFF),
+                        new Lifetime(LONGER_LIFETIME_FACTOR * seconds, 0, Staleness.OFF),
+                        new Lifetime(seconds, 0, new Staleness.Fixed(HOUR)),
+                        new Lifetime(seconds, 0, new Staleness.Fixed(6 * HOUR)),
+                        new Lifetime(seconds, 0, new Staleness.Fixed(DAY)),
+                        new Lifetime(seconds, 0, new Staleness.Auto(STRICT_TOLERANCE)),
+                        new Lifetime(seconds, 0, auto),
+                        new Lifetime(seconds, given.budget(), auto),
+                        given));
+    }
+
+    private List<String> cells(
+            Lifetime choice, ReplayRow row, ReplayRow baseline, boolean hasChanges) {
+        return List.of(
+                label(choice),
+                change(1 - row.objectHit(), 1 - baseline.objectHit()),
+                change((double) row.originRequests(), (double) baseline.originRequests()),
+                trace.sized() ? change(row.originBytes(), baseline.originBytes()) : "",
+                hasChanges ? format("%.2f", 100 * row.outdated()) : "",
+                hasChanges ? format("%.2f", 100 * row.outdatedOfStale()) : "");
+    }
+
+    private static String change(double value, double baseline) {
+        return value == baseline ? "0.0" : format("%+.1f", 100 * (value / baseline - 1));
+    }
+
+    private String label(Lifetime choice) {
+        if (choice.seconds() > given.seconds()) {
+            return "min-ttl: " + duration((long) choice.seconds());
+        }
+        if (choice.staleness().equals(Staleness.OFF)) {
+            return choice.budget() > 0 ? "prefetch" : "wait for the origin";
+        }
+        String value =
+                switch (choice.staleness()) {
+                    case Staleness.Fixed(long seconds) -> duration(seconds);
+                    case Staleness.Auto(double tolerance) ->
+                            tolerance == StaleRule.DEFAULT_TOLERANCE
+                                    ? "auto"
+                                    : "auto, max-outdated: " + percent(tolerance);
+                };
+        return "stale-while-revalidate: " + value + (choice.budget() > 0 ? ", and prefetch" : "");
+    }
+
+    private static String percent(double share) {
+        return format("%.4f", 100 * share).replaceFirst("\\.?0+$", "") + '%';
+    }
+
+    /** Formats a duration as it would be written in a configuration file. */
+    private static String duration(long seconds) {
+        if (seconds % HOUR == 0) {
+            return seconds % DAY == 0 ? seconds / DAY + "d" : seconds / HOUR + "h";
+        }
+        return seconds % 60 == 0 ? seconds / 60 + "m" : seconds + "s";
+    }
+}
