@@ -127,7 +127,7 @@ start_origin() {
 edge_of() { printf 'http://127.0.0.1:%d\n' $((port + $1 - 1)); }
 
 launch_neurod() {
-  nohup "$root/bin/neurod" --id "$1" --config "$state/nodes.yaml" --origins "$state/origins.yaml" \
+  nohup "$root/bin/neurod" --id "$1" --config "$state/nodes.yaml" \
     --data-dir "$state/data-$1" --slab-size 128m >>"$state/neurod-$1.log" 2>&1 </dev/null &
   echo $! >"$state/neurod-$1.pid"
   disown
@@ -147,6 +147,8 @@ start_cluster() {
   local node
   for node in $nodes; do launch_neurod "$node"; done
   for node in $nodes; do wait_for_lease "$node"; done
+  # Use the shared configuration, because the dashboard cannot change a file that is passed with --origins.
+  neuroctl config apply "$state/origins.yaml" >/dev/null || die "cannot apply $state/origins.yaml"
 }
 
 # ---- requests and checks
@@ -470,7 +472,7 @@ demo_prediction() {
 demo_restart() {
   step "Crash recovery: a killed node keeps its cache"
   kill_node 1
-  show bin/neurod --id 1 --config .playground/nodes.yaml --origins .playground/origins.yaml --data-dir .playground/data-1 --slab-size 128m
+  show bin/neurod --id 1 --config .playground/nodes.yaml --data-dir .playground/data-1 --slab-size 128m
   start_neurod 1
   request "$edge/picture.png"
   expect_header "the picture is still cached" Cache-Status '; *hit'
