@@ -1,5 +1,6 @@
 """The checks that every application must pass. A check may return a measurement to show in the results."""
 
+import re
 import secrets
 import time
 from urllib.parse import urlencode
@@ -115,6 +116,7 @@ class Checks:
     def edit_appears(self):
         """Measures the time from the end of an edit or a deployment until a guest has received the new page."""
         first, *others = self.application.edited_pages
+        self._extend_lifetime(first)
         for response in self._refill_cache(self.application.edited_pages):
             expect(NEW_TEXT not in response.text, f"{response} has changed before the edit")
         self.application.edit(self.editor)
@@ -160,6 +162,14 @@ class Checks:
 
         # The numbers can differ briefly while a background request is in progress.
         return eventually(compare, seconds=20)
+
+    def _extend_lifetime(self, page):
+        """Makes a page outlive the time that an edit may take to appear, so that only a purge can replace it."""
+        if self.application.edit_seconds:
+            self.node.shell("neuroctl site set '*' default-ttl=1h max-ttl=1h")
+            [response] = self._refill_cache([page])
+            seconds = int(re.search(r"ttl=(-?\d+)", response.headers["Cache-Status"])[1])
+            expect(seconds > 10 * self.application.edit_seconds, f"{response} could expire during the check")
 
     def _refill_cache(self, pages):
         """Stores new copies of the pages, so that a check does not mistake their expiry for a purge."""
