@@ -238,6 +238,7 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
         builds =
                 new BuildWatcher(
                         cluster, invalidator, upstreams, outside.loops(), inspections, buildFile);
+        upstreams.observeFetches(builds::observe);
         refresher =
                 new Refresher(
                         context,
@@ -551,6 +552,7 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
             // must match the peers' ports too.
             keyRules.rememberPorts(names().ports(), inspections);
         }
+        builds.peersReplaced();
     }
 
     /**

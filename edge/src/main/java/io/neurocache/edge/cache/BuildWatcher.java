@@ -4,9 +4,12 @@ import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import io.neurocache.base.AtomicFiles;
 import io.neurocache.edge.cache.upstream.OriginProbe;
+import io.neurocache.edge.cache.upstream.SamplingListener;
 import io.neurocache.edge.cache.upstream.UpstreamSelector;
+import io.neurocache.edge.client.OriginListener;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.RequestHead;
+import io.neurocache.edge.http.ResponseHead;
 import io.neurocache.edge.http.Tokens;
 import io.neurocache.edge.http.UrlText;
 import io.neurocache.edge.http.address.OriginAddress;
@@ -31,9 +34,12 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -47,7 +53,11 @@ import org.slf4j.LoggerFactory;
  * just made the same purge. The current builds are saved in a file, because the cache survives a
  * restart and a deployment may happen while the node is down.
  *
- * <p>This class is thread-safe. Its state is confined to its worker.
+ * <p>A node without peers does not poll a home page until it has fetched something from the
+ * application, because there is nothing to purge before then. That first response takes the place
+ * of the first check.
+ *
+ * <p>This class is thread-safe. Its watches are confined to its worker.
  */
 public final class BuildWatcher {
     private static final Logger LOG = LoggerFactory.getLogger(BuildWatcher.class);
@@ -65,6 +75,12 @@ public final class BuildWatcher {
      */
     private static final int NODES_PER_INTERVAL = 10;
 
+    /** The longest time between the first response from an application and the first check. */
+    private static final Duration FIRST_CHECK_DELAY = Duration.ofSeconds(5);
+
+    /** Stands for the build of a response that does not identify its build. */
+    private static final String UNKNOWN_BUILD = "unknown";
+
     private static final int FAILURES_BEFORE_WARNING = 12;
     private static final int MAX_BODY_BYTES = 4 << 20;
     private static final int MAX_REDIRECTS = 3;
@@ -80,6 +96,9 @@ public final class BuildWatcher {
     private final Map<String, Watch> watches = new HashMap<>();
     private final Map<String, String> savedBuilds = new TreeMap<>();
     private volatile boolean isUsed;
+
+    /** The build tags of the applications from which this node has fetched a response. */
+    private final Set<String> fetchedTags = ConcurrentHashMap.newKeySet();
 
     /** A route with {@code purge-on-build}, and the URL to request through that route. */
     private record Application(Route route, BuildMarker marker, String tag, String url) {}
@@ -128,9 +147,51 @@ public final class BuildWatcher {
                         new Application(route, marker, tag, url));
             }
         }
+        fetchedTags.retainAll(
+                applications.values().stream().map(Application::tag).collect(Collectors.toSet()));
         if (isUsed || !applications.isEmpty()) {
             isUsed = true;
             worker.execute(() -> replace(applications));
+        }
+    }
+
+    /**
+     * Returns the listener for a fetch through the given route, which passes the response on to
+     * {@code next}. If it is the application's first response, it also starts the checks.
+     */
+    public OriginListener observe(Route route, OriginListener next) {
+        String tag = route.buildTag();
+        if (tag == null || fetchedTags.contains(tag)) {
+            return next;
+        }
+        return new SamplingListener(
+                route.originGroup(),
+                (_, head) -> fetchedTags.add(tag) ? firstResponse(tag, head) : null,
+                next,
+                MAX_BODY_BYTES);
+    }
+
+    private @Nullable Consumer<OriginSample> firstResponse(String tag, ResponseHead head) {
+        if (head.fields().contains("Content-Encoding")) {
+            // The build cannot be read from a compressed body.
+            forEachWatch(tag, Watch::start);
+            return null;
+        }
+        forEachWatch(tag, Watch::startLater);
+        return sample -> forEachWatch(tag, watch -> watch.learnFrom(sample));
+    }
+
+    private void forEachWatch(String tag, Consumer<Watch> action) {
+        worker.execute(() ->
+                watches.values().stream()
+                        .filter(watch -> watch.application.tag.equals(tag))
+                        .forEach(action));
+    }
+
+    /** Starts any checks that were postponed because the node had no peers. */
+    public void peersReplaced() {
+        if (isUsed && upstreams.peerCount() > 0) {
+            worker.execute(() -> watches.values().forEach(Watch::start));
         }
     }
 
@@ -149,15 +210,24 @@ public final class BuildWatcher {
     private void replace(Map<String, Application> applications) {
         watches.keySet().retainAll(applications.keySet());
         applications.forEach((name, application) -> {
-            Watch watch = watches.get(name);
-            if (watch == null) {
-                watch = new Watch(name, application);
-                watches.put(name, watch);
-                watch.check();
-            } else {
-                watch.application = application;
+            Watch watch = watches.computeIfAbsent(name, _ -> new Watch(name, application));
+            watch.application = application;
+            if (!canWaitForFirstResponse(application)) {
+                watch.start();
             }
         });
+    }
+
+    /**
+     * Returns whether nothing from an application can be cached yet, and its ordinary pages are
+     * likely to identify its build.
+     */
+    private boolean canWaitForFirstResponse(Application application) {
+        return application.marker.path().equals("/")
+                && upstreams.peerCount() == 0
+                && !fetchedTags.contains(application.tag)
+                && savedBuilds.keySet().stream()
+                        .noneMatch(name -> name.startsWith(application.tag + " "));
     }
 
     private void save(String name, String build) {
@@ -197,6 +267,12 @@ public final class BuildWatcher {
         private Application application;
         private long failures;
         private boolean isConfirming;
+        private boolean isStarted;
+
+        /**
+         * The build of the response that replaced the first check, until a check has found a build.
+         */
+        private @Nullable String firstBuild;
 
         /** The Raft log index that this node had applied when a check last found no change. */
         private long quietIndex = Long.MAX_VALUE;
@@ -213,7 +289,39 @@ public final class BuildWatcher {
             this.history = new BuildHistory(savedBuilds.get(name));
         }
 
-        void check() {
+        void start() {
+            if (!isStarted) {
+                isStarted = true;
+                check();
+            }
+        }
+
+        void startLater() {
+            if (!isStarted) {
+                isStarted = true;
+                rememberFirst(UNKNOWN_BUILD);
+                long intervalNanos = application.marker.interval().toNanos();
+                var _ =
+                        worker.schedule(
+                                this::check, Math.min(intervalNanos, FIRST_CHECK_DELAY.toNanos()));
+            }
+        }
+
+        void learnFrom(OriginSample first) {
+            if (firstBuild != null) {
+                String build = application.marker.buildOf(first.head().fields(), first.body());
+                if (build != null) {
+                    rememberFirst(build);
+                }
+            }
+        }
+
+        private void rememberFirst(String build) {
+            firstBuild = build;
+            save(name, build);
+        }
+
+        private void check() {
             if (!equals(watches.get(name))) {
                 return;
             }
@@ -297,10 +405,11 @@ public final class BuildWatcher {
             switch (finding) {
                 case BASELINE -> {
                     unsaved = build;
-                    if (failures > 0) {
-                        // Pages cached during the failed checks may be from an older build.
+                    if (failures > 0 || (firstBuild != null && !firstBuild.equals(build))) {
+                        // The pages that were cached before this check may be from an older build.
                         purge();
                     }
+                    firstBuild = null;
                 }
                 case NOTHING -> quietIndex = cluster.appliedIndex();
                 case UNCONFIRMED -> {}

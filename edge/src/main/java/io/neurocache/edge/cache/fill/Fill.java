@@ -403,10 +403,11 @@ final class Fill implements OriginListener {
                 fetch = validation.withValidators(fetch);
             }
             charge.started();
+            OriginListener listener = upstreams.observed(request.client().route(), this);
             UpstreamCall call =
                     recorded == null
-                            ? upstreams.fetch(loop, fetch, this)
-                            : upstreams.replay(loop, fetch, recorded, this);
+                            ? upstreams.fetch(loop, fetch, listener)
+                            : upstreams.replay(loop, fetch, recorded, listener);
             transitionTo(new AwaitingHead(call, mayWaitLonger));
         } finally {
             if (state instanceof Starting) {

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * Passes an origin's response to another listener, and copies its beginning if the response is
  * selected as an {@link OriginSample}. An instance is confined to the call's event loop.
  */
-final class SamplingListener implements OriginListener {
+public final class SamplingListener implements OriginListener {
     private final OriginGroup origins;
     private final OriginSample.Selector selector;
     private final OriginListener next;
@@ -30,7 +30,8 @@ final class SamplingListener implements OriginListener {
         this(origins, selector, next, OriginSample.MAX_BODY_BYTES);
     }
 
-    SamplingListener(
+    /** Creates a listener whose sample contains at most {@code maxBytes} bytes of the body. */
+    public SamplingListener(
             OriginGroup origins,
             OriginSample.Selector selector,
             OriginListener next,

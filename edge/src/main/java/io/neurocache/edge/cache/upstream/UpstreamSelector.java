@@ -37,6 +37,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.Semaphore;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -88,6 +89,8 @@ public final class UpstreamSelector {
 
     volatile OriginSample.Selector samples = (_, _) -> null;
 
+    private volatile BiFunction<Route, OriginListener, OriginListener> observer = (_, next) -> next;
+
     /** The time when this zone's edges or their weights last changed. */
     private volatile long zoneChangedNanos;
 
@@ -109,6 +112,19 @@ public final class UpstreamSelector {
     /** Sets the selector that decides which origin responses are sampled. */
     public void sampleOrigins(OriginSample.Selector selector) {
         samples = selector;
+    }
+
+    /** Sets the function that can wrap the listener of each fetch in order to see the response. */
+    public void observeFetches(BiFunction<Route, OriginListener, OriginListener> wrapper) {
+        observer = wrapper;
+    }
+
+    /**
+     * Returns the listener to pass to {@link #fetch} for a route, which is null if the key has
+     * none.
+     */
+    public OriginListener observed(@Nullable Route route, OriginListener listener) {
+        return route == null ? listener : observer.apply(route, listener);
     }
 
     /**

@@ -77,6 +77,7 @@ class ApplicationPurgesTest {
     /** Starts an edge whose cached copy of /post is outdated. */
     private void start(String keys) throws Exception {
         rig = VirtualEdge.start(folder, sites(keys), edge -> new FakeCluster(edge::apply));
+        rig.get("/");
         for (String host : List.of("127.0.0.1:8080", "www.example.com", "other.example.com")) {
             rig.ask("GET", host, "/post");
         }
@@ -397,6 +398,7 @@ class ApplicationPurgesTest {
     @Test
     void aRollingDeploymentPurgesAtItsStartAndItsEnd() throws Exception {
         start(WATCHED);
+        rig.pass(Duration.ofSeconds(6));
         AtomicInteger turn = new AtomicInteger();
         home = () -> page(turn.incrementAndGet() % 2 == 0 ? "build-a" : "build-b");
         rig.pass(Duration.ofMinutes(5));
@@ -421,6 +423,33 @@ class ApplicationPurgesTest {
         assertThat(rig.cluster().submitted()).hasSize(1);
     }
 
+    @ParameterizedTest
+    @CsvSource({"build-a, build-a", "build-older, new", "no marker, new"})
+    void theFirstResponseReplacesTheFirstCheck(String first, String expected) throws Exception {
+        rig = VirtualEdge.start(folder, sites(WATCHED), edge -> new FakeCluster(edge::apply));
+        rig.pass(Duration.ofMinutes(1));
+        content = first;
+        post();
+        content = "new";
+        rig.pass(Duration.ofSeconds(4));
+        assertThat(origin.requests()).hasSize(1);
+
+        rig.pass(Duration.ofSeconds(2));
+        assertThat(post()).isEqualTo(expected);
+    }
+
+    @Test
+    void aCompressedFirstResponseIsFollowedByACheckInsteadOfAPurge() throws Exception {
+        rig = VirtualEdge.start(folder, sites(WATCHED), edge -> new FakeCluster(edge::apply));
+        reply = response(200, "Content-Encoding: br", "compressed");
+        rig.ask("GET", "www.example.com", "/about", "Accept-Encoding: br");
+        rig.settle();
+        assertThat(origin.requests()).hasSize(2);
+
+        rig.pass(Duration.ofMinutes(1));
+        assertThat(rig.cluster().submitted()).isEmpty();
+    }
+
     @Test
     void aPermanentCanaryStopsCausingPurges() throws Exception {
         start(WATCHED);
@@ -435,6 +464,7 @@ class ApplicationPurgesTest {
     void aValueThatAlwaysChangesIsNotABuild() throws Exception {
         start(WATCHED);
         AtomicInteger turn = new AtomicInteger();
+        rig.pass(Duration.ofSeconds(6));
         home = () -> page("build-" + turn.incrementAndGet());
         rig.pass(Duration.ofMinutes(5));
 
@@ -445,6 +475,7 @@ class ApplicationPurgesTest {
     @CsvSource({"build-a, old", "build-b, new"})
     void theBuildIsRememberedAcrossARestart(String build, String expected) throws Exception {
         rig = VirtualEdge.start(folder, sites(WATCHED));
+        rig.get("/");
         post();
         rig.close();
         content = "new";
