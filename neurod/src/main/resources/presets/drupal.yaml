@@ -1,7 +1,7 @@
 application: Drupal
 summary: >-
   Pages are cached for as long as Drupal allows. Signed-in users, private files and admin pages
-  bypass the cache. Edits purge the site.
+  bypass the cache. In Drupal 8 and later, edits purge the site.
 advice: >-
   Drupal forbids caching until you set "Browser and proxy cache maximum age" at
   /admin/config/development/performance.
@@ -25,12 +25,14 @@ routes:
   - { cookie: "{SESS*,SSESS*,NO_CACHE}", cache: off }
 
 # Drupal redirects with 303 after saving a form. Guests get 403 on these paths, and a forged session
-# cookie is replaced or deleted.
+# cookie is replaced or deleted. Each path can start with a language code, such as de or pt-br.
 purge-after:
   - path:
-      - "{,??/}admin/**"
-      - "{,??/}{node,media,block}/add/*"
-      - "{,??/}{node,media,block,taxonomy/term}/*/{edit,delete,layout,revisions/**}"
+      - "{,??/,??-??/,zh-han?/}admin/**"
+      - "{,??/,??-??/,zh-han?/}{node,media,block}/add/*"
+      - "{,??/,??-??/,zh-han?/}{node,media,block,taxonomy/term}/*/{edit,delete,latest,layout}"
+      - "{,??/,??-??/,zh-han?/}{node,media,block,taxonomy/term}/*/{revisions,translations}/**"
+      - "{,??/,??-??/,zh-han?/}comment/*/delete"
     cookie: "{SESS*,SSESS*}"
     status: 303
     unless:

@@ -16,4 +16,6 @@ routes:
     pass-cookies: "ghost-private*"
   # Previews are under /p, and the links under /r count clicks in newsletters.
   - { path: "{ghost,members,p,r,email,private,unsubscribe}/**", cache: off }
+  # Anyone can replace a page's logo and description with this header, which Ghost omits from Vary.
+  - { header: X-Ghost-Preview, cache: off }
   - { cookie: "ghost-*", cache: off }

@@ -216,6 +216,16 @@ class ApplicationPurgesTest {
     }
 
     @Test
+    void aGhostDesignPreviewNeverReachesOtherVisitors() throws Exception {
+        start("preset: ghost");
+        reply = response(200, "Cache-Control: public, max-age=600", "defaced");
+        rig.ask("GET", "www.example.com", "/about/", "X-Ghost-Preview: d=defaced");
+        reply = page("original");
+
+        assertThat(rig.ask("GET", "www.example.com", "/about/")).endsWith("original");
+    }
+
+    @Test
     void theHostsOfAWildcardAreSeparate() throws Exception {
         start("");
         reply = response(200, INVALIDATES_POSTS + " ++ X-Cache-Invalidate: /*", "");
