@@ -426,6 +426,21 @@ final class EdgeHandler implements ExchangeHandler {
     }
 
     /**
+     * Runs {@code redirect} after any purge that the request asks for. Purge clients do not follow
+     * redirects, and take them for success. A request that asks only for a purge is not redirected.
+     */
+    void purgeBeforeRedirect(Exchange exchange, Runnable redirect) {
+        RequestHead request = exchange.request();
+        Routes active = routes.get();
+        Route route = active.match(request.authority(), UrlPath.of(request.target()), request);
+        if (route != null && ApplicationPurges.isPurgeByGet(exchange, route)) {
+            purges.purgeByGet(exchange, active, redirect);
+        } else {
+            redirect.run();
+        }
+    }
+
+    /**
      * Serves a page that its client has just purged, as if the request had arrived after the purge.
      */
     private void serveRefreshed(Exchange exchange, Route route, Routes active) {

@@ -74,7 +74,9 @@ record SiteHandler(EdgeHandler pages, int httpsPort, ChallengeSource challenges)
             handleChallenge(exchange);
         } else if (mustRedirect(exchange, site)) {
             String location = "https://" + authority(request) + request.target();
-            respond(exchange, 308, Fields.of("Location", location), "Use " + location + "\n");
+            Fields fields = Fields.of("Location", location);
+            pages.purgeBeforeRedirect(
+                    exchange, () -> respond(exchange, 308, fields, "Use " + location + "\n"));
         } else {
             handlePage(exchange);
         }

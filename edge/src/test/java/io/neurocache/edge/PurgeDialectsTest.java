@@ -59,6 +59,7 @@ final class PurgeDialectsTest {
 
     private FakeOrigin origin;
     private VirtualEdge rig;
+    private boolean servesHttp = true;
     private volatile String version = "old";
     private volatile List<String> tagsOfPage = List.of();
 
@@ -118,6 +119,33 @@ final class PurgeDialectsTest {
         assertThat(rig.edge().refusedPurges()).isEmpty();
     }
 
+    @ParameterizedTest
+    @MethodSource("rows")
+    void everyRowWorksOnAPortThatRedirectsToHttps(Row row) throws IOException {
+        servesHttp = false;
+        rig.edge().activate(routes(Map.of(HOST, HERE)));
+        tagsOfPage = row.response;
+        visit(HOST, PAGE, "X-Forwarded-Proto: https");
+        version = "new";
+
+        send(row.request, "X-Forwarded-For: 203.0.113.9");
+        assertThat(visit(HOST, PAGE, "X-Forwarded-Proto: https")).isEqualTo("old");
+        send(row.request);
+        assertThat(visit(HOST, PAGE, "X-Forwarded-Proto: https")).isEqualTo("new");
+    }
+
+    @Test
+    void nginxHelperNeverGetsTheOriginsResponseInsteadOfARefusal() throws IOException {
+        String wordpress = "User-Agent: WordPress/6.1; http://" + OTHER;
+
+        assertThat(rig.ask("GET", OTHER, "/purge" + PAGE, wordpress))
+                .startsWith("HTTP/1.1 405")
+                .contains("purge-from");
+        assertThat(rig.edge().refusedPurges()).hasSize(1);
+        assertThat(visit(OTHER, "/purge" + PAGE)).isEqualTo("old");
+        assertThat(visit(OTHER, "/purges", wordpress)).isEqualTo("old");
+    }
+
     @Test
     void theDocumentListsEveryRow() throws IOException {
         String text = Files.readString(DOCUMENT);
@@ -147,6 +175,7 @@ final class PurgeDialectsTest {
                     PURGE /wiki/*         > User-Agent: MediaWiki/1.43       > /wiki/*         > /wiki/Mars
                     PURGE /wiki/L%27ami   > X-Datadog-Trace-Id: 1            > /wiki/L'ami     > /wiki/L
                     PURGE /caf%c3%a9/     > Accept: */*                      > /caf%C3%A9/     > /cafe
+                    GET /caf%c3%a9/       > X-Refresh: 1                     > /caf%C3%A9/     > /cafe
                     PURGE /a?b[]=1        > Accept: */*                      > /a?b[]=1        > /a
                     PURGE /               > Accept: */*                      > /               > /about
                     PURGE /purge/a        > Accept: */*                      > /purge/a        > /about
@@ -391,7 +420,7 @@ final class PurgeDialectsTest {
             Rule rule =
                     Rules.of(Glob.of("**"), List.of(origin.address()))
                             .with(RouteKey.PURGE_FROM, permitted);
-            sites.put(host, new Site(List.of(host), true, false, List.of(rule)));
+            sites.put(host, new Site(List.of(host), servesHttp, false, List.of(rule)));
         });
         return new Routes(new HostMap<>(sites), List.of(), List.of(AddressRange.parse(HERE)));
     }

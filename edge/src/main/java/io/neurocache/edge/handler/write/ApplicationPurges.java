@@ -12,7 +12,6 @@ import io.neurocache.edge.http.Tokens;
 import io.neurocache.edge.http.address.AddressRange;
 import io.neurocache.edge.http.rules.CacheKey;
 import io.neurocache.edge.http.rules.PurgeDialects.Role;
-import io.neurocache.edge.model.coherence.Purge.Target;
 import io.neurocache.edge.model.config.Route;
 import io.neurocache.edge.model.config.RouteKey;
 import io.neurocache.edge.model.config.Routes;
@@ -112,6 +111,8 @@ public final class ApplicationPurges {
                 && (TABLE.ofRequestLine(request) != null || isRefresh(request))
                 && AddressRange.anyContains(permitted, exchange.visitor().address())
                 && !request.fields().contains(PeerRequestInfo.NAME)
+                && !request.authority().isEmpty()
+                && !request.authority().startsWith("*")
                 && Tokens.isAscii(request.target())
                 && isFromKnownAddress(exchange, request);
     }
@@ -136,8 +137,7 @@ public final class ApplicationPurges {
         if (TABLE.ofRequestLine(request) != null) {
             purge(exchange, routes);
         } else {
-            List<String> page = List.of("//" + request.authority() + request.target());
-            objectApi.purgeThen(exchange, new PurgeBody(Target.KEYS, page, false), serve);
+            objectApi.purgeThen(exchange, PurgeScope.ofOwnUrl(request), serve);
         }
     }
 

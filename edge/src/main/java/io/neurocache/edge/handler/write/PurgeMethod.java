@@ -71,11 +71,14 @@ public final class PurgeMethod {
     }
 
     /**
-     * Returns whether a request's method asks for a purge. Such a request must never be forwarded,
-     * because many origins render the page for any method, and the sender would mistake that
-     * response for a successful purge.
+     * Returns whether a request asks for a purge rather than a page. Such a request must never be
+     * forwarded, because many origins render the page for any method, and the sender would mistake
+     * that response for a successful purge.
      */
     public static boolean matches(RequestHead request) {
+        if (request.method().equals("GET")) {
+            return TABLE.isAlwaysPurge(request);
+        }
         return !request.isRead()
                 && (TABLE.ofRequestLine(request) != null
                         || PURGE_LIKE.matcher(request.method()).find());

@@ -147,6 +147,14 @@ final class PurgeScope {
         return purge(withOwnHost(hosts), urls, isSoft);
     }
 
+    /** Returns a purge of only the request's own URL, in all of its common encodings. */
+    static PurgeBody ofOwnUrl(RequestHead request) {
+        return onNamedHosts(
+                List.of(request.authority(), HostMap.normalized(request.authority())),
+                List.of(new UrlSelection(request.target(), false)),
+                false);
+    }
+
     /** Returns a purge of the given URLs on all hosts of the requested site. */
     PurgeBody onSite(List<UrlSelection> urls, boolean isSoft) throws PurgeRefusedException {
         return purge(withOwnHost(isSentToNode() ? permittedHosts() : hostsOfSite()), urls, isSoft);
@@ -190,7 +198,8 @@ final class PurgeScope {
         String address = NetUtil.toAddressString(client);
         return new PurgeRefusedException(
                 405,
-                PurgeBody.printable(request.method()) + " is not allowed from this address.",
+                (request.isRead() ? "Purging" : PurgeBody.printable(request.method()))
+                        + " is not allowed from this address.",
                 "If %s is your application and not a proxy, add purge-from: \"%s\" to the settings of %s."
                         .formatted(address, address, site));
     }
@@ -207,6 +216,11 @@ final class PurgeScope {
                     "The request does not say which host to purge.",
                     "Send the host name that visitors use in the Host header.");
         }
+        return onNamedHosts(hosts, urls, isSoft);
+    }
+
+    private static PurgeBody onNamedHosts(
+            List<String> hosts, List<UrlSelection> urls, boolean isSoft) {
         List<String> targets =
                 urls.stream().flatMap(each -> each.encodings().stream()).distinct().toList();
         List<String> names =

@@ -37,6 +37,7 @@ public final class PurgeDialects {
     private final Map<String, Role> headers = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
     private final Map<String, Role> methods = new HashMap<>();
     private final List<Marker> paths = new ArrayList<>();
+    private final List<Marker> pathsOfGet;
     private final List<Marker> values = new ArrayList<>();
 
     /** The meaning of a request line or header in a purge request. */
@@ -85,6 +86,10 @@ public final class PurgeDialects {
         /** The header value marks a GET as a request to purge the page and fetch it again. */
         REFRESH,
         /**
+         * The header value identifies a client whose GET of a {@link #LOCATION} is always a purge.
+         */
+        SENDER,
+        /**
          * The request line or header is ignored. This is safe because honoring it could only reduce
          * the number of purged pages.
          */
@@ -121,6 +126,7 @@ public final class PurgeDialects {
                 }
             }
         }
+        pathsOfGet = paths.stream().filter(path -> path.name.equals("GET")).toList();
         // Accept the tag headers of responses in purge requests too, because custom cache
         // configurations often use the same header for both.
         tagHeaders.forEach(name -> headers.putIfAbsent(name, Role.TAG_PATTERN));
@@ -135,7 +141,7 @@ public final class PurgeDialects {
     }
 
     private void addHeader(String name, String value, Role role) {
-        if (role == Role.EXACT || role == Role.REFRESH) {
+        if (role == Role.EXACT || role == Role.REFRESH || role == Role.SENDER) {
             values.add(new Marker(name, value.split("/", 2)[0], role));
         } else {
             define(headers, name, role);
@@ -176,6 +182,19 @@ public final class PurgeDialects {
     }
 
     /**
+     * Returns whether a GET can only be a purge, given its path and its sender. This method does
+     * not allocate.
+     */
+    public boolean isAlwaysPurge(RequestHead get) {
+        for (int i = 0; i < pathsOfGet.size(); i++) {
+            if (pathsOfGet.get(i).matches(get.target())) {
+                return hasValue(get, Role.SENDER);
+            }
+        }
+        return false;
+    }
+
+    /**
      * Returns the role of a request header, or null if the header is unknown or its role depends on
      * its value.
      */
@@ -185,7 +204,7 @@ public final class PurgeDialects {
 
     /**
      * Returns whether a request has a header value with the given role, which must be {@link
-     * Role#EXACT} or {@link Role#REFRESH}. This method does not allocate.
+     * Role#EXACT}, {@link Role#REFRESH} or {@link Role#SENDER}. This method does not allocate.
      */
     public boolean hasValue(RequestHead request, Role role) {
         for (int i = 0; i < values.size(); i++) {
