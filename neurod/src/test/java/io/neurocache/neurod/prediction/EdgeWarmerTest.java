@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.aayushatharva.brotli4j.Brotli4jLoader;
 import com.aayushatharva.brotli4j.encoder.BrotliOutputStream;
 import io.neurocache.base.Check;
+import io.neurocache.base.FetchCost;
 import io.neurocache.edge.EdgeObservers;
 import io.neurocache.edge.http.address.AddressRange;
 import io.neurocache.edge.http.address.HostMap;
@@ -63,6 +64,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class EdgeWarmerTest implements PredictionListener {
     private static final Duration BATCH = Duration.ofMillis(250);
     private static final String SITE = "http://127.0.0.1:8080";
+    private static final int EXPORT_BYTES = 400_000;
 
     private final RingObserver requests = new RingObserver(Unobserved.CACHE, this::nanos);
     private final List<String> counted = new ArrayList<>();
@@ -117,6 +119,18 @@ class EdgeWarmerTest implements PredictionListener {
             with.reset();
         } else if (head != null) {
             with.send(FakeOrigin.lines("HTTP/1.1 " + head, "Content-Length: 0", "", ""));
+        } else if (request.target().equals("/export")) {
+            with.send(
+                    FakeOrigin.lines(
+                            "HTTP/1.1 200 OK",
+                            fields,
+                            "Transfer-Encoding: chunked",
+                            "",
+                            Integer.toHexString(EXPORT_BYTES),
+                            "x".repeat(EXPORT_BYTES),
+                            "0",
+                            "",
+                            ""));
         } else if (!playlist.isEmpty() && request.target().matches(".*\\.(m3u8|mpd).*")) {
             sendPlaylist(with);
         } else if (request.field("If-None-Match") == null) {
@@ -793,5 +807,30 @@ class EdgeWarmerTest implements PredictionListener {
         }
         runOnce();
         assertEquals(100, counted.size());
+    }
+
+    /** The export has no validators, and its size is unknown until the last chunk has arrived. */
+    @Test
+    void refreshesOfALargeResponseAreChargedForTheirBytes() throws IOException {
+        makePopular("/export");
+        pass(25);
+        assertThat(prefetches()).as("20 small misses pay for no export").isEmpty();
+        int polls = 6;
+        for (int i = 0; i < polls; i++) {
+            get("/export");
+            pass(25);
+        }
+        long fetched =
+                origin.requests().stream().filter(each -> each.target().equals("/export")).count();
+        assertThat(prefetches()).as("the export's own misses earn bytes").isNotEmpty();
+        assertThat(fetched).isLessThanOrEqualTo(1 + polls + 2);
+    }
+
+    @Test
+    void largeResponseIsRefreshedLikeAnyOtherIfTrafficIsFree() throws IOException {
+        rig.edge().activate(routes(rule().with(RouteKey.PRICE, new FetchCost(0, 1))));
+        makePopular("/export");
+        pass(11);
+        assertThat(prefetches()).hasSize(1);
     }
 }

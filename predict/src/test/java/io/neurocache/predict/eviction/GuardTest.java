@@ -87,6 +87,19 @@ class GuardTest {
     }
 
     @Test
+    void expensiveMissesOutweighMoreNumerousCheapHits() {
+        for (int i = 0; i < 20 * Guard.WINDOW; i++) {
+            boolean isDownload = i % 10 == 0;
+            guard.request(isDownload ? 20 : 1, !isDownload);
+            if (isDownload) {
+                guard.hit(Expert.LRU, 20);
+            }
+            guard.decide(EVICTION_AGE);
+        }
+        assertEquals(Expert.LRU, guard.live());
+    }
+
+    @Test
     void statsReportTheHitRatios() {
         windows(200, 0.6, 0.5, 0.4, 0);
         GuardStats stats = stats();
