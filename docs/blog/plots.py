@@ -90,18 +90,18 @@ class Plot:
 
 
 def eviction():
-    rows = tables("internals/eviction.md", "Object hits (the default)")[0]
+    rows = tables("benchmarks/README.md", "Cost saved")[0]
     traces = list(dict.fromkeys(row[0] for row in rows))
-    plot = Plot("eviction.svg", 840, 640, "Object hit ratio of the learned policy, the best fixed policy, LRU and Belady",
-                "Twenty cells: five traces at four cache sizes. The learned policy is ahead of the best of ten fixed policies in 18 of "
+    plot = Plot("eviction.svg", 840, 640, "Origin cost saved by the learned policy, the best fixed policy, LRU and Belady",
+                "Twenty cells: five traces at four cache sizes. The learned policy is ahead of the best of ten fixed policies in 15 of "
                 "them and ahead of LRU in all; Belady, which knows the future, is ahead of everything.")
     left, right, top, step, gap = 214, 806, 76, 22, 14
 
     def at(ratio):
         return left + (right - left) * ratio
 
-    plot.text(20, 30, "Object hit ratio", "name")
-    plot.key(190, 30, (("second", "LRU", 62), ("best", "best of ten fixed policies", 184), ("ours", "learned", 84),
+    plot.text(20, 30, "Origin cost saved", "name")
+    plot.key(190, 30, (("second", "LRU", 62), ("best", "best of ten fixed policies", 184), ("ours", "ppo", 84),
                        ("hollow", "Belady, who knows the future", 0)))
     bottom = top + len(rows) * step + (len(traces) - 1) * gap - 8
     for tick in range(0, 11, 2):
@@ -114,11 +114,10 @@ def eviction():
         if number == 0 or rows[number - 1][0] != trace:
             plot.text(20, y + 5, trace)
         plot.text(left - 14, y + 5, size, "soft", "end")
-        best, learned, over_lru, belady = (numbers(row[i])[0] for i in (2, 3, 4, 5))
-        lru = learned - over_lru
+        learned, lru, best, belady = (numbers(row[i])[0] for i in (2, 3, 4, 5))
         plot.line(at(lru), y, at(belady), y, "second", 1.5)
         for css, value, words in (("hollow", belady, "Belady"), ("second", lru, "LRU"), ("best", best, "best policy"),
-                                  ("ours", learned, "learned")):
+                                  ("ours", learned, "ppo")):
             plot.dot(at(value), y, css, 5, f"{trace} {size}, {words}: {value:.4f}")
     plot.text(left, bottom + 44, "five traces; sizes are shares of the footprint, all objects of a trace together", "soft")
     plot.save()

@@ -72,7 +72,7 @@ export function PredictScreen() {
                 </Block>
             </div>
             {rules.length === 0 ? null : (
-                <Block title="Hit ratio by eviction policy">
+                <Block title="Hit ratio by eviction policy" note="weighted by fetch cost">
                     <EvictionRules rules={rules} />
                 </Block>
             )}
