@@ -70,6 +70,8 @@ final class NodeSimulation implements Edges {
     private final Map<String, Long> counts;
     private final Map<Integer, SlabDisk> disks = new HashMap<>();
     private final Map<Integer, SimEdge> edges = new HashMap<>();
+    private final Map<Integer, Long> discardIndexes = new HashMap<>();
+    private final Map<String, Long> purgeIndexes = new HashMap<>();
     private @Nullable LeaseTroubles troubles;
     private boolean isCalm;
     private @Nullable Routes scriptedRoutes;
@@ -514,6 +516,22 @@ origins:
     /** Returns a number that changes with each such event, and with each change of members. */
     long losses() {
         return losses + simulation.configurationIndex();
+    }
+
+    /** Records a purge that an edge has applied. A PUT appears in the log as a purge of its key. */
+    void applied(long index, Purge purge) {
+        purge.names().forEach(name -> purgeIndexes.merge(name, index, Math::max));
+    }
+
+    /** Records that a node has discarded older objects because of {@link ForgottenPurges}. */
+    void discardedBefore(int id, long index) {
+        discardIndexes.merge(id, index, Math::max);
+    }
+
+    /** Returns whether a node had to discard an upload because of {@link ForgottenPurges}. */
+    boolean hasDiscarded(int id, Key upload) {
+        return purgeIndexes.getOrDefault("u" + upload.number(), Long.MAX_VALUE)
+                < discardIndexes.getOrDefault(id, 0L);
     }
 
     void count(String what) {

@@ -165,8 +165,9 @@ final class SimEdge implements EdgeEnvironment, EdgeClock {
         listener =
                 cluster.listener(
                         membership,
-                        core,
+                        new ForgottenPurges(core, index -> simulation.discardedBefore(id, index)),
                         (index, purge, found) -> {
+                            simulation.applied(index, purge);
                             if (world.isTraced()) {
                                 world.trace(
                                         "n%d applies %d: %.80s, found %d"

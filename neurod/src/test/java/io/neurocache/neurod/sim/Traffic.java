@@ -191,7 +191,9 @@ final class Traffic {
                                 world.violated(
                                         "IntactBodies",
                                         "n" + node + " sends " + head + body + " for " + key);
-                            } else if (head.status() == 404 && !upload(key).mayBeGone(confirmed)) {
+                            } else if (head.status() == 404
+                                    && !upload(key).mayBeGone(confirmed)
+                                    && !simulation.hasDiscarded(node, key)) {
                                 world.violated(
                                         "UploadsStay", "n" + node + " answers 404 for " + key);
                             }

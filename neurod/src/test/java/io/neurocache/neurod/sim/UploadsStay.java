@@ -6,7 +6,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Decides whether the 404 of an upload has an explanation. After a confirmed PUT there are only
  * two: a DELETE of that key that may have taken effect after the PUT, and one of the losses that
- * {@link NodeSimulation#losses} counts, which include a purge of everything.
+ * {@link NodeSimulation#losses} counts, which include a purge of everything. The caller also allows
+ * for {@link ForgottenPurges}.
  *
  * <p>A DELETE that was never confirmed may take effect at any later time. There is one instance for
  * each key. Confined to one thread.
