@@ -68,10 +68,11 @@ class ExpiryReportTest {
 
     @Test
     void changesAreInferredAfterALogIsSorted() throws IOException {
-        String line = "192.0.2.1 - - [0%d/Oct/2025:00:00:00 +0000] \"GET / HTTP/1.1\" 200 %d\n";
         log.setLength(0);
         for (int day = 4; day > 0; day--) {
-            log.append(line.formatted(day, day == 4 ? 2_000 : 1_000));
+            log.append(
+                    "192.0.2.1 - - [0%d/Oct/2025:00:00:00 +0000] \"GET / HTTP/1.1\" 200 %d\n"
+                            .formatted(day, day == 4 ? 2_000 : 1_000));
         }
 
         assertThat(replay("-o=json")).contains("\"outdated\":0.250000");
