@@ -287,7 +287,6 @@ public record Settings(
         line.append(" data-dir=").append(dataDirectory);
         line.append(" slab-size=").append(Units.formatSize(slabBytes()));
         line.append(" eviction=").append(eviction.label());
-
         line.append(" prefetch-budget=").append(prefetchBudget);
 
         line.append(" nodes=").append(Math.max(1, nodes.size()));

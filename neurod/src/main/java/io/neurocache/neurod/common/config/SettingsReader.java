@@ -76,7 +76,6 @@ final class SettingsReader {
         CommandLineSites sites = new CommandLineSites(options.sites, errors);
         String arguments = originsText(sites);
         boolean isShared = originsFile == null && Files.exists(clusterOrigins);
-        Path activeOrigins = isShared ? clusterOrigins : originsFile;
         // Errors in the cluster's origins.yaml must not prevent startup, because only a running
         // node can receive a corrected version.
         ConfigErrors originsErrors =
