@@ -160,20 +160,19 @@ final class FormatsIT {
 
     /** Returns the recorded log segment with an intact header of the given format. */
     private byte[] segmentOf(int format) throws IOException {
-        ByteBuffer file = read(SEGMENT).putInt(8, format);
-        return file.putInt(48, Crc32c.of(file.slice(0, 48))).array();
+        byte[] bytes = Files.readAllBytes(data.resolve(SEGMENT));
+        ByteBuffer file = ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN).putInt(8, format);
+        file.putInt(48, Crc32c.of(file.slice(0, 48)));
+        return bytes;
     }
 
     /** Returns the recorded snapshot with an intact header of the given format. */
     private byte[] snapshotOf(int format) throws IOException {
-        ByteBuffer file = read(SNAPSHOT).putInt(16, format);
+        byte[] bytes = Files.readAllBytes(data.resolve(SNAPSHOT));
+        ByteBuffer file = ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN).putInt(16, format);
         int checkedBytes = file.getShort(14) - Integer.BYTES;
-        return file.putInt(16 + checkedBytes, Crc32c.of(file.slice(16, checkedBytes))).array();
-    }
-
-    private ByteBuffer read(String file) throws IOException {
-        return ByteBuffer.wrap(Files.readAllBytes(data.resolve(file)))
-                .order(ByteOrder.LITTLE_ENDIAN);
+        file.putInt(16 + checkedBytes, Crc32c.of(file.slice(16, checkedBytes)));
+        return bytes;
     }
 
     /** Changes the number of the format, and the bytes after it so that it is no single error. */
