@@ -742,6 +742,28 @@ class NodeCommandsIT {
     }
 
     @Test
+    void aChangeThatIsAlreadyInTheFileFailsIfTheNodeCannotUseTheFile() {
+        var checked = new AdminReply.ConfigChecked(List.of(), "", "/o.yaml", "");
+        edge.createContext(
+                "/admin/config",
+                exchange -> {
+                    exchange.getResponseHeaders().set("ETag", "\"0\"");
+                    exchange.sendResponseHeaders(200, 0);
+                    exchange.getResponseBody().write(AdminJson.write(checked).getBytes(UTF_8));
+                    exchange.close();
+                });
+        edge.createContext(
+                "/admin/reload",
+                exchange -> {
+                    exchange.sendResponseHeaders(400, 0);
+                    exchange.getResponseBody().write("unknown key".getBytes(UTF_8));
+                    exchange.close();
+                });
+        assertThat(run("site", "set", "example.com", "ttl=1h")).isEqualTo(1);
+        assertThat(err.toString(UTF_8)).contains("already contains this change", "unknown key");
+    }
+
+    @Test
     void theDoctorNamesProblemsAndBundlesNoSecrets() throws IOException {
         pages.put("/health", "{\"status\":\"ok\"}");
         long nodeMillis = System.currentTimeMillis() - 60_000;

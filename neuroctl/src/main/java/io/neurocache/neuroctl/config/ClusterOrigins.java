@@ -45,10 +45,24 @@ record ClusterOrigins(EdgeClient edge, Io io) {
         Version edited = version(valid(edge.get(EdgeClient.query(PATH, parameters))));
         AdminReply.ConfigChecked checked = check(edited.text(), edited);
         if (!checked.file().isEmpty() && checked.refusal().isEmpty()) {
-            io.info(checked.file() + " already contains this change");
+            confirmActive(checked.file());
         } else {
             activate(edited.text(), edited, checked);
         }
+    }
+
+    /**
+     * Reloads a file that already contains the requested change, because the node may have rejected
+     * the file or not have read it yet.
+     */
+    private void confirmActive(String file) throws IOException {
+        String message = file + " already contains this change";
+        EdgeClient.Response response = edge.post("/admin/reload", "").require(200, 400);
+        if (response.status() != 200) {
+            throw CommandException.failed(
+                    message + ", but is not fully active", response.text().strip());
+        }
+        io.info(message);
     }
 
     /**
