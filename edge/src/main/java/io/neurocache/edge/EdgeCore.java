@@ -193,6 +193,8 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
         var hints = new KeyHints(objects.clock(), store);
         var allowance = new OriginAllowance(clock);
         inspections = environment.worker("edge-catalog");
+        upstreams.exchangeSitePorts(
+                keyRules::knownPortOf, port -> keyRules.addPort(port, inspections));
         staleRules = new StaleRules(Path.of(storage.slab().home() + ".changes"), inspections);
         var changes = new ChangeTracker(context, staleRules);
         fills =

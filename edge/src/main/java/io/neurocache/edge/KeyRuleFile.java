@@ -108,6 +108,30 @@ final class KeyRuleFile {
         return names.isEmpty() ? purge : new Purge(purge.target(), names, purge.isSoft());
     }
 
+    /**
+     * Returns a cache key's port if it is a recorded port, or else 0. Other ports are ignored
+     * because a client can put any port in its Host header. This method does not block.
+     */
+    int knownPortOf(String key) {
+        String authority = CacheKey.isPage(key) ? CacheKey.authority(key) : "";
+        return ports.get().stream()
+                .filter(port -> authority.endsWith(":" + port))
+                .findFirst()
+                .orElse(0);
+    }
+
+    /**
+     * Records a peer's port without blocking, and keeps all other ports. The file is saved on the
+     * given executor.
+     */
+    void addPort(int port, Executor writer) {
+        if (!ports.get().contains(port)) {
+            ports.updateAndGet(
+                    known -> Stream.concat(Stream.of(port), known.stream()).distinct().toList());
+            writer.execute(this::write);
+        }
+    }
+
     /** Records the ports on which clients currently reach the sites. */
     void rememberPorts(List<Integer> current) {
         rememberPorts(current, Runnable::run);

@@ -98,7 +98,6 @@ final class WritePurges {
     }
 
     private final Invalidator invalidator;
-
     private final Supplier<Routes> routes;
     private final SteadyClock clock;
 
@@ -109,10 +108,8 @@ final class WritePurges {
     private final Pace warnings;
 
     WritePurges(SteadyClock clock, Invalidator invalidator, Supplier<Routes> routes) {
-
         this.clock = clock;
         this.invalidator = invalidator;
-
         this.routes = routes;
         this.abandoned = new Pace(ABANDONED_BURST, Duration.ofSeconds(1), clock.nanoTime());
         this.warnings = new Pace(1, Duration.ofMinutes(1), clock.nanoTime());

@@ -22,6 +22,8 @@ import org.jspecify.annotations.Nullable;
  *     endpoint at the same path
  * @param isForShield whether the receiver is being asked as the cache key's owner in the shield
  *     zone (the zone that contacts the origin on behalf of all other zones)
+ * @param sitePort the port in the page's URL if the cluster serves sites on that port, or else 0.
+ *     The receiver must include this port in its purges.
  * @param key a secret proving that the request comes from an edge in this cluster
  */
 public record PeerRequestInfo(
@@ -30,9 +32,12 @@ public record PeerRequestInfo(
         long routeIdentity,
         boolean isPage,
         boolean isForShield,
+        int sitePort,
         String key) {
     /** The header name, which is used in both requests and responses. */
     public static final String NAME = "NeuroCache-Peer";
+
+    private static final int MAX_PORT = 65_535;
 
     /** Parses the header from a request, or returns null if it is missing or invalid. */
     public static @Nullable PeerRequestInfo of(Fields request) {
@@ -51,6 +56,9 @@ public record PeerRequestInfo(
                 routeIdentity,
                 StructuredDictionary.TRUE.equals(members.get("page")),
                 StructuredDictionary.TRUE.equals(members.get("shield")),
+                members.get("site-port") instanceof IntegerItem(long port)
+                        ? Math.clamp(port, 0, MAX_PORT)
+                        : 0,
                 members.get("key") instanceof ByteSequenceItem(String base64) ? base64 : "");
     }
 
@@ -60,6 +68,7 @@ public record PeerRequestInfo(
         return field
                 + (isPage ? ", page" : "")
                 + (isForShield ? ", shield" : "")
+                + (sitePort == 0 ? "" : ", site-port=" + sitePort)
                 + ", key=:"
                 + key
                 + ":";

@@ -12,16 +12,20 @@ import io.neurocache.edge.cache.upstream.PeerSet.Peer;
 import io.neurocache.edge.cache.upstream.PeerSet.Place;
 import io.neurocache.edge.http.address.AddressRange;
 import io.neurocache.edge.http.address.HostMap;
+import io.neurocache.edge.http.address.HostPort;
 import io.neurocache.edge.http.glob.Glob;
 import io.neurocache.edge.model.coherence.Purge;
 import io.neurocache.edge.model.config.Conditions;
 import io.neurocache.edge.model.config.Limit;
 import io.neurocache.edge.model.config.Limits;
+import io.neurocache.edge.model.config.Listener;
 import io.neurocache.edge.model.config.Route;
 import io.neurocache.edge.model.config.RouteKey;
 import io.neurocache.edge.model.config.Routes;
 import io.neurocache.edge.model.config.Rule;
 import io.neurocache.edge.model.insight.CacheObserver;
+import io.neurocache.edge.model.tls.ChallengeSource;
+import io.neurocache.edge.model.tls.ServerCertificates;
 import io.neurocache.edge.testing.Await;
 import io.neurocache.edge.testing.Conversation;
 import io.neurocache.edge.testing.EdgeRig;
@@ -31,6 +35,7 @@ import io.neurocache.edge.testing.PeerSets;
 import io.neurocache.edge.testing.Purges;
 import io.neurocache.edge.testing.Rules;
 import io.neurocache.edge.testing.SharedCatalog;
+import io.neurocache.edge.testing.TestCertificates;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -183,6 +188,31 @@ class ShieldIT {
                 page = "round " + round + " on edge " + rigs.indexOf(rig);
                 assertThat(rig.ask("GET", "a", "/intranet")).endsWith(page);
             }
+        }
+    }
+
+    @Test
+    void aPurgeMatchesTheCopiesThatPeersStoredForAnotherEdgesListener() throws IOException {
+        start();
+        var listener =
+                new Listener(
+                        new HostPort("127.0.0.1", 0), Listener.Scheme.HTTP, 8001, List.of(), true);
+        front.edge()
+                .listenForSites(
+                        List.of(listener),
+                        ServerCertificates.of(TestCertificates.in(folder).ofHost("a")),
+                        ChallengeSource.NONE);
+        front.ask("GET", "a:8001", "/p");
+        for (EdgeRig rig : rigs) {
+            assertThat(rig.ask("GET", "a:8001", "/p")).endsWith("v1");
+        }
+
+        page = "v2";
+        var purge = new Purge(Purge.Target.PREFIX, List.of("//a/"), false);
+        rigs.forEach(rig -> rig.cluster().apply(purge));
+
+        for (EdgeRig rig : rigs) {
+            assertThat(rig.ask("GET", "a:8001", "/p")).endsWith("v2");
         }
     }
 

@@ -15,11 +15,12 @@ class PeerFieldsTest {
 
     @Test
     void requestFieldsSurviveARoundTrip() {
-        PeerRequestInfo info = new PeerRequestInfo(2, 17, 5, false, false, "");
-        PeerRequestInfo forPage = new PeerRequestInfo(2, 17, 5, true, true, "a2V5");
+        PeerRequestInfo info = new PeerRequestInfo(2, 17, 5, false, false, 0, "");
+        PeerRequestInfo forPage = new PeerRequestInfo(2, 17, 5, true, true, 8001, "a2V5");
         assertEquals("member=2, ordered=17, origins=5, key=::", info.fieldValue());
         assertEquals(
-                "member=2, ordered=17, origins=5, page, shield, key=:a2V5:", forPage.fieldValue());
+                "member=2, ordered=17, origins=5, page, shield, site-port=8001, key=:a2V5:",
+                forPage.fieldValue());
         assertEquals(info, PeerRequestInfo.of(field(info.fieldValue())));
         assertEquals(forPage, PeerRequestInfo.of(field(forPage.fieldValue())));
         assertNull(PeerRequestInfo.of(Fields.EMPTY));

@@ -293,7 +293,7 @@ public final class EdgeRig implements AutoCloseable {
                         PeerSet.Shields.NONE));
         return PeerRequestInfo.NAME
                 + ": "
-                + new PeerRequestInfo(2, 0, routeIdentity, true, false, key.text()).fieldValue();
+                + new PeerRequestInfo(2, 0, routeIdentity, true, false, 0, key.text()).fieldValue();
     }
 
     public Edge edge() {

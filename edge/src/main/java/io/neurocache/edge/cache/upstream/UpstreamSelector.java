@@ -39,6 +39,8 @@ import java.util.Objects;
 import java.util.concurrent.Semaphore;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
+import java.util.function.IntConsumer;
+import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -94,6 +96,9 @@ public final class UpstreamSelector {
     /** The time when this zone's edges or their weights last changed. */
     private volatile long zoneChangedNanos;
 
+    private volatile ToIntFunction<String> sitePortOf = _ -> 0;
+    private volatile IntConsumer onSitePort = _ -> {};
+
     /**
      * Creates a selector that has no peers until {@link #replacePeers} is called. The caller
      * remains responsible for closing the origin client and the peer client.
@@ -107,6 +112,19 @@ public final class UpstreamSelector {
         this.cluster = context.cluster();
         this.counters = context.counters();
         this.clock = context.clock();
+    }
+
+    /**
+     * Lets this edge and its peers tell each other the ports on which they serve sites. An edge
+     * stores a page for a peer under that peer's port, so it needs to know the port to purge the
+     * page. Neither function may block.
+     *
+     * @param portOf returns a cache key's port if sites are served on it, or else 0
+     * @param onReported receives a peer's port before that peer's request is handled
+     */
+    public void exchangeSitePorts(ToIntFunction<String> portOf, IntConsumer onReported) {
+        sitePortOf = portOf;
+        onSitePort = onReported;
     }
 
     /** Sets the selector that decides which origin responses are sampled. */
@@ -168,6 +186,9 @@ public final class UpstreamSelector {
             return request.without(PeerRequestInfo.NAME);
         }
         if (peerSet.accepts(new PeerKey(info.key()))) {
+            if (info.sitePort() != 0) {
+                onSitePort.accept(info.sitePort());
+            }
             return request;
         }
         Fields.Builder fields = request.fields().toBuilder().remove(PeerRequestInfo.NAME);
@@ -321,7 +342,7 @@ public final class UpstreamSelector {
     private RequestHead request(String key, UploadStep step) {
         PeerRequestInfo info =
                 new PeerRequestInfo(
-                        self(), cluster.lastPurgeIndex(), 0, false, false, ownKey.text());
+                        self(), cluster.lastPurgeIndex(), 0, false, false, 0, ownKey.text());
         Fields fields =
                 Fields.of(PeerRequestInfo.NAME, info.fieldValue() + ", " + step.fieldValue());
         return new RequestHead("GET", "https", "", "/cache/" + key, fields);
@@ -361,6 +382,7 @@ public final class UpstreamSelector {
                                 fetch.routeIdentity(),
                                 CacheKey.isPage(fetch.key()),
                                 step.hop() == Hop.SHIELD,
+                                sitePortOf.applyAsInt(fetch.key()),
                                 ownKey.text());
                 boolean mayFetch = group != null && step.hop() != Hop.PREVIOUS_OWNER;
                 RequestHead request = UpstreamRequestBuilder.toPeer(toPeers, info, mayFetch);
