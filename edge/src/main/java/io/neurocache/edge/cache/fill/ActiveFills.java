@@ -283,6 +283,7 @@ public final class ActiveFills {
     /** Runs the fill of a {@link GuestCheck}; see {@link GuestCheck.Fetcher}. */
     private void refreshAsGuest(
             FillRequest request,
+            boolean asStranger,
             EventLoop loop,
             @Nullable StaleResponse stale,
             Consumer<Boolean> whenClosed) {
@@ -291,7 +292,7 @@ public final class ActiveFills {
                 loop,
                 stale,
                 /* isNeeded= */ () -> true,
-                Fill::markAsGuestCheck,
+                fill -> fill.markAsGuestCheck(asStranger),
                 end -> whenClosed.accept(end.isRefused()));
     }
 

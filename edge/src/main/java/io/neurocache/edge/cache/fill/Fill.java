@@ -174,7 +174,7 @@ final class Fill implements OriginListener {
     /**
      * Whether the origin gets a stranger's address instead of the client's; see {@link GuestCheck}.
      */
-    private final boolean asksAsStranger;
+    private boolean asksAsStranger;
 
     private final FetchPath path;
     private final FetchCharge charge;
@@ -202,6 +202,9 @@ final class Fill implements OriginListener {
      * GuestCheck}.
      */
     private boolean isGuestCheck;
+
+    /** Whether the address check is left to the next request for the same URL. */
+    private boolean isCheckPostponed;
 
     /** The response to use instead of sending a request, or null for an ordinary fill. */
     private @Nullable RecordedResponse recorded;
@@ -287,7 +290,7 @@ final class Fill implements OriginListener {
         this.asksAsStranger =
                 isSubjectToAddressCheck()
                         && Storability.mayCollapse(request.head())
-                        && (hints.isOpenToStrangers(request)
+                        && (guestChecks.isOpenToStrangers(request)
                                 || (request.isPrefetch() && !guestChecks.isPaused(request)));
         boolean usesPeers = isShared && mayUsePeers();
         this.path =
@@ -346,8 +349,13 @@ final class Fill implements OriginListener {
                 && !(needsVisitor && request.isPrefetch());
     }
 
-    /** Marks this fill as part of a {@link GuestCheck}. Must be called before {@link #start}. */
-    void markAsGuestCheck() {
+    /**
+     * Marks this fill as part of a {@link GuestCheck}. Must be called before {@link #start}.
+     *
+     * @param asStranger whether to hide the client's address from the origin
+     */
+    void markAsGuestCheck(boolean asStranger) {
+        asksAsStranger |= asStranger;
         isGuestCheck = true;
     }
 
@@ -653,7 +661,10 @@ final class Fill implements OriginListener {
             case StoreUpload(var response) ->
                     store(head, response, Provenance.UPLOAD, Audience.EVERYONE, bodyLength);
             case Freshen() -> freshen(received);
-            case ServeStale() -> close(() -> delivery.serveStale(head.status()));
+            case ServeStale() -> {
+                stopAskingAsStranger();
+                close(() -> delivery.serveStale(head.status()));
+            }
             case Pass(var reason) -> pass(received, reason);
         }
     }
@@ -701,10 +712,20 @@ final class Fill implements OriginListener {
         stale.store(loop, () -> close(outcome));
     }
 
+    /**
+     * Makes the next fill use its client's address, because the origin may have banned the
+     * stranger.
+     */
+    private void stopAskingAsStranger() {
+        if (asksAsStranger) {
+            guestChecks.unmarkOpenToStrangers(request);
+        }
+    }
+
     /** Passes through a response that {@link ResponseRules} has decided not to store. */
     private void pass(Received received, Reason reason) {
+        stopAskingAsStranger();
         if (asksAsStranger) {
-            hints.unmarkOpenToStrangers(request);
             // The origin may have a different response for the client's real address.
             WaitingRequest initiator = call().peerInfo() == null ? waiting.takeInitiator() : null;
             if (initiator != null) {
@@ -712,7 +733,15 @@ final class Fill implements OriginListener {
             }
         }
         GuestCheck guestCheck = null;
-        if (reason == Reason.NOT_PUBLIC || (reason == Reason.ADDRESS && !asksAsStranger)) {
+        boolean needsAddressCheck = reason == Reason.ADDRESS && !asksAsStranger;
+        isCheckPostponed =
+                needsAddressCheck
+                        && guestChecks.recordFirstVisit(request)
+                        && validation == null
+                        && !waiting.hasJoined();
+        if (isCheckPostponed) {
+            reportForwarded(true);
+        } else if (reason == Reason.NOT_PUBLIC || needsAddressCheck) {
             guestCheck =
                     guestChecks.start(
                             request,
@@ -959,7 +988,7 @@ final class Fill implements OriginListener {
      */
     private void passOn(
             ResponseHead head, long bodyLength, Reason reason, @Nullable GuestCheck guestCheck) {
-        if (guestCheck == null) {
+        if (guestCheck == null && !isCheckPostponed) {
             stopCollapsing(head.status(), reason);
         }
         if (validation != null && (guestCheck == null || reason != Reason.ADDRESS)) {
@@ -1054,14 +1083,12 @@ final class Fill implements OriginListener {
         reports.failed(request.key(), failure, state instanceof Storing);
         switch (state) {
             case Created _, Starting _, AwaitingHead _, Freshening _ -> {
-                if (asksAsStranger) {
-                    // Some origins reject an address by closing the connection.
-                    hints.unmarkOpenToStrangers(request);
-                }
+                stopAskingAsStranger();
                 if (failure.kind().mayDependOnRequest()) {
                     // This particular request may have caused the failure, so stop collapsing
                     // requests for the key, as we do after an error response.
                     hints.markUncacheable(request, failure.kind().status());
+                    retryWithRealAddress();
                 }
                 close(() -> {
                     if (failure.kind() == Kind.UNREACHABLE && request.isForPeer()) {
@@ -1087,6 +1114,18 @@ final class Fill implements OriginListener {
             }
             case Passing(_, var response, _) -> close(() -> response.fail(failure));
             case Closed _ -> {}
+        }
+    }
+
+    /**
+     * Retries the initiator if the request was sent as a stranger, because some origins reject an
+     * address by closing the connection.
+     */
+    private void retryWithRealAddress() {
+        WaitingRequest initiator =
+                asksAsStranger && !request.isPrefetch() ? waiting.takeInitiator() : null;
+        if (initiator != null) {
+            whenClosed.add(_ -> initiator.retry());
         }
     }
 

@@ -137,12 +137,14 @@ final class GuestCheck {
         /**
          * Starts a fill on the current event loop, unless the object is already being fetched.
          *
+         * @param asStranger whether to hide the client's address from the origin
          * @param stale a stored response to validate, or null. The caller retains ownership of its
          *     reference.
          * @param whenClosed receives true if the origin's response was uncacheable
          */
         void fetch(
                 FillRequest guest,
+                boolean asStranger,
                 EventLoop loop,
                 @Nullable StaleResponse stale,
                 Consumer<Boolean> whenClosed);
@@ -266,11 +268,9 @@ final class GuestCheck {
             } else if (checks.isPaused(member)) {
                 finish();
             } else {
-                if (isOfAddress) {
-                    hints.markOpenToStrangers(guest);
-                }
                 fetcher.fetch(
                         guest,
+                        isOfAddress,
                         loop,
                         stored == null
                                 ? null
@@ -295,6 +295,11 @@ final class GuestCheck {
                                 || (head != null
                                         && !Storability.hasStatedLifetime(head.freshness()));
                 checks.pause(member, isLasting ? lifetime : FAILURE_BACKOFF);
+                if (isOfAddress && stored != null) {
+                    // The origin works for the client, so its refusal to serve the stranger is no
+                    // reason to keep serving an expired page.
+                    stored.discard();
+                }
                 finish();
             }
         });
@@ -364,11 +369,12 @@ final class GuestCheck {
         if (stored != null
                 && length >= 0
                 && Math.abs(stored.contentLength() - length) > LENGTH_TOLERANCE * length) {
-            hints.unmarkOpenToStrangers(guest);
+            checks.unmarkOpenToStrangers(guest);
             checks.pause(member, lifetime);
             stored.discard();
-        } else {
-            isAdmitted = stored != null;
+        } else if (stored != null) {
+            checks.markOpenToStrangers(guest);
+            isAdmitted = true;
         }
         finish();
     }

@@ -4,15 +4,18 @@ import io.netty.channel.EventLoop;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.ResponseHead;
 import io.neurocache.edge.http.rules.Audience;
+import io.neurocache.edge.http.rules.CacheKey;
 import io.neurocache.edge.http.rules.Freshness;
 import io.neurocache.edge.http.rules.ResponseTimes;
 import io.neurocache.edge.http.rules.Slice;
 import io.neurocache.edge.http.rules.Storability;
 import io.neurocache.edge.http.rules.StorePolicy;
+import io.neurocache.edge.http.rules.VaryKey;
 import io.neurocache.edge.model.environment.EdgeContext;
 import io.neurocache.edge.store.ResponseStore;
 import io.neurocache.edge.store.Variants;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
@@ -31,6 +34,9 @@ final class GuestChecks {
      */
     private static final Duration MIN_TIMEOUT = Duration.ofSeconds(1);
 
+    /** How long a visit or a successful address check is remembered. */
+    private static final long REMEMBERED_NANOS = Duration.ofDays(1).toNanos();
+
     private final EdgeContext context;
     private final ResponseStore store;
     private final Variants variants;
@@ -46,6 +52,12 @@ final class GuestChecks {
      * be stored.
      */
     private final UncacheableKeys paused = new UncacheableKeys();
+
+    /** The pages and variants that have passed an address check. */
+    private final UncacheableKeys openToStrangers = new UncacheableKeys();
+
+    /** The URLs with a query that have been requested before. */
+    private final UncacheableKeys visited = new UncacheableKeys();
 
     GuestChecks(
             EdgeContext context,
@@ -155,6 +167,54 @@ final class GuestChecks {
     boolean isPaused(FillRequest member) {
         return paused.contains(
                 name(member.key(), member.routeIdentity()), context.clock().nanoTime());
+    }
+
+    /**
+     * Records a visit, and returns whether it is the first visit to a URL with a query. An address
+     * check is not worthwhile yet, because most such URLs are never requested again, and some
+     * perform an action that must not be repeated.
+     */
+    boolean recordFirstVisit(FillRequest request) {
+        long now = context.clock().nanoTime();
+        if (request.key().indexOf('?') < 0 || visited.contains(request.key(), now)) {
+            return false;
+        }
+        visited.addUntil(request.key(), now + REMEMBERED_NANOS);
+        return true;
+    }
+
+    /**
+     * Returns whether the requested page has passed an address check, so that a fill can request it
+     * as a stranger right away. The result applies only to the exact URL and variant. Otherwise, a
+     * client could send any number of requests without the origin ever seeing its address.
+     */
+    boolean isOpenToStrangers(FillRequest request) {
+        return openToStrangers.contains(
+                variantName(request, variants.vary(request.key())), context.clock().nanoTime());
+    }
+
+    void markOpenToStrangers(FillRequest request) {
+        long expiryNanos = context.clock().nanoTime() + REMEMBERED_NANOS;
+        variantNames(request).forEach(name -> openToStrangers.addUntil(name, expiryNanos));
+    }
+
+    void unmarkOpenToStrangers(FillRequest request) {
+        variantNames(request).forEach(openToStrangers::remove);
+    }
+
+    /**
+     * Returns the variant's current name, and the name that it will have once a purge has removed
+     * the page's Vary information.
+     */
+    private List<String> variantNames(FillRequest request) {
+        return List.of(
+                variantName(request, variants.vary(request.key())),
+                variantName(request, VaryKey.ANY));
+    }
+
+    private static String variantName(FillRequest request, VaryKey vary) {
+        return CacheKey.ofFetch(
+                request.key(), request.routeIdentity(), vary, request.head().fields());
     }
 
     private static String name(String key, long route) {

@@ -1,23 +1,20 @@
 package io.neurocache.edge.cache.fill;
 
-import io.neurocache.edge.http.TrackingParameters;
 import io.neurocache.edge.http.rules.CacheKey;
 import io.neurocache.edge.model.environment.SteadyClock;
 import io.neurocache.edge.store.ResponseStore;
-import java.time.Duration;
 
 /**
  * Remembers the outcome of recent {@linkplain Fill fills} for each key, so that later requests can
  * choose a better way to fetch the object. Some hints distinguish members (clients with
  * credentials) from guests (clients without credentials).
  *
- * <p>Most hints last for up to two minutes, and all of them may be lost or outdated. They therefore
- * affect only how a response is fetched, never who may receive it.
+ * <p>Hints last for up to two minutes, and may be lost or outdated. They therefore affect only how
+ * a response is fetched, never who may receive it.
  *
  * <p>This class is thread-safe.
  */
 public final class KeyHints {
-    private static final long OPEN_TO_STRANGERS_NANOS = Duration.ofDays(1).toNanos();
 
     private final SteadyClock clock;
     private final ResponseStore store;
@@ -25,7 +22,7 @@ public final class KeyHints {
     private final UncacheableKeys tooLarge = new UncacheableKeys();
     private final UncacheableKeys unread = new UncacheableKeys();
     private final UncacheableKeys unsliced = new UncacheableKeys();
-    private final UncacheableKeys openToStrangers = new UncacheableKeys();
+
     private final PrivateKeys privateKeys = new PrivateKeys(uncacheable);
 
     /**
@@ -90,26 +87,6 @@ public final class KeyHints {
      */
     static String ofMembers(String key) {
         return '\n' + key;
-    }
-
-    /**
-     * Returns whether a page is expected to be available from any address, so that a fill can
-     * request it as a stranger without a {@link GuestCheck}.
-     */
-    boolean isOpenToStrangers(FillRequest request) {
-        return openToStrangers.contains(pageOf(request), clock.nanoTime());
-    }
-
-    void markOpenToStrangers(FillRequest request) {
-        openToStrangers.addUntil(pageOf(request), clock.nanoTime() + OPEN_TO_STRANGERS_NANOS);
-    }
-
-    void unmarkOpenToStrangers(FillRequest request) {
-        openToStrangers.remove(pageOf(request));
-    }
-
-    private static String pageOf(FillRequest request) {
-        return TrackingParameters.removeFrom(request.key()) + '\n' + request.routeIdentity();
     }
 
     /** Returns whether a body of unknown length recently turned out to be too large to store. */

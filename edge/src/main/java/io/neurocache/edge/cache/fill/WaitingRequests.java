@@ -72,6 +72,10 @@ final class WaitingRequests {
         return initiator == null && joined.isEmpty();
     }
 
+    boolean hasJoined() {
+        return !joined.isEmpty();
+    }
+
     @Nullable WaitingRequest takeInitiator() {
         WaitingRequest taken = initiator;
         initiator = null;

@@ -255,8 +255,9 @@ class RecognitionTest {
     }
 
     @Test
-    void aPageWithARandomTrackingParameterIsCached() throws Exception {
+    void aPageWithARandomTrackingParameterIsCachedOnItsSecondVisit() throws Exception {
         put(site(), Optional.of(Preset.WORDPRESS));
+        get("/?fbclid=0817bb31bb13cfc0");
         get("/?fbclid=0817bb31bb13cfc0");
         assertThat(get("/?fbclid=0817bb31bb13cfc0").isHit()).isTrue();
     }

@@ -30,6 +30,11 @@ import org.junit.jupiter.params.provider.ValueSource;
 class RecognizedSharingTest {
     private static final String OFFICE = "203.0.113.7";
     private static final String OUTSIDER = "198.51.100.1";
+    private static final String STRANGER = "192.88.99.1";
+
+    /** The status with which nginx closes the connection instead of responding. */
+    private static final int HANG_UP = 444;
+
     private static final String PAGE = "the real page";
 
     @TempDir Path folder;
@@ -52,6 +57,10 @@ class RecognizedSharingTest {
                         || chain.startsWith(OFFICE)
                         || chain.matches("(0|10|127)[.].*")
                         || OFFICE.equals(request.field("X-Real-IP"));
+        if (!isAdmitted && refusal == HANG_UP) {
+            with.reset();
+            return;
+        }
         String body = isAdmitted ? PAGE : notice;
         String tag = "\"" + body.hashCode() + "\"";
         boolean isSame = tag.equals(request.field("If-None-Match"));
@@ -112,15 +121,76 @@ class RecognizedSharingTest {
     void aPublicPageCostsOneExtraRequestOnItsFirstVisitOnly() throws Exception {
         get(OFFICE, "/a");
         assertThat(isHit(get(OUTSIDER, "/a"))).isTrue();
-        assertThat(addresses).containsExactly(OFFICE, "192.88.99.1");
+        assertThat(addresses).containsExactly(OFFICE, STRANGER);
 
         edge.pass(Duration.ofHours(1));
         get(OFFICE, "/a");
         purgeDefaultSite();
         get(OFFICE, "/a");
-        get(OFFICE, "/a?fbclid=0817bb31bb13cfc0");
         assertThat(isHit(get(OUTSIDER, "/a"))).isTrue();
-        assertThat(addresses).hasSize(5);
+        assertThat(addresses).hasSize(4);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"/a?utm_source=", "/a?vote="})
+    void aQueryThatIsUsedOnceReachesTheOriginOnceWithTheRealAddress(String prefix)
+            throws Exception {
+        get(OFFICE, "/a");
+        edge.pass(Duration.ofSeconds(1));
+        addresses.clear();
+        for (int i = 0; i < 3; i++) {
+            get(OUTSIDER, prefix + i);
+        }
+        assertThat(addresses).containsExactly(OUTSIDER, OUTSIDER, OUTSIDER);
+
+        get(OUTSIDER, prefix + 0);
+        assertThat(isHit(get(OFFICE, prefix + 0))).isTrue();
+    }
+
+    @Test
+    void aVisitorCannotHideBehindTheStrangerByInventingVariants() throws Exception {
+        for (int i = 0; i < 3; i++) {
+            edge.get("/a", "X-Forwarded-For", OUTSIDER, "Accept", "text/json" + i);
+            edge.pass(Duration.ofSeconds(1));
+        }
+        assertThat(addresses).filteredOn(OUTSIDER::equals).hasSize(3);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {403, 429, HANG_UP, 503})
+    void aBanOfTheStrangerDoesNotAffectVisitors(int status) throws Exception {
+        get(OFFICE, "/a");
+        edge.pass(Duration.ofSeconds(1));
+        refusal = status;
+        purgeDefaultSite();
+        assertThat(get(OFFICE, "/a").body()).isEqualTo(PAGE);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {429, HANG_UP, 503})
+    void aBanOfTheStrangerDoesNotKeepAnExpiredPageAlive(int status) throws Exception {
+        get(OFFICE, "/a");
+        edge.pass(Duration.ofSeconds(130));
+        refusal = status;
+        for (int i = 0; i < 2; i++) {
+            assertThat(get(OFFICE, "/a").body()).isEqualTo(PAGE);
+            edge.pass(Duration.ofSeconds(10));
+        }
+        assertThat(addresses).filteredOn(OFFICE::equals).hasSizeGreaterThan(1);
+        assertThat(get(OUTSIDER, "/a").body()).isNotEqualTo(PAGE);
+    }
+
+    @Test
+    void aVisitorKeepsTheRealAddressWhileARestrictedPageIsCheckedAgain() throws Exception {
+        refusal = 200;
+        for (int i = 0; i < 2; i++) {
+            get(OFFICE, "/a");
+            edge.pass(Duration.ofSeconds(70));
+        }
+        Call first = edge.begin("GET", "/a", "", "X-Forwarded-For", OFFICE);
+        edge.pass(Duration.ofMillis(75));
+        assertThat(get(OFFICE, "/a").body()).isEqualTo(PAGE);
+        assertThat(first.get().body()).isEqualTo(PAGE);
     }
 
     @ParameterizedTest
@@ -133,7 +203,7 @@ class RecognizedSharingTest {
             assertThat(get(OFFICE, "/a").body()).isEqualTo(PAGE);
         }
         assertThat(get(OUTSIDER, "/a").body()).isEqualTo(notice);
-        assertThat(addresses).containsOnlyOnce("192.88.99.1");
+        assertThat(addresses).containsOnlyOnce(STRANGER);
     }
 
     @Test
@@ -145,13 +215,15 @@ class RecognizedSharingTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"0, 2", "403, 11"})
-    void concurrentVisitorsShareOnlyAPublicPage(int status, int originRequests) throws Exception {
+    @CsvSource({"/a, 0, 2", "/a?p=1, 0, 2", "/a, 403, 11"})
+    void concurrentVisitorsShareOnlyAPublicPage(String target, int status, int originRequests)
+            throws Exception {
         refusal = status;
         List<Call> calls = new ArrayList<>();
         for (int i = 0; i < 10; i++) {
             calls.add(
-                    edge.begin("GET", "/a", "", "X-Forwarded-For", i % 2 == 0 ? OFFICE : OUTSIDER));
+                    edge.begin(
+                            "GET", target, "", "X-Forwarded-For", i % 2 == 0 ? OFFICE : OUTSIDER));
             edge.settle();
         }
         for (int i = 0; i < 10; i++) {
