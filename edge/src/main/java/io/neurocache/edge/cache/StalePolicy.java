@@ -58,7 +58,18 @@ final class StalePolicy {
                 && directives.maxAge() == CacheControl.ABSENT
                 && directives.minFresh() == CacheControl.ABSENT
                 && !origins.isFailing(request.group())
+                && !needsComparison(request, object.head())
                 && changes.tryServe(route, request.key(), object);
+    }
+
+    /**
+     * Returns whether the request's credentials would have to be admitted again after the refetch.
+     * That requires a client to read the origin's response, so a background fetch would be wasted.
+     */
+    private static boolean needsComparison(CacheRequest request, StoredHead head) {
+        return !head.audience().withoutAdmissions().admits(request.unkeyedFields())
+                && !head.fields().contains("ETag")
+                && !head.fields().contains("Last-Modified");
     }
 
     /**

@@ -44,6 +44,7 @@ class AutoStaleTest {
 
     private volatile int status = 200;
     private volatile String headers = LIFETIME;
+    private volatile String type = "text/html";
     private volatile String body = "old";
     private volatile CountDownLatch mayRespond = new CountDownLatch(0);
     private Duration pastExpiry = Duration.ofSeconds(11);
@@ -53,7 +54,7 @@ class AutoStaleTest {
             FakeOrigin.inMemory(
                     FakeOrigin.each((request, with) -> {
                         with.await(mayRespond);
-                        String head = "Content-Type: text/html\r\n" + headers + "\r\n";
+                        String head = "Content-Type: " + type + "\r\n" + headers + "\r\n";
                         with.send(
                                 headers.contains("ETag: " + request.field("If-None-Match"))
                                         ? "HTTP/1.1 304 Not Modified\r\n" + head + "\r\n"
@@ -190,6 +191,50 @@ class AutoStaleTest {
     }
 
     @Test
+    void maxTtlDoesNotCancelSharedMaxAge() throws Exception {
+        headers = "Cache-Control: s-maxage=11";
+        start(AUTO + ", max-ttl: 10s");
+        assertThat(get()).contains("fwd=stale");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"text/html, 9, true", "text/html, 13, false", "image/png, 13, true"})
+    void aPresetsPageDoesNotOutliveItsNonces(String mediaType, int hours, boolean isServed)
+            throws Exception {
+        type = mediaType;
+        headers = "Server: app";
+        pastExpiry = Duration.ofHours(hours);
+        start("preset: wordpress");
+        learn("/page");
+        assertThat(get()).contains(isServed ? STALE : "fwd=stale");
+    }
+
+    @Test
+    void aVisitorWithAnUnknownCookieCausesNoExtraRequest() throws Exception {
+        start(AUTO);
+        get("Cookie: visitor=1");
+        assertThat(get("Cookie: visitor=1")).contains("hit; ttl=");
+        rig.pass(pastExpiry);
+
+        int before = origin.requests().size();
+        get("Cookie: visitor=1");
+        get("Cookie: visitor=1");
+        assertThat(origin.requests().size() - before)
+                .as("one with the cookie, one without")
+                .isEqualTo(2);
+    }
+
+    @Test
+    void aCopyThatAReloadCouldNotConfirmIsNotServed() throws Exception {
+        start(AUTO);
+        status = 400;
+        headers = "X-Reason: withdrawn";
+        body = "gone";
+        assertThat(get("Cache-Control: max-age=0")).contains("gone");
+        assertThat(get()).contains("gone");
+    }
+
+    @Test
     void doesNotExtendALinkWithASecret() throws Exception {
         configure(AUTO);
         learn("/invoice?token=abc");
@@ -312,17 +357,23 @@ class AutoStaleTest {
         assertThat(get()).contains(isOn ? STALE : "fwd=stale");
     }
 
-    @Test
-    void isOnByDefaultForAnEstimatedLifetime() throws Exception {
+    @ParameterizedTest
+    @CsvSource({"prefetch: on, true", "max-ttl: 10s, false", "preset: nextjs, false"})
+    void isOnByDefaultForAnEstimatedLifetime(String settings, boolean isOn) throws Exception {
         headers =
                 "Date: Thu, 01 Jan 2026 00:01:40 GMT\r\n"
                         + "Last-Modified: Thu, 01 Jan 2026 00:00:00 GMT";
-        start("prefetch: on");
-        assertThat(get()).contains(STALE);
+        start(settings);
+        assertThat(get()).contains(isOn ? STALE : "fwd=stale");
     }
 
     @ParameterizedTest
-    @CsvSource({"WORDPRESS, 121, true", "DJANGO, 11, false", "ASTRO, 11, false"})
+    @CsvSource({
+        "WORDPRESS, 121, true",
+        "GHOST, 121, true",
+        "DJANGO, 11, false",
+        "ASTRO, 11, false"
+    })
     void recognizedPresetsHaveTheSameDefaults(Preset preset, int seconds, boolean isOn)
             throws Exception {
         headers = "Server: app";

@@ -21,6 +21,7 @@ import io.neurocache.edge.model.insight.EdgeCounters;
 import io.neurocache.edge.model.insight.RouteChanges;
 import io.neurocache.edge.store.ObjectRef;
 import io.neurocache.edge.store.StoredHead;
+import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -35,6 +36,12 @@ import org.slf4j.LoggerFactory;
  */
 public final class ChangeTracker {
     private static final Logger LOG = LoggerFactory.getLogger(ChangeTracker.class);
+
+    /**
+     * The greatest age at which an application's pages and data are served stale. They may contain
+     * tokens that expire: WordPress, for example, accepts a form's nonce for only 12 to 24 hours.
+     */
+    private static final Duration MAX_APPLICATION_AGE = Duration.ofHours(10);
 
     private final SteadyClock clock;
     private final Cluster cluster;
@@ -105,10 +112,19 @@ public final class ChangeTracker {
         }
         StaleRule rule = rules.of(route);
         ExpiredCopy copy = copyAt(ageMillis, object);
+        if (mayHaveExpiredTokens(route, object.head(), copy)) {
+            return Decision.UNCERTAIN;
+        }
         if (rule.allows(copy, route.get(RouteKey.MAX_OUTDATED)) && !unchecked.isClosed(object)) {
             return Decision.SERVE;
         }
         return rule.isStopped(copy.kind()) ? Decision.STOPPED : Decision.UNCERTAIN;
+    }
+
+    private static boolean mayHaveExpiredTokens(Route route, StoredHead head, ExpiredCopy copy) {
+        return copy.ageMillis() > MAX_APPLICATION_AGE.toMillis()
+                && copy.kind() != ContentKind.FILE
+                && route.isPresetLifetime(head.freshness().source());
     }
 
     /**
@@ -123,9 +139,17 @@ public final class ChangeTracker {
                 && !head.isUpload()
                 && !head.isSliced()
                 && !Slice.isKey(key)
-                && CacheControl.ofResponse(head.fields()).staleWhileRevalidate()
-                        == CacheControl.ABSENT
+                && !limitsStaleUse(CacheControl.ofResponse(head.fields()))
                 && UrlText.of(key).equals(key);
+    }
+
+    /**
+     * Checks for the limits that {@link Freshness} does not record: a window of zero, and an {@code
+     * s-maxage} that {@code max-ttl} has shortened.
+     */
+    private static boolean limitsStaleUse(CacheControl.Response directives) {
+        return directives.staleWhileRevalidate() != CacheControl.ABSENT
+                || directives.sharedMaxAge() != CacheControl.ABSENT;
     }
 
     private static ContentKind kindOf(ObjectRef object) {
@@ -144,8 +168,14 @@ public final class ChangeTracker {
      * @param startMillis when the refetch began
      */
     void refetched(FillRequest request, ObjectRef old, long startMillis, Comparison result) {
-        unchecked.close(old);
         Route route = request.client().route();
+        Freshness freshness = old.head().freshness();
+        // The response to a request with credentials says nothing about the shared copy.
+        boolean isInDoubt =
+                result != Comparison.SAME
+                        && !request.isForMember()
+                        && !freshness.isFresh(startMillis);
+        unchecked.close(old, isInDoubt);
         if (result == Comparison.UNKNOWN || route == null) {
             return;
         }
@@ -153,7 +183,6 @@ public final class ChangeTracker {
         long staleResponses = unchecked.take(old);
         count(route, request.key(), isChanged, staleResponses);
 
-        Freshness freshness = old.head().freshness();
         if (staleResponses > 0
                 || (!freshness.isFresh(startMillis) && isEligible(request.key(), old.head()))) {
             // A peer counts the wait of its own client.

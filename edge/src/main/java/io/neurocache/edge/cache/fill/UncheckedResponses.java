@@ -38,11 +38,16 @@ final class UncheckedResponses {
         if (isClosed(copy) || !copy.isCurrent()) {
             return false;
         }
-        tallies.computeIfAbsent(copy.sequence(), _ -> new Tally()).responses++;
+        tallyOf(copy).responses++;
+        return true;
+    }
+
+    private Tally tallyOf(ObjectRef copy) {
+        Tally tally = tallies.computeIfAbsent(copy.sequence(), _ -> new Tally());
         if (tallies.size() > MAX_COPIES) {
             tallies.pollFirstEntry();
         }
-        return true;
+        return tally;
     }
 
     synchronized boolean isClosed(ObjectRef copy) {
@@ -50,9 +55,14 @@ final class UncheckedResponses {
         return tally != null && tally.isClosed;
     }
 
-    /** Stops serving a copy that has been served stale, but keeps its count for a later check. */
-    synchronized void close(ObjectRef copy) {
-        Tally tally = tallies.get(copy.sequence());
+    /**
+     * Stops serving a copy that has been served stale, but keeps its count for a later check.
+     *
+     * @param isInDoubt whether the origin failed to confirm the copy, which rules the copy out even
+     *     if it has not been served stale yet
+     */
+    synchronized void close(ObjectRef copy, boolean isInDoubt) {
+        Tally tally = isInDoubt && copy.isCurrent() ? tallyOf(copy) : tallies.get(copy.sequence());
         if (tally != null) {
             tally.isClosed = true;
         }

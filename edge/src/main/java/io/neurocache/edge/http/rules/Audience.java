@@ -136,6 +136,11 @@ public record Audience(
         excluded = limited(excluded);
     }
 
+    /** Returns this audience as it was before any credentials were admitted. */
+    public Audience withoutAdmissions() {
+        return new Audience(kind, scope, varied, List.of(), excluded);
+    }
+
     private static List<String> limited(List<String> names) {
         if (names.isEmpty()) {
             return List.of();

@@ -446,21 +446,23 @@ public final class Route {
     /**
      * Returns whether {@code stale-while-revalidate: auto} applies to a response whose lifetime has
      * the given source. By default, it applies only if neither the origin nor the operator chose
-     * the lifetime.
+     * the lifetime, and the route does not limit the age of its responses with {@code max-ttl}.
      */
     public boolean usesAutoStale(Freshness.Source lifetime) {
         StaleWindow window = find(RouteKey.STALE_WHILE_REVALIDATE);
         if (window != null) {
             return window.isAuto();
         }
-        return lifetime == Freshness.Source.HEURISTIC
-                || (lifetime == Freshness.Source.DEFAULT && hasPresetLifetime());
+        return find(RouteKey.MAX_TTL) == null
+                && (lifetime == Freshness.Source.HEURISTIC || isPresetLifetime(lifetime));
     }
 
-    private boolean hasPresetLifetime() {
-        return applied.stream()
-                .filter(each -> each.keys.contains(RouteKey.DEFAULT_TTL))
-                .anyMatch(each -> !each.rule.source().preset().isEmpty());
+    /** Returns whether a lifetime with the given source is an application preset's default. */
+    public boolean isPresetLifetime(Freshness.Source lifetime) {
+        return lifetime == Freshness.Source.DEFAULT
+                && applied.stream()
+                        .filter(each -> each.keys.contains(RouteKey.DEFAULT_TTL))
+                        .anyMatch(each -> !each.rule.source().preset().isEmpty());
     }
 
     /** Returns the settings for serving stale responses when the origin fails. */
