@@ -121,7 +121,7 @@ class AutoStaleTest {
     @ParameterizedTest
     @ValueSource(strings = {"", "\r\nETag: \"1\""})
     void servesAnUnchangedPageWithoutExtraRequests(String validator) throws Exception {
-        headers += validator;
+        headers = LIFETIME + validator;
         body = "long enough to be compressed ".repeat(100);
         start(AUTO);
         assertThat(get()).contains("hit; ttl=-1; " + STALE, LIFETIME);

@@ -702,7 +702,7 @@ final class Fill implements OriginListener {
         reportForwarded(true);
         PeerResponseInfo peer = received.peer();
         boolean isValid =
-                peer != null && peer.checksum().isPresent()
+                (peer != null && peer.checksum().isPresent())
                         ? stale.sameAsPeer(received.head(), received.times(), peer.changes())
                         : stale.notModified(received.head(), received.times());
         stopFetching(state);
