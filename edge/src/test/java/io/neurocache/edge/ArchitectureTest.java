@@ -124,10 +124,12 @@ class ArchitectureTest {
                     .resideInAnyPackage(
                             ROOT + "..",
                             "io.neurocache.base",
+                            "io.neurocache.base.staleness",
                             "io.neurocache.slab",
                             "java.lang..",
                             "java.util..",
                             "java.io",
+                            "java.math",
                             "java.net",
                             "java.nio",
                             "java.nio.charset",
