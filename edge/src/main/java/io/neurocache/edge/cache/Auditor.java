@@ -357,7 +357,8 @@ final class Auditor {
                                 .requests()
                                 .shared(
                                         anonymous.client(
-                                                Visitor.none(CacheKey.scheme(request.key())))),
+                                                Visitor.none(CacheKey.scheme(request.key()))
+                                                        .asStranger())),
                         callback);
             } else {
                 // The response varies by this visitor's credentials, so the cache would not share

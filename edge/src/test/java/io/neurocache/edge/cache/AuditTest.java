@@ -185,7 +185,9 @@ class AuditTest {
         for (int i = 0; i < 5; i++) {
             visitSignedIn(i);
         }
-        assertThat(report().saved().requests()).isEqualTo(4);
+        assertThat(report().saved().requests())
+                .as("four hits, less one request as a guest")
+                .isEqualTo(3);
     }
 
     @ParameterizedTest

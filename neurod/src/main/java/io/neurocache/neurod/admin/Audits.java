@@ -77,8 +77,8 @@ record Audits(
         AuditLog.Load saved = report.saved();
         String state =
                 "The site is being observed, so visitors get every response from the origin.";
-        if (all.requests() == 0) {
-            return List.of(state);
+        if (saved.requests() <= 0 && saved.waitMicros() == 0) {
+            return List.of(state, "So far, caching would not have saved any requests.");
         }
         return List.of(
                 state,

@@ -14,6 +14,7 @@ import io.neurocache.edge.model.config.Limit;
 import io.neurocache.edge.model.config.Route;
 import io.neurocache.edge.model.environment.EdgeContext;
 import io.neurocache.edge.model.exchange.Outcome;
+import io.neurocache.edge.model.insight.AuditLog;
 import io.neurocache.edge.model.insight.EdgeCounters;
 import io.neurocache.edge.model.insight.RequestHistory;
 import io.neurocache.edge.store.ObjectRef;
@@ -293,7 +294,18 @@ public final class ActiveFills {
                 stale,
                 /* isNeeded= */ () -> true,
                 fill -> fill.markAsGuestCheck(asStranger),
-                end -> whenClosed.accept(end.isRefused()));
+                end -> {
+                    Route route = request.client().route();
+                    if (route != null && route.isObserved() && end.outcome() == Outcome.MISS) {
+                        // The origin would also get this extra request with caching on, so it
+                        // reduces the saving.
+                        counters.audit.observed(
+                                route.site(),
+                                AuditLog.Load.NONE,
+                                new AuditLog.Load(-1, -end.bodyBytes(), 0));
+                    }
+                    whenClosed.accept(end.isRefused());
+                });
     }
 
     private void runUnattended(

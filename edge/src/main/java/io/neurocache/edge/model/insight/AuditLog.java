@@ -86,7 +86,8 @@ public final class AuditLog {
      * A snapshot of one site's log.
      *
      * @param observed the traffic that was forwarded while the site was being observed
-     * @param saved the part of the observed traffic that caching would have avoided
+     * @param saved the part of the observed traffic that caching would have avoided, less the extra
+     *     requests that caching itself needs. It can therefore be negative.
      * @param pages the counts for each URL, starting with the first difference that was found there
      */
     public record Report(Counts counts, Load observed, Load saved, Map<String, Counts> pages) {
