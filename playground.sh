@@ -469,6 +469,49 @@ demo_prediction() {
   neuroctl explain "$edge/shop/warm/5" | grep -iE 'chance|refreshed' | sed 's/^/     /' || true
 }
 
+# visit_account NAME NUMBER [SUFFIX]: requests the account page as the named visitor, from that visitor's address.
+visit_account() {
+  curl -H 'Host: shop.example' -H "X-Forwarded-For: 203.0.113.$2" -b "user=$1" "$edge/account${3:-}"
+}
+
+demo_leak() {
+  local tries
+  step "Self-check: the origin marks a personal page as public by mistake, and the cache notices"
+  visit_account alice 1 >/dev/null
+  show curl -H 'Host: shop.example' -b user=bob "$edge/account"
+  expect "at first, Bob gets Alice's page, as he would from any cache" "signed in as user=alice" "$(visit_account bob 2)"
+  say "     (about one hit in a thousand is checked against the origin, so Bob and other visitors keep coming)"
+  for ((tries = 0; tries < 50; tries++)); do
+    visit_account bob 2 '#[1-250]' >/dev/null
+    [ "$(origin_count requests /account)" -lt 3 ] || break
+  done
+  for ((tries = 10; tries < 250; tries++)); do
+    visit_account "visitor$tries" "$tries" >/dev/null
+    request -H 'Host: shop.example' "$edge/account" >/dev/null
+    [[ $(header Cache-Status) != *personalized* ]] || break
+    sleep 0.1
+  done
+  request -H 'Host: shop.example' -b user=carol "$edge/account"
+  expect_header "the page is no longer shared" Cache-Status 'detail=personalized'
+  expect "Carol gets her own page" "signed in as user=carol" "$(cat "$work/body")"
+  show bin/neuroctl audit shop.example
+  neuroctl audit shop.example | sed 's/^/     /' || failed "the report is shown" "an error"
+}
+
+demo_auto() {
+  local tries
+  step "stale-while-revalidate: auto serves an expired page without waiting, because the page has not been changing"
+  # The page was first requested when the demo started. This revalidation shows that it has not changed since then.
+  request "$edge/steady"
+  for ((tries = 0; tries < 20; tries++)); do
+    show sleep 1.1
+    sleep 1.1
+    request "$edge/steady"
+    [[ $(header Cache-Status) != *auto-stale* ]] || break
+  done
+  expect_header "it is served from the cache and revalidated in the background" Cache-Status 'hit.*detail=auto-stale'
+}
+
 demo_restart() {
   step "Crash recovery: a killed node keeps its cache"
   kill_node 1
@@ -479,6 +522,7 @@ demo_restart() {
 }
 
 demo() {
+  curl -o /dev/null "$edge/steady"
   demo_hits
   demo_ranges
   start_visitors
@@ -487,6 +531,8 @@ demo() {
   demo_protocols
   demo_collapsing
   demo_edges
+  demo_leak
+  demo_auto
   demo_prediction
   demo_purge
   demo_restart
@@ -586,6 +632,7 @@ sites:
     routes:
       - { path: "/shop/warm/**", origin: "http://localhost:$origin_port" }
       - { path: "/shop/cold/**", prefetch: off }
+      - { path: /steady, stale-while-revalidate: auto, prefetch: off }
 YAML
 }
 
