@@ -393,7 +393,7 @@ final class Auditor {
         }
 
         @Override
-        public void concluded(AuditLog.Result result, boolean mayLeak) {
+        public void concluded(AuditLog.Result result, boolean isCopyWrong) {
             if (isOfCachedResponse) {
                 context.counters().audit.checked(route.site(), request.key(), result, 1);
             }
@@ -404,7 +404,7 @@ final class Auditor {
                 notice = pages.differed(route.site(), request.key(), witness);
             }
             notice.ifPresent(this::purge);
-            if ((mayLeak || notice.isPresent()) && !route.isObserved()) {
+            if ((isCopyWrong || notice.isPresent()) && !route.isObserved()) {
                 purge(CacheKey.unconditional(request.key()));
             }
         }

@@ -305,6 +305,16 @@ class AuditTest {
         assertThat(chargedRequests).isOne();
     }
 
+    @Test
+    @Tag("long")
+    void aLeakedCopyIsPurgedEvenIfItsOwnerNeverReturns() throws IOException {
+        page = request -> "admin=1".equals(request.field("Cookie")) ? "Secret" : "Welcome";
+        start(rule -> rule);
+        visit(9, "Cookie", "admin=1");
+        visitUntilChecked(1);
+        assertThat(visit(2).body()).contains("Welcome");
+    }
+
     private void visitUntilChecked(int visitor) throws IOException {
         for (int i = 0; i < 2_000 && chargedRequests == 0; i++) {
             visitSignedIn(visitor);

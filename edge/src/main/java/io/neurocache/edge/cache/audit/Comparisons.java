@@ -109,10 +109,10 @@ public final class Comparisons {
         /**
          * Receives the result. This method is not called if the comparison was inconclusive.
          *
-         * @param mayLeak whether the cached response seems to contain something that anonymous
-         *     visitors should not get
+         * @param isCopyWrong whether the cached response is wrong for anonymous visitors too. Even
+         *     if it merely looks outdated, it may be another visitor's personal version.
          */
-        void concluded(AuditLog.Result result, boolean mayLeak);
+        void concluded(AuditLog.Result result, boolean isCopyWrong);
     }
 
     /** A comparison that is waiting for its turn or for more responses. */
@@ -275,10 +275,7 @@ public final class Comparisons {
                     disputed = cached.checksum();
                     setOrdinary(current.own(), current.receivedNanos());
                 }
-                conclude(
-                        current,
-                        AuditLog.Result.OUTDATED,
-                        cached.status() != current.own().status());
+                conclude(current, AuditLog.Result.OUTDATED, true);
             } else {
                 if (cached == null) {
                     setOrdinary(current.own(), current.subject().requestedNanos());
@@ -299,7 +296,7 @@ public final class Comparisons {
          * Rules out an edit and random content before concluding that a response is personalized.
          */
         private void confirm(
-                Baseline known, Case current, Baseline.Deviations personal, boolean mayLeak) {
+                Baseline known, Case current, Baseline.Deviations personal, boolean isCopyWrong) {
             Subject subject = current.subject();
             boolean isExpected = subject.isExcluded();
             int samples =
@@ -323,7 +320,7 @@ public final class Comparisons {
                 if (ordinary == null && cached != null) {
                     setOrdinary(cached, subject.requestedNanos());
                 }
-                conclude(current, AuditLog.Result.PERSONALIZED, mayLeak);
+                conclude(current, AuditLog.Result.PERSONALIZED, isCopyWrong);
             }
         }
 
@@ -371,9 +368,9 @@ public final class Comparisons {
             };
         }
 
-        private void conclude(Case current, AuditLog.Result result, boolean mayLeak) {
+        private void conclude(Case current, AuditLog.Result result, boolean isCopyWrong) {
             finish();
-            current.subject().concluded(result, mayLeak);
+            current.subject().concluded(result, isCopyWrong);
         }
 
         private void finish() {
