@@ -482,7 +482,7 @@ demo_leak() {
   expect "at first, Bob gets Alice's page, as he would from any cache" "signed in as user=alice" "$(visit_account bob 2)"
   say "     (about one hit in a thousand is checked against the origin, so Bob and other visitors keep coming)"
   for ((tries = 0; tries < 50; tries++)); do
-    visit_account bob 2 '#[1-250]' >/dev/null
+    visit_account bob 2 '#[1-100]' >/dev/null
     [ "$(origin_count requests /account)" -lt 3 ] || break
   done
   for ((tries = 10; tries < 250; tries++)); do
