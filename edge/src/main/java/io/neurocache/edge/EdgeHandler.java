@@ -427,7 +427,7 @@ final class EdgeHandler implements ExchangeHandler {
 
     /**
      * Runs {@code redirect} after any purge that the request asks for. Purge clients do not follow
-     * redirects, and take them for success. A request that asks only for a purge is not redirected.
+     * redirects, and treat them as success. A request that asks only for a purge is not redirected.
      */
     void purgeBeforeRedirect(Exchange exchange, Runnable redirect) {
         RequestHead request = exchange.request();

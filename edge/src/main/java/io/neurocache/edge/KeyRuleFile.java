@@ -109,8 +109,8 @@ final class KeyRuleFile {
     }
 
     /**
-     * Returns a cache key's port if it is a recorded port, or else 0. Other ports are ignored
-     * because a client can put any port in its Host header. This method does not block.
+     * Returns a cache key's port if that port has been recorded, or 0 otherwise. Other ports are
+     * ignored because a client can put any port in its Host header. This method does not block.
      */
     int knownPortOf(String key) {
         String authority = CacheKey.isPage(key) ? CacheKey.authority(key) : "";

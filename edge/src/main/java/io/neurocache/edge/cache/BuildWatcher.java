@@ -78,7 +78,7 @@ public final class BuildWatcher {
     /** The longest time between the first response from an application and the first check. */
     private static final Duration FIRST_CHECK_DELAY = Duration.ofSeconds(5);
 
-    /** Stands for the build of a response that does not identify its build. */
+    /** The placeholder that is used when a response does not identify its build. */
     private static final String UNKNOWN_BUILD = "unknown";
 
     private static final int FAILURES_BEFORE_WARNING = 12;
@@ -219,8 +219,9 @@ public final class BuildWatcher {
     }
 
     /**
-     * Returns whether nothing from an application can be cached yet, and its ordinary pages are
-     * likely to identify its build.
+     * Returns whether the checks can be postponed until the application's first response. They can
+     * if none of its pages can be in the cache yet, and its ordinary pages are likely to identify
+     * the build.
      */
     private boolean canWaitForFirstResponse(Application application) {
         return application.marker.path().equals("/")
@@ -270,7 +271,8 @@ public final class BuildWatcher {
         private boolean isStarted;
 
         /**
-         * The build of the response that replaced the first check, until a check has found a build.
+         * The build that the application's first response identified. It is kept only until a check
+         * finds a build.
          */
         private @Nullable String firstBuild;
 

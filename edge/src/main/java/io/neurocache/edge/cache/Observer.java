@@ -374,7 +374,7 @@ final class Observer {
         }
 
         /**
-         * Accounts for the end of the fill.
+         * Records the outcome of the fill.
          *
          * @param own the client's response if it should be compared with the newly stored response,
          *     otherwise null

@@ -63,8 +63,9 @@ final class StalePolicy {
     }
 
     /**
-     * Returns whether the request's credentials would have to be admitted again after the refetch.
-     * That requires a client to read the origin's response, so a background fetch would be wasted.
+     * Returns whether, after a refetch, the edge would have to verify again that the request's
+     * credentials do not affect the page. That comparison requires a client to read the origin's
+     * response, so a background fetch would be wasted.
      */
     private static boolean needsComparison(CacheRequest request, StoredHead head) {
         return !head.audience().withoutAdmissions().admits(request.unkeyedFields())

@@ -57,9 +57,7 @@ final class WritePurges {
     private static final long MAX_WAIT_MILLIS = 5_000;
     private static final long MAX_POLL_MILLIS = 100;
 
-    /**
-     * The average interval between changes that a client with credentials may keep up indefinitely.
-     */
+    /** The shortest average interval between changes that a client with credentials may sustain. */
     private static final Duration SUSTAINED_INTERVAL = Duration.ofMinutes(1);
 
     /**
@@ -354,8 +352,8 @@ final class WritePurges {
             } else if (tickets.stream().allMatch(it -> it.state() == PurgeTicket.State.CONFIRMED)) {
                 done.accept("purged");
             } else {
-                // A guest's deferred purge is intended, and says nothing about the cluster's
-                // health.
+                // Guests' purges are deferred on purpose, so the delay says nothing about the
+                // cluster's health.
                 if (has(PurgeTicket.State.FAILED) || !has(PurgeTicket.State.DEFERRED)) {
                     warn(exchange.request().authority(), clock.nanoTime());
                 }

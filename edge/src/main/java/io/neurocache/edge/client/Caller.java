@@ -26,7 +26,8 @@ import org.jspecify.annotations.Nullable;
  * @param restartTimeout how long the request may wait for a restarting origin, or zero to fail
  *     immediately
  * @param redirectHosts the servers to which redirects are followed
- * @param redirectTtlSeconds the lifetime of a followed temporary redirect that specifies none
+ * @param redirectTtlSeconds the maximum lifetime of a response that was reached through a temporary
+ *     redirect without caching headers
  */
 public record Caller(
         Object client,

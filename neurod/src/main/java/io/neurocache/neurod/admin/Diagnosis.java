@@ -183,7 +183,10 @@ record Diagnosis(
         return ofResponse(report, now);
     }
 
-    /** Returns the diagnosis for a URL whose route leaves the outcome to the response. */
+    /**
+     * Returns the diagnosis for a URL whose route permits caching, so that the outcome depends on
+     * the origin's response.
+     */
     private static Diagnosis ofResponse(UrlReport report, long now) {
         StoredCopy copy = report.copy();
         if (copy != null) {

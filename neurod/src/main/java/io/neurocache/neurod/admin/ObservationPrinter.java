@@ -11,7 +11,7 @@ import java.util.function.Consumer;
 
 /**
  * Prints this node's report for the observed sites, so that someone who runs {@code neurod
- * --observe} needs no second terminal. This class is confined to the daemon's main thread.
+ * --observe} does not need a second terminal. This class is confined to the daemon's main thread.
  */
 public final class ObservationPrinter {
     private static final int MAX_PAGES = 10;
@@ -27,8 +27,8 @@ public final class ObservationPrinter {
     }
 
     /**
-     * Prints the reports that have changed substantially, because their requests have doubled or
-     * they list more pages.
+     * Prints the reports that have changed substantially, meaning that their request count has
+     * doubled or they list more pages.
      */
     public void printNews() {
         print((before, now) ->

@@ -41,7 +41,7 @@ final class StaleAdvice {
     }
 
     /**
-     * Offers {@code auto} if it would have spared many requests a wait without exceeding the
+     * Offers {@code auto} if it would have saved many requests from waiting without exceeding the
      * default tolerance, and the operator has not already made a choice.
      *
      * @param changes the counts of all nodes for the site's routes

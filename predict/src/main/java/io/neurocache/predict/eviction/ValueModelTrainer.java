@@ -103,7 +103,10 @@ final class ValueModelTrainer {
         histories.begin(node, (int) now + 1);
     }
 
-    /** Records the {@linkplain FetchCost#priceFactor price factor} of an object's miss. */
+    /**
+     * Records the {@linkplain FetchCost#priceFactor price factor} of the fetch that followed a
+     * miss.
+     */
     void missed(int node, float priceFactor) {
         histories.setPriceFactor(node, priceFactor);
     }

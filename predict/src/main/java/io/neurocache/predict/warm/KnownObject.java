@@ -143,17 +143,21 @@ final class KnownObject {
     private boolean wasRevalidated;
 
     /**
-     * Whether the last forwarded request was caused by prefetching, so that its body earns nothing.
+     * Whether the last forwarded request was caused by prefetching, in which case its response body
+     * earns no credit.
      */
     private boolean isForwardedExtra;
 
     /**
-     * The size of the last body that the budget paid for and that no client request has earned
-     * back.
+     * The size of the last body that was charged to the budget. It is credited back if the response
+     * later prevents a miss.
      */
     private long unearnedBytes;
 
-    /** Whether a client has waited for the running prefetch, whose body therefore earns credit. */
+    /**
+     * Whether a client has waited for the running prefetch. If so, the prefetch has replaced a
+     * miss, and its body earns credit.
+     */
     private boolean isFetchAwaited;
 
     private long reservedBytes;
@@ -211,7 +215,7 @@ final class KnownObject {
     void forwarded(double sentAt, boolean isCacheable, double budget, double now) {
         boolean isStale = sentAt >= staleAt() - Warmer.TOLERANCE_SECONDS;
         isForwardedExtra = isWarmed && isStale && sentAt < coldExpires;
-        // A body, if there is one, is reported later.
+        // Assume a 304 until transferred() reports a body.
         wasRevalidated = isCacheable;
         if (isForwardedExtra) {
             origin.spend();

@@ -90,7 +90,7 @@ final class OriginBudget {
         this.name = name;
     }
 
-    /** Returns the price of a prefetch that is limited only by the number of requests. */
+    /** Returns the price of a prefetch based on the request balance alone, ignoring bytes. */
     double price() {
         return priceAt(balance);
     }
@@ -165,8 +165,9 @@ final class OriginBudget {
     }
 
     /**
-     * Charges the balance for a check. Checks are earned by hits and have their own limit, so they
-     * never leave a debt that would suspend prefetching indefinitely.
+     * Charges the balance for a request that checked a cached response against the origin. Checks
+     * have a separate limit, so this charge never overdraws the balance, which could otherwise
+     * suspend prefetching indefinitely.
      */
     void spendOnCheck(long bytes) {
         balance -= Math.clamp(balance, 0, 1);

@@ -462,7 +462,7 @@ public final class Warmer {
     }
 
     /**
-     * Reports an extra request with which the cache checked a response, so that less of the
+     * Reports an extra request that the cache sent to check a response, so that less of the
      * origin's budget is left for prefetching.
      */
     public void checked(String originName, long bodyBytes) {

@@ -122,7 +122,10 @@ final class ActorCritic {
                 progress);
     }
 
-    /** Trains the actor on episodes that are created from their number within a round. */
+    /**
+     * Trains the actor on the episodes that the given function creates. The function receives each
+     * episode's index within its round.
+     */
     float[] train(IntFunction<Task> episodes, int rounds, DoubleConsumer progress) {
         int updates = rounds * EPOCHS * MINIBATCHES;
         Tracker decay = update -> LEARNING_RATE * (updates + 1 - update) / updates;

@@ -66,7 +66,10 @@ final class Gpt {
         return batch;
     }
 
-    /** Minimizes a loss, which draws a new batch at every step, and returns the weights. */
+    /**
+     * Minimizes a loss function and returns the trained weights. The function draws a new batch at
+     * every step.
+     */
     float[] minimize(Function<NDManager, NDArray> loss, int steps, DoubleConsumer progress) {
         Tracker warmUpThenDecay =
                 step ->

@@ -3,26 +3,30 @@ package io.neurocache.base.staleness;
 import java.nio.ByteBuffer;
 
 /**
- * Stops stale responses when more of them are outdated than the tolerance permits. It reacts to a
- * sudden wave of changes, such as a deployment, much faster than the averages in {@link RiskTable}.
+ * Suspends the serving of stale responses when too many of them turn out to be outdated, meaning
+ * that the origin had already replaced their content. The breaker reacts to a sudden wave of
+ * changes, such as a deployment, much faster than the averages in {@link RiskTable}.
  *
- * <p>The breaker keeps a cumulative sum of the outdated responses beyond the tolerance (Page,
- * "Continuous Inspection Schemes", 1954). The sum never falls below zero, so a long quiet period
- * does not excuse later mistakes. The breaker opens when the sum reaches a limit, and closes when
- * the sum is back at zero. This class is not thread-safe.
+ * <p>The breaker tracks the <i>excess</i>, a cumulative sum of the outdated responses beyond the
+ * tolerated share (Page, "Continuous Inspection Schemes", 1954). The sum never falls below zero, so
+ * a long quiet period cannot offset later mistakes. The breaker opens when the sum reaches a limit,
+ * and closes when the sum is back at zero. This class is not thread-safe.
  */
 final class CircuitBreaker {
     static final int BYTES = 2 * Double.BYTES + 1;
 
-    /** The largest excess, as a multiple of the limit. It bounds the duration of a stop. */
+    /**
+     * The cap on the excess, as a multiple of the limit. It bounds how long the breaker stays open.
+     */
     private static final double MAX_OVERSHOOT = 10;
 
     /** The weight of the latest refetch in {@link #responsesPerRefetch}. */
     private static final double SMOOTHING = 0.05;
 
     /**
-     * The moving average of the stale responses that precede a refetch. The excess is measured in
-     * this unit, because otherwise every single edit would open the breaker on a busy site.
+     * The moving average of the number of stale responses served per refetch. The excess is
+     * measured in this unit, because otherwise every single edit would open the breaker on a busy
+     * site.
      */
     private double responsesPerRefetch = 1;
 
@@ -66,7 +70,7 @@ final class CircuitBreaker {
         out.putDouble(responsesPerRefetch).putDouble(excess).put((byte) (isOpen ? 1 : 0));
     }
 
-    /** Reads the output of {@link #writeTo} and returns whether the values are possible. */
+    /** Reads the output of {@link #writeTo} and returns whether the values are valid. */
     boolean readFrom(ByteBuffer in) {
         responsesPerRefetch = in.getDouble();
         excess = in.getDouble();

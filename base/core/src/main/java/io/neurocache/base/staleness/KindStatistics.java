@@ -24,8 +24,9 @@ final class KindStatistics {
     }
 
     /**
-     * Accepts only half the usual risk for as long as the totals exceed the tolerance, in order to
-     * make up for mistakes that were made while the estimates were still rough.
+     * Returns whether a copy is unlikely to have changed. The tolerance is halved while the overall
+     * share of outdated responses exceeds it, to make up for mistakes that were made while the
+     * estimates were still rough.
      */
     private boolean isSafe(ExpiredCopy copy, double tolerance) {
         boolean isBehind = outdated > tolerance * servedStale;
@@ -71,7 +72,7 @@ final class KindStatistics {
         breaker.writeTo(out);
     }
 
-    /** Reads the output of {@link #writeTo} and returns whether the values are possible. */
+    /** Reads the output of {@link #writeTo} and returns whether the values are valid. */
     boolean readFrom(ByteBuffer in) {
         refetches = in.getLong();
         changes = in.getLong();

@@ -6,7 +6,11 @@ import java.time.Duration;
 /**
  * Estimates whether an expired copy has changed by counting how often similar copies had changed.
  * Two copies are similar if their objects have recently changed about equally often, and if they
- * are about equally stale relative to the time for which they were seen unchanged.
+ * are about equally stale relative to how long their content had remained unchanged.
+ *
+ * <p>A copy has <i>earned</i> its staleness if the time since it expired is at most a quarter of
+ * that unchanged period, and at most a day. The estimate starts out optimistic for such copies and
+ * pessimistic for all others.
  *
  * <p>The constants were tuned on the access logs listed in docs/benchmarks/staleness.md. This class
  * is not thread-safe.
@@ -27,15 +31,17 @@ final class RiskTable {
 
     private static final long MAX_EARNED_MILLIS = Duration.ofDays(1).toMillis();
 
-    /** The number of unchanged refetches that are assumed in favor of earned staleness. */
+    /**
+     * The number of unchanged refetches to assume as a prior if a copy has earned its staleness.
+     */
     private static final double ASSUMED_UNCHANGED = 20;
 
-    /** The number of changes that are assumed against staleness that has not been earned. */
+    /** The number of changes to assume as a prior if a copy has not earned its staleness. */
     private static final double ASSUMED_CHANGES = 0.5;
 
     /**
-     * The length of a cell's memory, measured in tolerated changes. A cell remembers more refetches
-     * when the tolerance is low, because it takes a larger sample to measure a small risk.
+     * Controls how quickly old counts decay. Each cell covers roughly its last {@code MEMORY /
+     * tolerance} refetches, because it takes a larger sample to measure a small risk.
      */
     private static final double MEMORY = 50;
 
@@ -88,8 +94,8 @@ final class RiskTable {
     }
 
     /**
-     * Divides the time since a copy expired by the time for which it was seen unchanged, or by its
-     * lifetime if that is longer.
+     * Divides the time since a copy expired by how long its content had remained unchanged, or by
+     * its lifetime if that is longer.
      */
     private static double relativeStaleness(ExpiredCopy copy) {
         long trustedMillis = Math.max(copy.history().unchangedMillis(), copy.lifetimeMillis());
@@ -102,7 +108,7 @@ final class RiskTable {
         }
     }
 
-    /** Reads the output of {@link #writeTo} and returns whether the values are possible. */
+    /** Reads the output of {@link #writeTo} and returns whether the values are valid. */
     boolean readFrom(ByteBuffer in) {
         boolean isPossible = true;
         for (int cell = 0; cell < CELLS; cell++) {

@@ -15,13 +15,13 @@ import java.util.Optional;
  * separately for each {@linkplain ContentKind kind of content}, in three steps:
  *
  * <ol>
- *   <li>On a new route, each object has to earn its staleness. It may be served stale for a quarter
- *       of the time for which it has been seen unchanged, up to a day.
+ *   <li>On a new route, an object may be served stale for a quarter of the time that it is known to
+ *       have remained unchanged, up to a day.
  *   <li>Every refetch shows whether a copy had changed. As this evidence accumulates, it replaces
  *       the initial assumption: a copy is served if the share of similar copies that had changed is
  *       within the tolerance (see {@link RiskTable}).
  *   <li>If too many stale responses are outdated anyway, the rule stops allowing them. It resumes
- *       once ordinary refetches show that it would keep the tolerance again (see {@link
+ *       once ordinary refetches show that it would stay within the tolerance again (see {@link
  *       CircuitBreaker}).
  * </ol>
  *
@@ -32,7 +32,7 @@ public final class StaleRule {
     /** The tolerance that applies unless the operator specifies another. */
     public static final double DEFAULT_TOLERANCE = 0.1;
 
-    /** The longest time after its expiry for which any response is served. */
+    /** The maximum time past its expiry that a response may be served. */
     public static final long MAX_STALE_MILLIS = Duration.ofDays(7).toMillis();
 
     private static final byte FORMAT = 1;
@@ -49,7 +49,7 @@ public final class StaleRule {
      * @param outdated the number of those stale responses whose content had been replaced
      * @param avoidableWaits the number of refetches that a client waited for, although the rule
      *     would have allowed a stale response
-     * @param avoidableOutdated the number of avoidable waits that ended with new content
+     * @param avoidableOutdated the number of avoidable waits in which the refetch found new content
      */
     public record Counts(
             long refetches,
@@ -95,7 +95,10 @@ public final class StaleRule {
         of(old.kind()).refetched(old, changed, staleResponses, hasWaited, tolerance);
     }
 
-    /** Returns whether a kind of content has exceeded the tolerance and has not yet resumed. */
+    /**
+     * Returns whether stale responses are suspended for a kind of content because too many were
+     * outdated.
+     */
     public synchronized boolean isStopped(ContentKind kind) {
         return of(kind).isStopped();
     }
@@ -114,7 +117,7 @@ public final class StaleRule {
 
     /**
      * Decodes the output of {@link #toBytes}. Returns an empty result if the bytes have a different
-     * format or contain impossible values.
+     * format or contain invalid values.
      */
     public static Optional<StaleRule> fromBytes(byte[] bytes) {
         ByteBuffer in = ByteBuffer.wrap(bytes);

@@ -12,8 +12,9 @@ import java.util.stream.LongStream;
  */
 final class Baseline {
     /**
-     * The number of stable words that a change may cover and still be attributed to an adjacent
-     * passage of varying length. Random passages often begin or end with the same words by chance.
+     * The maximum number of stable words that a difference may span and still count as part of an
+     * adjacent variable-length passage. Random passages often begin or end with the same words by
+     * chance.
      */
     private static final int MAX_COINCIDENT_WORDS = 8;
 

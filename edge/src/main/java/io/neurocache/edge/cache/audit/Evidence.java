@@ -10,18 +10,20 @@ import java.util.Set;
  * The evidence that one page differs between visitors, which determines who must bypass the cache.
  *
  * <p>Anyone can provoke a difference, for example with a header that the page displays. The
- * consequences therefore depend on how many independent witnesses there are:
+ * consequences therefore depend on the number of independent <i>witnesses</i>, which are visitors
+ * who received a personalized response:
  *
  * <ul>
  *   <li>A witness always bypasses the cache.
- *   <li>With three witnesses at one address who send the same cookie names, so do all similar
- *       requests from that address.
- *   <li>With witnesses in three networks, the page is no longer shared at all. Sharing resumes when
- *       fewer than two networks remain.
+ *   <li>If three witnesses at one address send the same cookie names, all requests from that
+ *       address with those cookie names bypass the cache.
+ *   <li>If there are witnesses in three networks, the page is no longer shared at all. Sharing
+ *       resumes when fewer than two networks remain.
  * </ul>
  *
- * <p>A witness is dismissed when a later check of the same visitor agrees, or when many checks of
- * other visitors have agreed. This class is thread-safe.
+ * <p>A check <i>agrees</i> if it finds no personalization. A witness is dismissed when a later
+ * check of the same visitor agrees, or when many checks of other visitors have agreed. This class
+ * is thread-safe.
  */
 final class Evidence {
     private static final int QUORUM = 3;
@@ -56,7 +58,8 @@ final class Evidence {
         }
 
         void agreedBy(Witness other, long nowNanos) {
-            // A guest's response says little about what members receive, and vice versa.
+            // An anonymous visitor's response says little about what signed-in visitors receive,
+            // and vice versa.
             if (other.isMember() == witness.isMember() || nowNanos - nanos > RECENT_NANOS) {
                 agreements++;
                 if (agreeingNetworks.size() < QUORUM) {
@@ -66,8 +69,9 @@ final class Evidence {
         }
 
         /**
-         * Returns whether enough checks have agreed. A single stranger cannot achieve this, because
-         * resuming could expose other visitors' pages.
+         * Returns whether enough checks have agreed to dismiss this witness. The checks must come
+         * from several networks or include the witness's own, so that a single attacker cannot
+         * restore sharing, which could expose other visitors' pages.
          */
         boolean isOutweighed() {
             return agreements >= AGREEMENTS_TO_DISMISS
@@ -77,8 +81,9 @@ final class Evidence {
     }
 
     /**
-     * Creates empty evidence, in which other visitors cannot outweigh a witness until {@code hold}
-     * has passed.
+     * Creates an instance with no witnesses.
+     *
+     * @param hold the minimum time before checks of other visitors can dismiss a witness
      */
     Evidence(String site, Duration hold) {
         this.site = site;
@@ -105,8 +110,8 @@ final class Evidence {
     }
 
     /**
-     * Stops sharing on the strength of witnesses that this process has not seen, and adds
-     * placeholders for them.
+     * Stops sharing the page because another node, or this node before a restart, found it to be
+     * personalized. Placeholders stand in for the original witnesses.
      */
     synchronized void adopt(boolean areMembers, long nowNanos) {
         for (int i = 0; i < QUORUM; i++) {

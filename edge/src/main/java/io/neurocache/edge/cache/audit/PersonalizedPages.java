@@ -47,8 +47,9 @@ public final class PersonalizedPages {
     private static final int MAX_PAGES = 1_024;
 
     /**
-     * The minimum time for which a witness counts. It grows whenever a page relapses, so that
-     * sharing does not keep resuming between the visits of a rare kind of visitor.
+     * The minimum times before checks of other visitors can override a detected difference. The
+     * time grows whenever a page is found to be personalized again, so that sharing does not keep
+     * resuming if the affected visitors come only rarely.
      */
     private static final List<Duration> HOLDS =
             List.of(Duration.ofSeconds(30), Duration.ofMinutes(30), Duration.ofDays(1));
@@ -104,7 +105,10 @@ public final class PersonalizedPages {
         return evidence != null && evidence.excludes(visitor);
     }
 
-    /** Returns whether a hit should be checked out of turn, because its page is under suspicion. */
+    /**
+     * Returns whether a hit should be checked in addition to the routine samples, because its page
+     * may be personalized.
+     */
     public boolean takeFollowUp(String key, Witness visitor) {
         Evidence evidence = find(key);
         return evidence != null && evidence.takeFollowUp(visitor);
@@ -112,7 +116,7 @@ public final class PersonalizedPages {
 
     /**
      * Records that a visitor received a personalized response. Returns the notice for the other
-     * edges if this ends the sharing of the page.
+     * edges if the page is no longer shared as a result.
      */
     public synchronized Optional<String> differed(String site, String key, Witness witness) {
         String url = CacheKey.unconditional(key);

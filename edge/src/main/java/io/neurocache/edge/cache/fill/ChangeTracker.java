@@ -38,7 +38,7 @@ public final class ChangeTracker {
     private static final Logger LOG = LoggerFactory.getLogger(ChangeTracker.class);
 
     /**
-     * The greatest age at which an application's pages and data are served stale. They may contain
+     * The maximum age at which an application's pages and data are served stale. They may contain
      * tokens that expire: WordPress, for example, accepts a form's nonce for only 12 to 24 hours.
      */
     private static final Duration MAX_APPLICATION_AGE = Duration.ofHours(10);
@@ -144,8 +144,8 @@ public final class ChangeTracker {
     }
 
     /**
-     * Checks for the limits that {@link Freshness} does not record: a window of zero, and an {@code
-     * s-maxage} that {@code max-ttl} has shortened.
+     * Checks for the limits that {@link Freshness} does not record: {@code
+     * stale-while-revalidate=0}, and an {@code s-maxage} that {@code max-ttl} has shortened.
      */
     private static boolean limitsStaleUse(CacheControl.Response directives) {
         return directives.staleWhileRevalidate() != CacheControl.ABSENT
@@ -185,7 +185,7 @@ public final class ChangeTracker {
 
         if (staleResponses > 0
                 || (!freshness.isFresh(startMillis) && isEligible(request.key(), old.head()))) {
-            // A peer counts the wait of its own client.
+            // If the request came from a peer, that peer counts its client's wait.
             boolean wasWaitAvoidable =
                     !route.usesAutoStale(freshness.source())
                             && !request.isPrefetch()

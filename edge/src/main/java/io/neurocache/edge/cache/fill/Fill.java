@@ -172,7 +172,8 @@ final class Fill implements OriginListener {
     private final @Nullable Validation validation;
 
     /**
-     * Whether the origin gets a stranger's address instead of the client's; see {@link GuestCheck}.
+     * Whether the request is sent as a <i>stranger</i>, with a reserved address in place of the
+     * client's; see {@link GuestCheck}.
      */
     private boolean asksAsStranger;
 
@@ -713,8 +714,8 @@ final class Fill implements OriginListener {
     }
 
     /**
-     * Makes the next fill use its client's address, because the origin may have banned the
-     * stranger.
+     * Makes the next fill use its client's address, because the origin may have banned the reserved
+     * address.
      */
     private void stopAskingAsStranger() {
         if (asksAsStranger) {

@@ -55,9 +55,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>On a route whose lifetime comes from a recognized preset, the client's address counts as a
  * credential too. In such an <i>address check</i>, the first client takes the role of the member,
- * and the fill repeats its request as a <i>stranger</i>, with an address that is on no allow list.
- * Only the stranger's response is ever stored. If the two responses are similar, later fills ask as
- * a stranger right away, so the page costs only one extra request.
+ * and the fill repeats its request as a <i>stranger</i>, with an address that is not on any allow
+ * list. Only the stranger's response is ever stored. If the two responses are similar, later fills
+ * use the stranger's address from the start, so the page costs only one extra request.
  *
  * <p>Except for {@link #defer} and {@link #isOfAddress}, all methods must be called on the event
  * loop of the member's fill.
@@ -296,8 +296,8 @@ final class GuestCheck {
                                         && !Storability.hasStatedLifetime(head.freshness()));
                 checks.pause(member, isLasting ? lifetime : FAILURE_BACKOFF);
                 if (isOfAddress && stored != null) {
-                    // The origin works for the client, so its refusal to serve the stranger is no
-                    // reason to keep serving an expired page.
+                    // The origin has just responded to the client, so this failure is not an outage
+                    // that would justify serving the expired page.
                     stored.discard();
                 }
                 finish();

@@ -19,7 +19,7 @@ final class Refetch {
     private final ObjectRef old;
     private final long startMillis;
 
-    // The results that apply if the new body does or does not have the old body's checksum.
+    // The result to report if the new body has the same checksum as the old body.
     private Comparison ifSameChecksum = Comparison.UNKNOWN;
     private Comparison ifOtherChecksum = Comparison.UNKNOWN;
 

@@ -32,7 +32,7 @@ import org.slf4j.LoggerFactory;
 public final class StaleRules {
     private static final Logger LOG = LoggerFactory.getLogger(StaleRules.class);
 
-    /** The number of rules beyond which the least recently used rule is forgotten. */
+    /** The maximum number of rules. The least recently used rule is evicted first. */
     private static final int MAX_RULES = 4_096;
 
     private static final Duration SAVE_DELAY = Duration.ofMinutes(1);

@@ -8,16 +8,16 @@ import java.util.SequencedMap;
  * Counts how often each expired copy has been served under {@code stale-while-revalidate: auto},
  * until a revalidation shows whether those responses were outdated.
  *
- * <p>A copy is served for the duration of only one revalidation. If the copy is still in the cache
- * afterward, the origin has failed or has sent something that could not be stored, such as a login
- * page. Later requests must then wait for the origin, so that they see its response.
+ * <p>An expired copy is served only until its first revalidation ends. If the copy is still in the
+ * cache afterward, the origin has failed or has sent something that could not be stored, such as a
+ * login page. Later requests must then wait for the origin, so that they see its response.
  *
  * <p>This class is thread-safe.
  */
 final class UncheckedResponses {
     /**
-     * The number of copies beyond which the least recently used copy is forgotten. A forgotten copy
-     * may be served during one more revalidation.
+     * The maximum number of copies to track. The least recently used copy is forgotten first. A
+     * forgotten copy may be served during one more revalidation.
      */
     private static final int MAX_COPIES = 16_384;
 

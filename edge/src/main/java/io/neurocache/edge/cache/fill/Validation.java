@@ -110,7 +110,10 @@ final class Validation implements AutoCloseable {
         purgeGuard.setTags(stale.head().tags());
     }
 
-    /** Returns whether a 304 may renew the stored response only if it was sent to a stranger. */
+    /**
+     * Returns whether the stored response may depend on the client's address. If so, a 304 renews
+     * it only if the request did not reveal that address.
+     */
     boolean needsAddressCheck() {
         return request.storePolicy()
                 .needsAddressCheck(stale.head().fields(), stale.head().freshness());

@@ -18,7 +18,7 @@ import java.util.zip.GZIPInputStream;
  * arrived. Instances are immutable.
  */
 public final class RecordedResponse {
-    /** The size of the largest body that is recorded. */
+    /** The maximum size of a recorded body. */
     public static final int MAX_BYTES = 1 << 20;
 
     private final ResponseHead head;

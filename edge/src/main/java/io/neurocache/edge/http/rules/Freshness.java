@@ -366,9 +366,9 @@ public record Freshness(
     }
 
     /**
-     * Returns whether the edge may decide for itself how long to serve this response stale. It must
-     * not if the response has no lifetime, forbids stale use, already has a fixed window or has
-     * been soft-purged.
+     * Returns whether the edge may decide for itself how long to serve this response stale. This is
+     * not allowed if the response has no lifetime, forbids stale use, already has a {@code
+     * stale-while-revalidate} window or has been soft-purged.
      */
     public boolean permitsAutoStale() {
         return freshnessLifetimeMillis > 0

@@ -258,8 +258,8 @@ public interface Exchange {
     }
 
     /**
-     * Returns whether so much of the memory budget is free that optional buffering will not harm
-     * any client.
+     * Returns whether enough of the memory budget is free to allow optional buffering without
+     * affecting other clients.
      */
     default boolean hasSpareMemory() {
         return true;

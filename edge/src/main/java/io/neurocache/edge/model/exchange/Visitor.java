@@ -73,8 +73,9 @@ public record Visitor(
     }
 
     /**
-     * Returns a copy whose addresses are on no origin's allow list. The number of proxies stays the
-     * same, because origins often find the client by its position in X-Forwarded-For.
+     * Returns a copy whose addresses are replaced with a reserved address that no origin should
+     * have on its allow list. The number of proxies stays the same, because origins often find the
+     * client by its position in X-Forwarded-For.
      */
     public Visitor asStranger() {
         return new Visitor(

@@ -19,8 +19,7 @@ import java.util.concurrent.ConcurrentHashMap;
  */
 public final class AuditLog {
     /**
-     * The number of pages that are listed for a site. The least serious entries make room for new
-     * ones.
+     * The maximum number of pages to list for a site. The least serious entries are dropped first.
      */
     private static final int MAX_PAGES = 100;
 
@@ -88,7 +87,8 @@ public final class AuditLog {
      * @param observed the traffic that was forwarded while the site was being observed
      * @param saved the part of the observed traffic that caching would have avoided, less the extra
      *     requests that caching itself needs. It can therefore be negative.
-     * @param pages the counts for each URL, starting with the first difference that was found there
+     * @param pages the counts for each URL, accumulated since a difference was first found for that
+     *     URL
      */
     public record Report(Counts counts, Load observed, Load saved, Map<String, Counts> pages) {
         public static final Report EMPTY = new Report(Counts.NONE, Load.NONE, Load.NONE, Map.of());

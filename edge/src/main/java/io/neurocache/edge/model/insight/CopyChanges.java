@@ -3,7 +3,7 @@ package io.neurocache.edge.model.insight;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Describes for diagnostic reports how often a cached response changes, and how {@code
+ * Diagnostic information about how often a cached response changes, and how {@code
  * stale-while-revalidate: auto} treats it as a result.
  *
  * @param unchangedMillis the time between the first fetch of the current content and the latest

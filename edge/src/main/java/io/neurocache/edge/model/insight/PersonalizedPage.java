@@ -1,7 +1,7 @@
 package io.neurocache.edge.model.insight;
 
 /**
- * A page that the origin was found to send differently to different visitors.
+ * A page whose content at the origin was found to differ between visitors.
  *
  * @param url the URL, with any secrets redacted
  * @param isShared whether the cache still serves the page to visitors for whom no difference was

@@ -120,7 +120,8 @@ public final class Options {
     }
 
     /**
-     * Explains what has replaced {@code --objective}, so that its variable is not silently ignored.
+     * Rejects the removed {@code --objective} option with a message that names its replacement. Its
+     * environment variable would otherwise be silently ignored.
      */
     private void rejectObjective(List<String> args) {
         boolean hasFlag = args.stream().anyMatch(arg -> arg.matches("--objective(=.*)?"));

@@ -28,7 +28,7 @@ public record Traffic(
         changes = Objects.requireNonNullElse(changes, List.of());
     }
 
-    /** Creates a summary without any counts of changes. */
+    /** Creates a summary without change counts. */
     Traffic(long seconds, List<Part> parts, List<SampledRequest> fills) {
         this(seconds, parts, fills, List.of());
     }
@@ -70,7 +70,7 @@ public record Traffic(
         return new Traffic(seconds, changed, List.of());
     }
 
-    /** Returns a copy that includes the given counts of changes. */
+    /** Returns a copy that includes the given change counts. */
     public Traffic withChanges(List<RouteChanges> counts) {
         return new Traffic(seconds, parts, fills, counts);
     }

@@ -28,7 +28,7 @@ final class Versions {
         return entry.status() == 304 ? NOT_MODIFIED : UNKNOWN;
     }
 
-    /** Returns the numbers of the requests that were the first to see a changed object. */
+    /** Returns the indexes of the requests that were the first to see a changed object. */
     static BitSet changes(int[] keys, int[] fingerprints, int requests) {
         // A sorted array serves as the set of versions, because millions of boxed values would
         // exceed the command's memory limit.
