@@ -16,6 +16,8 @@ import io.neurocache.edge.http.Signatures;
 import io.neurocache.edge.http.Tokens;
 import io.neurocache.edge.http.UrlText;
 import io.neurocache.edge.http.rules.CacheKey;
+import io.neurocache.edge.http.rules.ResponseTimes;
+import io.neurocache.edge.http.rules.Storability;
 import io.neurocache.edge.model.coherence.ActivePurges;
 import io.neurocache.edge.model.coherence.Purge;
 import io.neurocache.edge.model.config.Route;
@@ -68,7 +70,15 @@ final class Auditor {
 
     private static final int MAX_KEY_CHARS = 700;
     private static final int MAX_QUEUED_BYTES = 8 << 20;
-    private static final int CHECK_OVERHEAD_BYTES = 2 << 10;
+
+    /**
+     * The minimum charge for a queued response. It keeps the queue short, because even a small
+     * compressed body can take long to compare.
+     */
+    private static final int CHECK_OVERHEAD_BYTES = 32 << 10;
+
+    /** The estimated heap usage of a header line, not counting its text. */
+    private static final int LINE_OVERHEAD_BYTES = 128;
 
     private final EdgeContext context;
     private final StoredResponses stored;
@@ -79,6 +89,12 @@ final class Auditor {
     private final Worker worker;
     private final Comparisons comparisons;
     private final Map<String, CheckBudget> budgets = new ConcurrentHashMap<>();
+
+    /**
+     * The budgets for excluded visitors. They are separate because such a visitor decides when a
+     * check starts, and could otherwise leave nothing for the site's other pages.
+     */
+    private final Map<String, CheckBudget> exclusionBudgets = new ConcurrentHashMap<>();
 
     /** Limits the responses that are waiting for the worker, with one permit per byte. */
     private final Semaphore queueSpace = new Semaphore(MAX_QUEUED_BYTES);
@@ -133,6 +149,7 @@ final class Auditor {
                             exchange,
                             request,
                             route,
+                            budgetOf(route, budgets),
                             object.head().fields(),
                             context.clock().nanoTime(),
                             /* isRepeatable= */ true);
@@ -148,7 +165,7 @@ final class Auditor {
         if (random.nextInt(HITS_PER_DRAW) != 0 || !route.get(RouteKey.CHECK_HITS)) {
             return false;
         }
-        CheckBudget budget = budgetOf(route);
+        CheckBudget budget = budgetOf(route, budgets);
         budget.earnHits(HITS_PER_DRAW);
         long now = context.clock().nanoTime();
         return budget.isCheckDue(now)
@@ -185,11 +202,11 @@ final class Auditor {
                 && !PassThrough.hasLogin(exchange, request);
     }
 
-    private CheckBudget budgetOf(Route route) {
-        CheckBudget known = budgets.get(route.site());
+    private CheckBudget budgetOf(Route route, Map<String, CheckBudget> bySite) {
+        CheckBudget known = bySite.get(route.site());
         return known != null
                 ? known
-                : budgets.computeIfAbsent(
+                : bySite.computeIfAbsent(
                         route.site(), _ -> new CheckBudget(context.clock().nanoTime()));
     }
 
@@ -199,6 +216,7 @@ final class Auditor {
      */
     void routesReplaced() {
         budgets.clear();
+        exclusionBudgets.clear();
     }
 
     /**
@@ -217,10 +235,14 @@ final class Auditor {
             OptionalInt cachedChecksum,
             Runnable then) {
         Route route = Objects.requireNonNull(request.route());
-        budgetOf(route).earnForwarded();
+        boolean isExcluded = cachedChecksum.isEmpty();
+        CheckBudget budget = budgetOf(route, isExcluded ? exclusionBudgets : budgets);
+        budget.earnForwarded();
         int bytes =
                 CHECK_OVERHEAD_BYTES + own.length() + (int) exchange.request().fields().sizeBytes();
-        if (!isComparable(exchange, request) || !queueSpace.tryAcquire(bytes)) {
+        if (!isComparable(exchange, request)
+                || (isExcluded && !budget.tryCompare(context.clock().nanoTime()))
+                || !queueSpace.tryAcquire(bytes)) {
             then.run();
             return;
         }
@@ -231,6 +253,7 @@ final class Auditor {
                         exchange,
                         request,
                         route,
+                        budget,
                         own.head().fields(),
                         requestedNanos,
                         !witness(exchange).isMember());
@@ -253,7 +276,8 @@ final class Auditor {
         private final EventLoop loop;
         private final CacheRequest request;
         private final Route route;
-        private final Object client;
+        private final CheckBudget budget;
+        private final Visitor visitor;
         private final Witness witness;
         private final RequestHead original;
         private final long requestedNanos;
@@ -271,13 +295,15 @@ final class Auditor {
                 Exchange exchange,
                 CacheRequest request,
                 Route route,
+                CheckBudget budget,
                 Fields response,
                 long requestedNanos,
                 boolean isRepeatable) {
             this.loop = exchange.eventLoop();
             this.request = request;
             this.route = route;
-            this.client = exchange.visitor().client();
+            this.budget = budget;
+            this.visitor = exchange.visitor();
             this.witness = witness(exchange);
             RequestHead sent = Observer.withKnownCodings(forwarder.toOrigin(exchange, request));
             this.original =
@@ -340,6 +366,29 @@ final class Auditor {
         }
 
         @Override
+        public boolean isMember() {
+            return witness.isMember();
+        }
+
+        @Override
+        public int bytes() {
+            return bytesOf(original.fields()) + bytesOf(request.head().fields());
+        }
+
+        private static int bytesOf(Fields fields) {
+            return (int) fields.sizeBytes() + fields.count() * LINE_OVERHEAD_BYTES;
+        }
+
+        @Override
+        public boolean isStorable(RecordedResponse response) {
+            long now = context.clock().millis();
+            var times = new ResponseTimes(now, now, context.clock().wallMillis());
+            return Storability.decide(
+                            anonymous.head(), response.head(), times, request.storePolicy())
+                    instanceof Storability.Store;
+        }
+
+        @Override
         public boolean isRepeatable() {
             return isRepeatable;
         }
@@ -370,8 +419,14 @@ final class Auditor {
             }
         }
 
+        @Override
+        public void repeatAsGuest(Consumer<Optional<RecordedResponse>> callback) {
+            send(
+                    upstreams.requests().shared(request.withoutCredentials().client(visitor)),
+                    callback);
+        }
+
         private void send(RequestHead toOrigin, Consumer<Optional<RecordedResponse>> callback) {
-            CheckBudget budget = budgetOf(route);
             var extra =
                     new CheckRequest((response, bytes) -> {
                         budget.ended();
@@ -410,7 +465,8 @@ final class Auditor {
         }
 
         private void purge(String name) {
-            invalidator.purge(loop, client, Invalidator.Cause.GUEST, Purge.Target.KEYS, name);
+            invalidator.purge(
+                    loop, visitor.client(), Invalidator.Cause.GUEST, Purge.Target.KEYS, name);
         }
     }
 }

@@ -32,6 +32,9 @@ final class CheckBudget {
     private static final int MAX_BURST = 30;
     private static final Duration CHECK_INTERVAL = Duration.ofSeconds(10);
 
+    private static final int MAX_COMPARISON_BURST = 60;
+    private static final Duration COMPARISON_INTERVAL = Duration.ofMillis(500);
+
     /** The maximum number of requests in flight. Further requests wait for their turn. */
     private static final int MAX_RUNNING = 4;
 
@@ -44,11 +47,13 @@ final class CheckBudget {
 
     // Guarded by this. The overdraft limits the length of the queue.
     private final Pace pace;
+    private final Pace comparisons;
     private final Queue<Runnable> waiting = new ArrayDeque<>();
     private int running;
 
     CheckBudget(long nowNanos) {
         pace = new Pace(MAX_BURST, CHECK_INTERVAL, nowNanos);
+        comparisons = new Pace(MAX_COMPARISON_BURST, COMPARISON_INTERVAL, nowNanos);
         nextCheckNanos = nowNanos;
     }
 
@@ -60,6 +65,14 @@ final class CheckBudget {
 
     void earnForwarded() {
         earnHits(HITS_PER_FORWARDED);
+    }
+
+    /**
+     * Returns whether a response that bypassed the cache may be compared. This needs no request,
+     * but it takes CPU time.
+     */
+    synchronized boolean tryCompare(long nowNanos) {
+        return comparisons.tryTake(nowNanos);
     }
 
     boolean isCheckDue(long nowNanos) {

@@ -6,6 +6,7 @@ import io.neurocache.edge.cache.upstream.RecordedResponse;
 import io.neurocache.edge.http.address.AddressRange;
 import io.neurocache.edge.http.address.HostMap;
 import io.neurocache.edge.http.glob.Glob;
+import io.neurocache.edge.model.coherence.Purge;
 import io.neurocache.edge.model.config.RouteKey;
 import io.neurocache.edge.model.config.Routes;
 import io.neurocache.edge.model.config.Rule;
@@ -54,6 +55,7 @@ class AuditTest {
     private final FakeOrigin origin = FakeOrigin.inMemory(FakeOrigin.each(this::respond));
     private VirtualEdge edge;
     private Function<Conversation.Request, String> page = _ -> "Welcome";
+    private Function<Conversation.Request, String> status = _ -> "200 OK";
     private String headers = CACHEABLE;
     private int chargedRequests;
 
@@ -69,7 +71,9 @@ class AuditTest {
             body = packed.toByteArray();
         }
         with.send(
-                "HTTP/1.1 200 OK\r\nContent-Type: text/html\r\n"
+                "HTTP/1.1 "
+                        + status.apply(request)
+                        + "\r\nContent-Type: text/html\r\n"
                         + headers
                         + "Content-Length: "
                         + body.length
@@ -268,6 +272,86 @@ class AuditTest {
         assertThat(report().counts().worst()).isEqualTo(expected);
         assertThat(report().counts().checked()).isEqualTo(10);
         assertThat(report().toString()).doesNotContain("member", "198.51");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"302 Found", "403 Forbidden", "404 Not Found"})
+    void aLeakIsFoundOnAPageThatRefusesGuests(String refusal) throws IOException {
+        status = request -> request.field("Cookie") == null ? refusal : "200 OK";
+        page = AuditTest::greeting;
+        observe();
+        visitAsMembers(4);
+        assertThat(report().counts().personalized()).isEqualTo(3);
+        assertThat(origin.requests()).filteredOn(each -> each.field("Cookie") != null).hasSize(4);
+    }
+
+    @Test
+    void anOriginThatRefusesRobotsRaisesNoAlarm() throws IOException {
+        status = request -> request.field("User-Agent") == null ? "200 OK" : "403 Forbidden";
+        page = _ -> nonce();
+        observe();
+        visitAsMembers(4);
+        assertThat(report().counts().personalized()).isZero();
+    }
+
+    @Test
+    void membersWhoGetTheSamePaidArticleDoNotVouchForEachOther() throws IOException {
+        page = request -> request.field("Cookie") == null ? "Subscribe" : "The article";
+        startUnshared();
+        visitAsMembers(30);
+        assertThat(visit(99).body()).contains("Subscribe");
+    }
+
+    @Test
+    void markingAPageAsPrivateResolvesTheProblem() throws IOException {
+        page = AuditTest::greeting;
+        startUnshared();
+        headers = "Cache-Control: private\r\n";
+        visitAsMembers(30);
+        assertThat(edge.edge().personalizedPages()).isEmpty();
+    }
+
+    @Test
+    @Tag("long")
+    void requestsForAnUnsharedPageCannotUseUpTheChecksOfOtherPages() throws IOException {
+        startUnshared();
+        headers += "Vary: Accept-Language\r\n";
+        for (int i = 0; i < 80; i++) {
+            visit(66, "Accept-Language", "x-" + i);
+            edge.pass(Duration.ofSeconds(2));
+        }
+        for (int i = 0; i < 2_000; i++) {
+            edge.get("/other");
+        }
+        assertThat(report().counts().checked()).isPositive();
+    }
+
+    @Test
+    void aWitnessIsRecognizedAfterAnAnalyticsCookieHasChanged() throws IOException {
+        page = AuditTest::greeting;
+        observe();
+        visit(1);
+        visit(2, "Cookie", "user=two; _ga_X=1");
+        assertThat(report().counts().personalized()).isOne();
+        edge.edge().activate(routes(rule -> rule));
+        visit(1);
+        assertThat(visit(2, "Cookie", "user=two; _ga_X=2").body()).contains("user=two");
+    }
+
+    /** Starts an edge that has learned from another edge that members get their own page. */
+    private void startUnshared() throws IOException {
+        start(rule -> rule);
+        String notice = "neurocache/unshared/members/*/http://127.0.0.1:" + edge.port() + "/";
+        edge.cluster().purge(new Purge(Purge.Target.KEYS, List.of(notice), false), _ -> {});
+        edge.settle();
+        assertThat(EdgeRig.status(visitSignedIn(1))).contains("detail=personalized");
+    }
+
+    private void visitAsMembers(int count) throws IOException {
+        for (int i = 0; i < count; i++) {
+            visitSignedIn(i);
+            edge.pass(Duration.ofSeconds(2));
+        }
     }
 
     @Test

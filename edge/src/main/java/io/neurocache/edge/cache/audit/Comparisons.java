@@ -38,6 +38,9 @@ import org.slf4j.LoggerFactory;
  * requests as those of a bot. A response that was cached for an unusual visitor looks outdated at
  * first. It is recognized as personalized when the origin sends it to a visitor again.
  *
+ * <p>If the origin refuses the anonymous requests, one more request shows whether it refuses bots
+ * or everyone who is not signed in. Only in the second case is the page personalized.
+ *
  * <p>An edit or randomly chosen content can look like personalization. That result therefore
  * requires further anonymous samples and, if the visitor's request may be repeated, the same
  * deviation in three responses. Baselines are reused, so most comparisons need no request at all.
@@ -94,6 +97,17 @@ public final class Comparisons {
         /** Returns whether this visitor already bypasses the cache because of earlier results. */
         boolean isExcluded();
 
+        /** Returns whether the visitor has sent credentials. */
+        boolean isMember();
+
+        /** Returns the approximate heap usage of the request in bytes. */
+        int bytes();
+
+        /**
+         * Returns whether the cache would store a response if it were sent to an anonymous client.
+         */
+        boolean isStorable(RecordedResponse response);
+
         /** Returns whether {@link #repeat} may be called. */
         boolean isRepeatable();
 
@@ -105,6 +119,9 @@ public final class Comparisons {
 
         /** Works like {@link #repeat}, but sends an anonymous request for the same variant. */
         void sample(Consumer<Optional<RecordedResponse>> callback);
+
+        /** Works like {@link #repeat}, but leaves out the credentials, and may always be called. */
+        void repeatAsGuest(Consumer<Optional<RecordedResponse>> callback);
 
         /**
          * Receives the result. This method is not called if the comparison was inconclusive.
@@ -119,11 +136,15 @@ public final class Comparisons {
     private record Case(
             Subject subject,
             Words own,
+            boolean isStorable,
             @Nullable Words cached,
             long receivedNanos,
             List<Words> repetitions) {
         int bytes() {
-            return OVERHEAD_BYTES + own.bytes() + (cached == null ? 0 : cached.bytes());
+            return OVERHEAD_BYTES
+                    + subject.bytes()
+                    + own.bytes()
+                    + (cached == null ? 0 : cached.bytes());
         }
     }
 
@@ -150,7 +171,14 @@ public final class Comparisons {
         Words cachedWords = cached == null || ownWords == null ? null : wordsOf(cached);
         if (ownWords != null && (cached == null || cachedWords != null)) {
             Page page = known == null ? new Page(variant) : known;
-            page.add(new Case(subject, ownWords, cachedWords, clock.nanoTime(), new ArrayList<>()));
+            page.add(
+                    new Case(
+                            subject,
+                            ownWords,
+                            subject.isStorable(own),
+                            cachedWords,
+                            clock.nanoTime(),
+                            new ArrayList<>()));
         }
     }
 
@@ -185,6 +213,12 @@ public final class Comparisons {
 
         /** The time from which requests may be compared with the {@link #ordinary} response. */
         private long ordinarySinceNanos;
+
+        /** Whether the {@link #ordinary} response is known to have been sent to a guest. */
+        private boolean isOrdinaryPublic;
+
+        /** Whether the cache could have stored the response that last renewed the baseline. */
+        private boolean isStorable = true;
 
         /** The checksum of the last cached response that was found to be wrong, or -1. */
         private long disputed = -1;
@@ -245,13 +279,36 @@ public final class Comparisons {
                 // The baseline is obsolete, or the origin does not show this page to the edge at
                 // all.
                 if (isTrusted(known, current)) {
-                    finish();
+                    explainRefusal(known, current);
                 } else {
                     renewBaseline(current);
                 }
+            } else if (cached == null
+                    && !current.isStorable()
+                    && !isStorable
+                    && isTrusted(known, current)) {
+                // The origin now keeps the page out of the cache, so its differences are harmless.
+                conclude(current, AuditLog.Result.VOLATILE, false);
             } else {
                 judge(known, current);
             }
+        }
+
+        /** Finds out whether the visitor would be refused as well without their credentials. */
+        private void explainRefusal(Baseline known, Case current) {
+            Subject subject = current.subject();
+            if (!subject.isMember()) {
+                finish();
+                return;
+            }
+            int refusal = known.first().status();
+            subject.repeatAsGuest(response -> {
+                if (response.isPresent() && response.get().head().status() == refusal) {
+                    conclude(current, AuditLog.Result.PERSONALIZED, true);
+                } else {
+                    finish();
+                }
+            });
         }
 
         private boolean isTrusted(Baseline known, Case current) {
@@ -262,23 +319,22 @@ public final class Comparisons {
             Words cached = current.cached();
             Baseline.Deviations own = known.deviationsOf(current.own());
             Baseline.Deviations ofCache = cached == null ? own : known.deviationsOf(cached);
-            // A request that overlapped with an edit must not be compared with the newer page.
-            Baseline.Deviations usual =
-                    ordinary != null && current.subject().requestedNanos() - ordinarySinceNanos >= 0
-                            ? ofCache.sharedWith(known.deviationsOf(ordinary))
-                            : ofCache;
-            Baseline.Deviations personal = own.minus(usual);
+            Baseline.Deviations personal =
+                    cached == null
+                            ? personalWithoutCopy(known, current, own)
+                            : own.minus(usual(known, current, ofCache));
             if (!personal.isEmpty()) {
                 confirm(known, current, personal, cached != null && !ofCache.isEmpty());
             } else if (cached != null && !ofCache.minus(own).isEmpty()) {
                 if (disputed != cached.checksum()) {
                     disputed = cached.checksum();
-                    setOrdinary(current.own(), current.receivedNanos());
+                    setOrdinary(
+                            current.own(), current.receivedNanos(), !current.subject().isMember());
                 }
                 conclude(current, AuditLog.Result.OUTDATED, true);
             } else {
-                if (cached == null) {
-                    setOrdinary(current.own(), current.subject().requestedNanos());
+                if (cached == null && !current.subject().isMember()) {
+                    setOrdinary(current.own(), current.subject().requestedNanos(), true);
                 }
                 conclude(
                         current,
@@ -287,7 +343,30 @@ public final class Comparisons {
             }
         }
 
-        private void setOrdinary(Words response, long sinceNanos) {
+        /** Returns the deviations of the cached response that all visitors seem to get. */
+        private Baseline.Deviations usual(
+                Baseline known, Case current, Baseline.Deviations ofCache) {
+            // A request that overlapped with an edit must not be compared with the newer page.
+            return ordinary != null && current.subject().requestedNanos() - ordinarySinceNanos >= 0
+                    ? ofCache.sharedWith(known.deviationsOf(ordinary))
+                    : ofCache;
+        }
+
+        /**
+         * Returns the personal deviations of a visitor who bypassed the cache. Only a guest's
+         * response can excuse a member's deviations, because all members may get the same
+         * restricted content.
+         */
+        private Baseline.Deviations personalWithoutCopy(
+                Baseline known, Case current, Baseline.Deviations own) {
+            if (current.subject().isMember() && !isOrdinaryPublic) {
+                return own;
+            }
+            return own.minus(ordinary == null ? own : known.deviationsOf(ordinary));
+        }
+
+        private void setOrdinary(Words response, long sinceNanos, boolean isPublic) {
+            isOrdinaryPublic = isPublic;
             ordinary = response;
             ordinarySinceNanos = sinceNanos;
         }
@@ -318,7 +397,7 @@ public final class Comparisons {
             } else {
                 Words cached = current.cached();
                 if (ordinary == null && cached != null) {
-                    setOrdinary(cached, subject.requestedNanos());
+                    setOrdinary(cached, subject.requestedNanos(), false);
                 }
                 conclude(current, AuditLog.Result.PERSONALIZED, isCopyWrong);
             }
@@ -327,18 +406,21 @@ public final class Comparisons {
         /** Takes a sample, and starts a new baseline if the page has changed. */
         private void renewBaseline(Case current) {
             long now = clock.nanoTime();
-            current.subject()
-                    .sample(
-                            resume(
-                                    current,
-                                    sample -> {
-                                        if (baseline != null
-                                                && baseline.deviationsOf(sample).isEmpty()) {
-                                            baseline.add(sample, now);
-                                        } else {
-                                            baseline = new Baseline(sample, now);
-                                        }
-                                    }));
+            Subject subject = current.subject();
+            var next =
+                    resume(
+                            current,
+                            sample -> {
+                                if (baseline != null && baseline.deviationsOf(sample).isEmpty()) {
+                                    baseline.add(sample, now);
+                                } else {
+                                    baseline = new Baseline(sample, now);
+                                }
+                            });
+            subject.sample(response -> {
+                isStorable = response.map(subject::isStorable).orElse(true);
+                next.accept(response);
+            });
         }
 
         /** Takes a sample to learn more about the volatile parts. */

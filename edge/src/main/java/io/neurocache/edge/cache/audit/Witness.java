@@ -21,7 +21,9 @@ public record Witness(long network, long id, long names, boolean isMember) {
     private static final int NETWORK_BYTES = 6;
 
     /** Identifies the sender of a request, given the headers as the client sent them. */
-    public static Witness of(InetAddress address, Fields request) {
+    public static Witness of(InetAddress address, Fields sent) {
+        // Analytics cookies change with every page view, so they cannot identify a visitor.
+        Fields request = Credentials.withoutHarmlessCookies(sent);
         long network = 0;
         for (byte each : Arrays.copyOf(address.getAddress(), NETWORK_BYTES)) {
             network = Hashes.mix(network + each);
@@ -35,11 +37,7 @@ public record Witness(long network, long id, long names, boolean isMember) {
                 id += Hashes.mix(line.value().hashCode());
             }
         }
-        long names = Set.copyOf(Credentials.names(request, Credentials.Scope.POSSIBLE)).hashCode();
-        return new Witness(
-                network,
-                id,
-                names,
-                Credentials.find(Credentials.withoutHarmlessCookies(request)) != null);
+        long names = Set.copyOf(Credentials.names(sent, Credentials.Scope.POSSIBLE)).hashCode();
+        return new Witness(network, id, names, Credentials.find(request) != null);
     }
 }
