@@ -43,6 +43,7 @@ import io.neurocache.edge.model.environment.EdgeContext;
 import io.neurocache.edge.model.environment.EdgeEnvironment;
 import io.neurocache.edge.model.environment.Worker;
 import io.neurocache.edge.model.exchange.ExchangeHandler;
+import io.neurocache.edge.model.exchange.RequestRecord;
 import io.neurocache.edge.model.exchange.SyntheticResponses;
 import io.neurocache.edge.model.insight.CacheRefresher;
 import io.neurocache.edge.model.insight.EdgeCounters;
@@ -73,6 +74,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
@@ -229,9 +231,12 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
                         inspections,
                         routes::get);
         gate = new RouteGate(responses, upstreams, cache::sender, environment);
+        // The history must see a stale hit before the observer does. Otherwise, the observer's
+        // thread could report it through addHits first, and it would also count as a fresh hit.
+        Consumer<RequestRecord> addToHistory = history::add;
         traffic =
                 new TrafficRecorder(
-                        observers.starts().andThen(history::add),
+                        addToHistory.andThen(observers.starts()),
                         observers.responses(),
                         counters.bytesToPeers);
         inspector = new CacheInspector(context, objects, fills, changes, history);

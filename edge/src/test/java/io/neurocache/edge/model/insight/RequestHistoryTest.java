@@ -1,17 +1,31 @@
 package io.neurocache.edge.model.insight;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
+import io.neurocache.edge.EdgeCore;
+import io.neurocache.edge.EdgeObservers;
 import io.neurocache.edge.http.Fields;
+import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.ResponseHead;
 import io.neurocache.edge.http.rules.Storability;
 import io.neurocache.edge.model.exchange.Outcome;
+import io.neurocache.edge.model.exchange.RequestRecord;
+import io.neurocache.edge.testing.EdgeRig;
+import io.neurocache.edge.testing.FakeOrigin;
+import io.neurocache.edge.testing.Unobserved;
+import io.neurocache.edge.testing.VirtualEdge;
+import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 class RequestHistoryTest {
     private static final String PAGE = "https://example.com/page";
@@ -55,6 +69,40 @@ class RequestHistoryTest {
         assertEquals(
                 List.of(Outcome.STALE, Outcome.STALE, Outcome.HIT, Outcome.HIT),
                 history.find(PAGE).outcomes());
+    }
+
+    @Test
+    void countsAStaleHitOnceIfItIsReportedImmediately(@TempDir Path folder) throws Exception {
+        var edge = new AtomicReference<EdgeCore>();
+        Consumer<RequestRecord> reportHit =
+                request -> {
+                    if (Outcome.HITS.contains(request.outcome())) {
+                        edge.get().addHits(request.key(), 1);
+                    }
+                };
+        var observers =
+                new EdgeObservers(
+                        Unobserved.CACHE, Unobserved.EVICTIONS, reportHit, Unobserved.RESPONSES);
+        String response =
+                FakeOrigin.lines(
+                        "HTTP/1.1 200 OK",
+                        "Cache-Control: max-age=5, stale-while-revalidate=60",
+                        "Content-Length: 1",
+                        "",
+                        "a");
+        try (FakeOrigin origin = FakeOrigin.inMemory(FakeOrigin.always(response));
+                VirtualEdge rig =
+                        VirtualEdge.startObserved(
+                                folder, EdgeRig.routes(origin.address()), observers)) {
+            edge.set(rig.edge());
+            rig.get("/cache/a");
+            rig.pass(Duration.ofSeconds(10));
+            rig.get("/cache/a");
+
+            var question = new RequestHead("GET", "http", "localhost", "/", Fields.EMPTY);
+            assertThat(rig.edge().explain("a", question).history().outcomes())
+                    .containsExactly(Outcome.MISS, Outcome.STALE);
+        }
     }
 
     @Test
