@@ -19,7 +19,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
+import java.util.Set;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -89,10 +89,13 @@ class CatalogSlowIT {
                 () -> expected + " expected, but found " + listing(cluster, query));
     }
 
+    private static Listing search(NeurodCluster cluster, String query) {
+        return assertDoesNotThrow(
+                () -> AdminJson.read(get(cluster, "/admin/objects?" + query), Listing.class));
+    }
+
     private static String listing(NeurodCluster cluster, String query) {
-        Listing listing =
-                assertDoesNotThrow(() ->
-                        AdminJson.read(get(cluster, "/admin/objects?" + query), Listing.class));
+        Listing listing = search(cluster, query);
         return listing.objects().stream()
                         .map(each -> each.key() + each.edges() + " ")
                         .collect(Collectors.joining())
@@ -148,14 +151,17 @@ class CatalogSlowIT {
         awaitListing(cluster, "prefix=g/", "g/0[2, 3] [1]");
         assertEquals(List.of(1), traffic(cluster, "").missingNodes());
         assertThat(get(cluster, "/admin/object?key=none")).endsWith("[1] did not reply.");
-        awaitEdges(cluster, "{h0=[1], h1=[2]}");
+        assertThat(holders(cluster.node(2).catalog()).get("h0")).contains(1);
         cluster.restart(0).awaitReady();
-        awaitEdges(cluster, "{h0=[], h1=[2]}");
+        awaitAccurateCatalog(cluster, "h0", "h1");
         // Another node restarts with its cache, and its catalog entries remain.
         cluster.node(1).kill();
         cluster.restart(1).awaitReady();
         put(cluster, 1, "h2");
-        awaitEdges(cluster, "{h0=[], h1=[2], h2=[2]}");
+        awaitAccurateCatalog(cluster, "h0", "h1", "h2");
+        Map<String, List<Integer>> listed = holders(cluster.node(2).catalog());
+        assertThat(listed.get("h1")).contains(2);
+        assertThat(listed.get("h2")).contains(2);
     }
 
     private static void put(NeurodCluster cluster, int node, String key) throws Exception {
@@ -163,22 +169,33 @@ class CatalogSlowIT {
         assertEquals(201, cluster.node(node).put("/cache/" + key, body).statusCode());
     }
 
-    private static void awaitEdges(NeurodCluster cluster, String edges) {
+    /**
+     * Waits until each upload has at least two copies, and the catalog lists exactly the nodes that
+     * hold them. Any node may replace a lost copy, including the node that lost it.
+     */
+    private static void awaitAccurateCatalog(NeurodCluster cluster, String... uploads) {
         cluster.await(
-                () -> edges(cluster).equals(edges),
-                () -> edges + " expected, but found " + edges(cluster));
+                () -> {
+                    Map<String, List<Integer>> stored =
+                            holders(search(cluster, "prefix=h").objects());
+                    return stored.keySet().equals(Set.of(uploads))
+                            && stored.values().stream().allMatch(nodes -> nodes.size() >= 2)
+                            && stored.equals(holders(cluster.node(2).catalog()));
+                },
+                () ->
+                        "the catalog lists %s, and the nodes hold %s"
+                                .formatted(
+                                        holders(cluster.node(2).catalog()),
+                                        listing(cluster, "prefix=h")));
     }
 
-    private static String edges(NeurodCluster cluster) {
-        Map<String, List<Integer>> edges = new TreeMap<>();
-        for (CachedObject entry : cluster.node(2).catalog()) {
-            // Any edge may have the second copy of an upload, so only the first one is compared.
-            int first = entry.key().equals("h0") ? 1 : 2;
-            if (entry.key().startsWith("h")) {
-                edges.put(
-                        entry.key(), entry.edges().stream().filter(edge -> edge == first).toList());
-            }
-        }
-        return edges.toString();
+    /** Returns the IDs of the nodes that hold each upload, in ascending order. */
+    private static Map<String, List<Integer>> holders(List<CachedObject> objects) {
+        return objects.stream()
+                .filter(object -> object.key().startsWith("h"))
+                .collect(
+                        Collectors.toMap(
+                                CachedObject::key,
+                                object -> object.edges().stream().sorted().toList()));
     }
 }
