@@ -108,7 +108,7 @@ class ClusterConfigSlowIT {
                     () -> "the finding stays");
             // Neither neuroctl nor the dashboard can roll back to the file that a node lacks.
             assertEquals(404, asked.get("/admin/config?version=0").statusCode());
-            apply(asked, "sites: {}\n", 4, 200);
+            apply(asked, "listen: []\nsites: {}\n", 4, 200);
         }
     }
 
