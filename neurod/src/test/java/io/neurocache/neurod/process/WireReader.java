@@ -75,11 +75,16 @@ final class WireReader implements AutoCloseable {
         return lastId;
     }
 
-    /** Reads the next event. */
+    /** Reads the next event, or fails if none arrives in time. */
     Event next() throws IOException {
+        return next(System.nanoTime());
+    }
+
+    private Event next(long startNanos) throws IOException {
         String type = "";
         long id = -1;
-        while (true) {
+        // The socket's timeout is not enough, because the node keeps an idle stream alive.
+        while (System.nanoTime() - startNanos < TestTimeouts.WAIT.toNanos()) {
             String line = lines.readLine();
             if (line == null) {
                 throw new IOException("the stream was closed");
@@ -93,13 +98,19 @@ final class WireReader implements AutoCloseable {
                 return new Event(type, id, line.substring("data: ".length()));
             }
         }
+        return fail(
+                "the expected event did not arrive on /wire"
+                        + query
+                        + " within "
+                        + TestTimeouts.WAIT);
     }
 
     /** Reads until an event matches. Returns all events up to this one. */
     List<Event> until(Predicate<Event> wanted) throws IOException {
         List<Event> read = new ArrayList<>();
+        long startNanos = System.nanoTime();
         while (read.size() < MAX_EVENTS) {
-            Event event = next();
+            Event event = next(startNanos);
             read.add(event);
             if (wanted.test(event)) {
                 return read;

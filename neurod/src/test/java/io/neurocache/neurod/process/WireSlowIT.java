@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
@@ -88,11 +89,14 @@ class WireSlowIT {
                 reader.next();
 
                 cluster.node(leader).kill();
-                reader.until(event -> isOther(event, leader + 1));
-
-                reader.until(event ->
-                        event.type().equals("node-down")
-                                && event.data().contains("\"id\":" + (leader + 1)));
+                // The election may end before or after the old leader is reported as down.
+                Predicate<Event> isDown =
+                        event ->
+                                event.type().equals("node-down")
+                                        && event.data().contains("\"id\":" + (leader + 1));
+                if (reader.until(event -> isOther(event, leader + 1)).stream().noneMatch(isDown)) {
+                    reader.until(isDown);
+                }
             }
             List<String> leaders = history(other, "?types=leader");
             assertTrue(
