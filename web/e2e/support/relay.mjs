@@ -61,7 +61,13 @@ export class Relay {
         reply.setEncoding("utf8").on("data", (chunk) => {
             const messages = (rest + chunk).split("\n\n");
             rest = messages.pop();
-            if (this.#isHolding || !this.#streams.has(response)) return;
+            if (!this.#streams.has(response)) return;
+            if (this.#isHolding) {
+                // Keep a stream alive once it has begun, or the page would give up on it during a
+                // slow test.
+                if (this.lastId > 0) response.write(": keep-alive\n\n");
+                return;
+            }
             for (const message of messages) {
                 const lines = message.split("\n").map((line) => line.split(/: (.*)/s, 2));
                 const { event, id, data } = Object.fromEntries(lines);
