@@ -57,14 +57,14 @@ final class Auditor {
     private static final Logger LOG = LoggerFactory.getLogger(Auditor.class);
 
     /**
-     * Only one in this many hits touches the site's budget, so that event loops rarely contend for
-     * it.
+     * The sampling interval for hits. Only one in this many hits updates the site's budget, so that
+     * event loops rarely contend for it.
      */
     private static final int HITS_PER_DRAW = 16;
 
     /**
-     * How much less likely a file is to be checked than a page. Files make up most hits, but are
-     * rarely personalized.
+     * The factor by which a static file is less likely to be checked than a page. Files make up
+     * most hits, but are rarely personalized.
      */
     private static final int FILE_ODDS = 8;
 
@@ -73,7 +73,7 @@ final class Auditor {
 
     /**
      * The minimum charge for a queued response. It keeps the queue short, because even a small
-     * compressed body can take long to compare.
+     * compressed body can be slow to compare.
      */
     private static final int CHECK_OVERHEAD_BYTES = 32 << 10;
 
@@ -91,8 +91,9 @@ final class Auditor {
     private final Map<String, CheckBudget> budgets = new ConcurrentHashMap<>();
 
     /**
-     * The budgets for excluded visitors. They are separate because such a visitor decides when a
-     * check starts, and could otherwise leave nothing for the site's other pages.
+     * The budgets for checking visitors who bypass the cache. They are separate because those
+     * visitors can trigger checks at will, and could otherwise exhaust the budget for the site's
+     * other pages.
      */
     private final Map<String, CheckBudget> exclusionBudgets = new ConcurrentHashMap<>();
 
@@ -190,8 +191,8 @@ final class Auditor {
     }
 
     /**
-     * Returns whether a request can be checked. A URL that differs from its cache key cannot,
-     * because many pages repeat their own URL.
+     * Returns whether a request can be checked. Requests whose URL differs from the cache key are
+     * skipped, because many pages contain their own URL and would look personalized.
      */
     private static boolean isComparable(Exchange exchange, CacheRequest request) {
         return CacheKey.isPage(request.key())
@@ -211,8 +212,8 @@ final class Auditor {
     }
 
     /**
-     * Resets the budgets, so that a debt from an observation does not delay the checks that follow
-     * it.
+     * Resets the budgets, so that an overdraft incurred while a site was observed does not delay
+     * later checks.
      */
     void routesReplaced() {
         budgets.clear();
@@ -318,8 +319,8 @@ final class Auditor {
         }
 
         /**
-         * Compares a response with the stored response, unless that has been replaced in the
-         * meantime.
+         * Compares a response with the stored response, unless the stored response has been
+         * replaced in the meantime.
          */
         void compareWithCache(RecordedResponse own, int checksum) {
             try (ObjectRef object = stored.acquire(request)) {

@@ -7,10 +7,10 @@ import java.util.Queue;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Limits the extra requests that checks send to one site's origins. The balance is measured in
- * hits. A routine check has to be earned in advance, so a site with little traffic gets no extra
- * requests. Investigating a difference may overdraw the balance, which postpones the next routine
- * check.
+ * Limits the extra requests that the {@link Auditor} sends to one site's origins to check cached
+ * responses. Each cache hit adds one credit to a balance. A routine check starts only once enough
+ * credit has accumulated, so a site with little traffic gets no extra requests. Investigating a
+ * difference may overdraw the balance, which postpones the next routine check.
  *
  * <p>This class is thread-safe.
  */
@@ -19,7 +19,7 @@ final class CheckBudget {
     private static final long HITS_PER_REQUEST = 100;
     private static final long MAX_BALANCE = 2 * HITS_PER_CHECK;
 
-    /** The credit for a forwarded request. Four of them pay for one extra request. */
+    /** The credit for a forwarded request. Four forwarded requests pay for one extra request. */
     private static final long HITS_PER_FORWARDED = HITS_PER_REQUEST / 4;
 
     private static final long OVERDRAFT_REQUESTS = 100;
@@ -68,8 +68,8 @@ final class CheckBudget {
     }
 
     /**
-     * Returns whether a response that bypassed the cache may be compared. This needs no request,
-     * but it takes CPU time.
+     * Returns whether a response that bypassed the cache may be compared. Comparisons are
+     * rate-limited because they take CPU time even if they need no extra request.
      */
     synchronized boolean tryCompare(long nowNanos) {
         return comparisons.tryTake(nowNanos);

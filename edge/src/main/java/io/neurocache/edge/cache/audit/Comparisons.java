@@ -24,8 +24,8 @@ import org.slf4j.LoggerFactory;
  * Determines why a cached response differs from the response that the origin sent to a visitor.
  *
  * <p>Two responses alone cannot reveal the reason, so this class requests the page as an anonymous
- * client, twice and more than a second apart. The result is a {@link Baseline}, which knows the
- * page's volatile parts. Ignoring those parts, the page is:
+ * client, twice and more than a second apart. The result is a {@link Baseline}, which identifies
+ * the page's volatile parts. Ignoring those parts, the page is:
  *
  * <ul>
  *   <li><i>personalized</i> if the visitor's response deviates from the baseline in a way that the
@@ -67,7 +67,7 @@ public final class Comparisons {
     private static final int SAMPLES_WITH_REPETITIONS = 4;
     private static final int SAMPLES_WITHOUT_REPETITIONS = 8;
 
-    /** The memory limit for the idle pages, and separately for the waiting comparisons. */
+    /** The memory limit, which applies separately to idle pages and to waiting comparisons. */
     private static final int MAX_BYTES = 8 << 20;
 
     /** The estimated size of a page or a comparison without its words. */
@@ -112,8 +112,8 @@ public final class Comparisons {
         boolean isRepeatable();
 
         /**
-         * Sends the visitor's request again. The callback runs later, and receives nothing if the
-         * request failed or was over budget.
+         * Sends the visitor's request again. The callback runs later, and receives an empty result
+         * if the request failed or was over budget.
          */
         void repeat(Consumer<Optional<RecordedResponse>> callback);
 
@@ -197,8 +197,8 @@ public final class Comparisons {
     }
 
     /**
-     * The knowledge about one variant of a page. Its comparisons run one at a time, so that they
-     * can share the samples.
+     * The comparison state for one variant of a page. Its comparisons run one at a time, so that
+     * they can share the samples.
      */
     private final class Page {
         private final String variant;
@@ -353,9 +353,9 @@ public final class Comparisons {
         }
 
         /**
-         * Returns the personal deviations of a visitor who bypassed the cache. Only a guest's
-         * response can excuse a member's deviations, because all members may get the same
-         * restricted content.
+         * Returns the personal deviations of a visitor who bypassed the cache. A signed-in
+         * visitor's deviations are ignored only if an anonymous visitor's response has them too,
+         * because all signed-in visitors may get the same restricted content.
          */
         private Baseline.Deviations personalWithoutCopy(
                 Baseline known, Case current, Baseline.Deviations own) {
