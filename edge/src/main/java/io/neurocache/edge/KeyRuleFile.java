@@ -36,7 +36,11 @@ final class KeyRuleFile {
     private static final String ADVICE =
             "if you restore a site's earlier cache key settings, purge that site";
 
-    private static final int MAX_FORMER_PORTS = 4;
+    /**
+     * The number of other ports to keep when new ports are recorded. They include the ports that
+     * peers are still using. The number is limited because each port adds a name to most purges.
+     */
+    private static final int MAX_OTHER_PORTS = 32;
 
     /**
      * The prefix of the line that lists the ports. It cannot be confused with a rule, because rule
@@ -143,11 +147,20 @@ final class KeyRuleFile {
      */
     void rememberPorts(List<Integer> current, Executor writer) {
         if (!ports.get().containsAll(current)) {
-            ports.updateAndGet(former ->
-                    Stream.concat(current.stream(), former.stream())
-                            .distinct()
-                            .limit(current.size() + MAX_FORMER_PORTS)
-                            .toList());
+            List<Integer> before =
+                    ports.getAndUpdate(former ->
+                            Stream.concat(current.stream(), former.stream())
+                                    .distinct()
+                                    .limit(current.size() + MAX_OTHER_PORTS)
+                                    .toList());
+            List<Integer> dropped =
+                    before.stream().filter(port -> !ports.get().contains(port)).toList();
+            if (!dropped.isEmpty()) {
+                LOG.warn(
+                        "dropped the ports {} from the history; if a site still uses one of them,"
+                                + " include it in the URLs that you purge",
+                        dropped);
+            }
             writer.execute(this::write);
         }
     }

@@ -1,5 +1,6 @@
 package io.neurocache.edge;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
@@ -38,6 +39,17 @@ class KeyRuleFileTest {
         Purge purge = new KeyRuleFile(folder.resolve("keys")).asStored(Purges.key(name));
 
         assertEquals(stored, String.join(" ", purge.names()));
+    }
+
+    @Test
+    void aNewListenerDoesNotDisplaceThePortsOfPeers(@TempDir Path folder) {
+        KeyRuleFile rules = new KeyRuleFile(folder.resolve("keys"));
+        for (int port = 8001; port <= 8008; port++) {
+            rules.addPort(port, Runnable::run);
+        }
+        rules.rememberPorts(List.of(9000));
+
+        assertThat(rules.asStored(Purges.key("//a/p")).names()).contains("//a:8001/p");
     }
 
     /** The log takes names that no parser has seen, and a node that cannot apply one stops. */
