@@ -99,13 +99,41 @@ final class Causes {
             return report(request.url()).map(report -> cause(request, report)).orElse("");
         }
         String url = request.url() + "?" + request.query();
-        if (request.source() != Outcome.MISS || TrackingParameters.in(url).isEmpty()) {
+        if (TrackingParameters.in(url).isEmpty()
+                || (request.source() != Outcome.MISS && !mayAwaitAddressCheck(request))) {
             return "";
         }
         // Examine the cache key instead of the URL, because the key omits parameters that are
         // already ignored.
         Set<String> names = TrackingParameters.in(report(url).map(UrlReport::key).orElse(""));
         return names.isEmpty() ? "" : QUERY + String.join("&", names);
+    }
+
+    /**
+     * Returns whether a response was probably passed through only because its URL had not had an
+     * address check yet. The sample's query is redacted, so this method examines the same page
+     * without the query.
+     */
+    private boolean mayAwaitAddressCheck(SampledRequest request) {
+        if (request.source() != Outcome.PASS
+                || request.status() != 200
+                || request.hasCookies()
+                || request.isCacheOff()) {
+            return false;
+        }
+        return report(request.url()).filter(Causes::isCacheableAfterAddressCheck).isPresent();
+    }
+
+    private static boolean isCacheableAfterAddressCheck(UrlReport page) {
+        Route route = page.route();
+        OriginResponse response = page.history().response();
+        Storability.Reason obstacle =
+                response == null || page.copy() != null ? null : response.reason();
+        return route != null
+                && route.storePolicy().checksAddresses()
+                && (obstacle == null
+                        || obstacle == Storability.Reason.ADDRESS
+                        || obstacle == Storability.Reason.CREDENTIAL);
     }
 
     /**

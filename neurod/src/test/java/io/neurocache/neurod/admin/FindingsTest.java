@@ -195,6 +195,22 @@ class FindingsTest {
     }
 
     @Test
+    void reportsTrackingParametersOnARecognizedSite() throws Exception {
+        fields = _ -> "Content-Type: text/html";
+        start();
+        var origins = OriginsFile.read(folder.resolve("origins.yaml"));
+        var known =
+                Recognitions.NONE.with(
+                        origins.recognizableSites().getFirst(), Optional.of(Preset.WORDPRESS));
+        routes = origins.with(known).routes();
+        rig.edge().activate(routes);
+
+        repeat(30, VISITOR, "/?fbclid=0817bb31bb13cfc#");
+
+        assertThat(commands(only())).containsExactly("ignore-query+=fbclid");
+    }
+
+    @Test
     void keepsAStricterLimitForAnUnexplainableHost() throws Exception {
         start("routes: [{ path: /login, rate-limit: 300/24h }]");
         text = text.replace("shop.example", "'*.shop.example'");
