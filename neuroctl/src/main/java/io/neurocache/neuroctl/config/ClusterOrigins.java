@@ -60,7 +60,8 @@ record ClusterOrigins(EdgeClient edge, Io io) {
         EdgeClient.Response response = edge.post("/admin/reload", "").require(200, 400);
         if (response.status() != 200) {
             throw CommandException.failed(
-                    message + ", but is not fully active", response.text().strip());
+                    message + ", but the node could not apply the whole file",
+                    response.text().strip());
         }
         io.info(message);
     }
