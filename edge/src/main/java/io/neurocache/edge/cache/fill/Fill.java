@@ -54,6 +54,7 @@ import io.neurocache.edge.model.environment.SteadyClock;
 import io.neurocache.edge.model.exchange.Outcome;
 import io.neurocache.edge.model.insight.EdgeCounters;
 import io.neurocache.edge.store.BodyWriter;
+import io.neurocache.edge.store.ObjectRef;
 import io.neurocache.edge.store.PurgeGuard;
 import io.neurocache.edge.store.ResponseStore;
 import io.neurocache.edge.store.StoredHead.Provenance;
@@ -899,7 +900,7 @@ final class Fill implements OriginListener {
             } else if (state instanceof Flushing flushing
                     && flushing.isComplete()
                     && writer.isDone()) {
-                response.committed(sourceOf(flushing.call()).peer(), number);
+                response.committed(sourceOf(flushing.call()).peer(), number, this::published);
                 if (validation != null) {
                     validation.refetch().received(writer.slabWriter().checksum());
                 }
@@ -911,6 +912,13 @@ final class Fill implements OriginListener {
             if (!shouldContinue) {
                 close(Fill::deliverNothing);
             }
+        }
+    }
+
+    /** Checks the size of a response to the stranger, unless a {@link GuestCheck} will do so. */
+    private void published(ObjectRef stored) {
+        if (asksAsStranger && !isGuestCheck && recorded == null && call().peerInfo() == null) {
+            guestChecks.discardIfResized(request, stored);
         }
     }
 

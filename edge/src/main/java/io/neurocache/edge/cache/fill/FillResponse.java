@@ -18,6 +18,7 @@ import io.neurocache.edge.store.StoredHead;
 import io.neurocache.edge.store.Variants;
 import io.neurocache.slab.WriteResult;
 import java.util.Objects;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -223,9 +224,9 @@ final class FillResponse {
      * @param peer the ID of the edge that sent the response, or {@link
      *     CacheObserver.FillInfo#ORIGIN}
      * @param number the fill's sequence number
+     * @param onPublished borrows the stored response if it was published
      */
-    void committed(int peer, long number) {
-
+    void committed(int peer, long number, Consumer<ObjectRef> onPublished) {
         if (!isAdmitted) {
             notStored(Storability.Reason.NOT_ADMITTED);
         } else if (isPublished) {
@@ -234,8 +235,8 @@ final class FillResponse {
                 fillStore.published(object, number);
                 var how = new CacheObserver.FillInfo(object.bodyLength(), peer, fetchNanos / 1_000);
                 reports.stored(placement.cacheKey(), object, how);
+                onPublished.accept(object);
             }
-
         } else if (purgeGuard.isCurrent()) {
             notStored(Storability.Reason.NO_ROOM);
         } else {

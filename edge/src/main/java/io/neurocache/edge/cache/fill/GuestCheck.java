@@ -363,6 +363,7 @@ final class GuestCheck {
     /**
      * Ends an address check. If the stranger got a clearly different page, such as a "coming soon"
      * notice, that page is discarded so that it does not hide the real page from permitted clients.
+     * If the length of the client's page is unknown, the length from an earlier check is used.
      */
     private void compareLengths(@Nullable ObjectRef stored, Fingerprint own) {
         long length = Math.max(own.length(), announcedLength);
@@ -372,8 +373,8 @@ final class GuestCheck {
             checks.unmarkOpenToStrangers(guest);
             checks.pause(member, lifetime);
             stored.discard();
-        } else if (stored != null) {
-            checks.markOpenToStrangers(guest);
+        } else if (stored != null && (length >= 0 || !checks.discardIfResized(guest, stored))) {
+            checks.markOpenToStrangers(guest, stored.contentLength());
             isAdmitted = true;
         }
         finish();

@@ -12,12 +12,14 @@ import io.neurocache.edge.http.rules.Storability;
 import io.neurocache.edge.http.rules.StorePolicy;
 import io.neurocache.edge.http.rules.VaryKey;
 import io.neurocache.edge.model.environment.EdgeContext;
+import io.neurocache.edge.store.ObjectRef;
 import io.neurocache.edge.store.ResponseStore;
 import io.neurocache.edge.store.Variants;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,6 +39,9 @@ final class GuestChecks {
     /** How long a visit or a successful address check is remembered. */
     private static final long REMEMBERED_NANOS = Duration.ofDays(1).toNanos();
 
+    /** The factor by which page lengths grow from one size class to the next. */
+    private static final double SIZE_CLASS_RATIO = 1.25;
+
     private final EdgeContext context;
     private final ResponseStore store;
     private final Variants variants;
@@ -55,6 +60,13 @@ final class GuestChecks {
 
     /** The pages and variants that have passed an address check. */
     private final UncacheableKeys openToStrangers = new UncacheableKeys();
+
+    /**
+     * The sizes with which pages have passed an address check. Each page has one entry under its
+     * own name and one for each size class. The entries outlive those in {@link #openToStrangers},
+     * so that they are still available for the next check.
+     */
+    private final UncacheableKeys checkedSizes = new UncacheableKeys();
 
     /** The URLs with a query that have been requested before. */
     private final UncacheableKeys visited = new UncacheableKeys();
@@ -193,9 +205,41 @@ final class GuestChecks {
                 variantName(request, variants.vary(request.key())), context.clock().nanoTime());
     }
 
-    void markOpenToStrangers(FillRequest request) {
+    /** Records that a page with the given length in bytes has passed an address check. */
+    void markOpenToStrangers(FillRequest request, long length) {
         long expiryNanos = context.clock().nanoTime() + REMEMBERED_NANOS;
         variantNames(request).forEach(name -> openToStrangers.addUntil(name, expiryNanos));
+        String page = name(request.key(), request.routeIdentity());
+        checkedSizes.addUntil(page, expiryNanos + REMEMBERED_NANOS);
+        checkedSizes.addUntil(page + '\n' + sizeClass(length), expiryNanos + REMEMBERED_NANOS);
+    }
+
+    /**
+     * Discards a response to the stranger if it is much shorter or longer than the page that passed
+     * the address check. The origin may have started sending the stranger a block page with status
+     * 200, so the next visit checks the page again.
+     *
+     * @param stored the response. The caller retains ownership of its reference.
+     * @return whether the response was discarded
+     */
+    boolean discardIfResized(FillRequest request, ObjectRef stored) {
+        long now = context.clock().nanoTime();
+        String page = name(request.key(), request.routeIdentity());
+        int size = sizeClass(stored.contentLength());
+        boolean isResized =
+                checkedSizes.contains(page, now)
+                        && IntStream.rangeClosed(size - 1, size + 1)
+                                .noneMatch(similar ->
+                                        checkedSizes.contains(page + '\n' + similar, now));
+        if (isResized) {
+            unmarkOpenToStrangers(request);
+            stored.discard();
+        }
+        return isResized;
+    }
+
+    private static int sizeClass(long length) {
+        return (int) (Math.log1p((double) length) / Math.log(SIZE_CLASS_RATIO));
     }
 
     void unmarkOpenToStrangers(FillRequest request) {

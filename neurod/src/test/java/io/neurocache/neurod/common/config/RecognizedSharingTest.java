@@ -181,6 +181,33 @@ class RecognizedSharingTest {
     }
 
     @Test
+    void aBlockPageForTheStrangerDoesNotReplaceACheckedPage() throws Exception {
+        get(OFFICE, "/a");
+        edge.pass(Duration.ofSeconds(1));
+        refusal = 200;
+        purgeDefaultSite();
+        get(OFFICE, "/a");
+        edge.edge().refresher().refresh("http://127.0.0.1:" + edge.port() + "/a", 0, _ -> {});
+        for (int i = 0; i < 3; i++) {
+            edge.pass(Duration.ofSeconds(70));
+            assertThat(get(OFFICE, "/a").body()).isEqualTo(PAGE);
+        }
+        // Let the last check finish.
+        edge.pass(Duration.ofSeconds(1));
+    }
+
+    @Test
+    void aPageWhoseLengthHasChangedIsCachedAfterAnotherCheck() throws Exception {
+        get(OUTSIDER, "/a");
+        edge.pass(Duration.ofSeconds(1));
+        refusal = 200;
+        purgeDefaultSite();
+        get(OUTSIDER, "/a");
+        get(OUTSIDER, "/a");
+        assertThat(isHit(get(OUTSIDER, "/a"))).isTrue();
+    }
+
+    @Test
     void aVisitorKeepsTheRealAddressWhileARestrictedPageIsCheckedAgain() throws Exception {
         refusal = 200;
         for (int i = 0; i < 2; i++) {
