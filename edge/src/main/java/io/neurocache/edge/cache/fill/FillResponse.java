@@ -232,10 +232,12 @@ final class FillResponse {
         } else if (isPublished) {
             hints.markCacheable(placement.cacheKey());
             try (ObjectRef object = Objects.requireNonNull(writer.share(head))) {
+                // The callback may discard the object, which has no effect once the compressor has
+                // replaced it.
+                onPublished.accept(object);
                 fillStore.published(object, number);
                 var how = new CacheObserver.FillInfo(object.bodyLength(), peer, fetchNanos / 1_000);
                 reports.stored(placement.cacheKey(), object, how);
-                onPublished.accept(object);
             }
         } else if (purgeGuard.isCurrent()) {
             notStored(Storability.Reason.NO_ROOM);

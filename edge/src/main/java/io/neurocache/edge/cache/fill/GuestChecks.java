@@ -223,19 +223,26 @@ final class GuestChecks {
      * @return whether the response was discarded
      */
     boolean discardIfResized(FillRequest request, ObjectRef stored) {
+        if (!mayBeResized(request, stored.contentLength())) {
+            return false;
+        }
+        unmarkOpenToStrangers(request);
+        stored.discard();
+        return true;
+    }
+
+    /**
+     * Returns whether a page has passed an address check, but is not known to have passed it with
+     * about the given length in bytes. A page that is still open to strangers therefore needs
+     * another check if its size has been forgotten.
+     */
+    boolean mayBeResized(FillRequest request, long length) {
         long now = context.clock().nanoTime();
         String page = name(request.key(), request.routeIdentity());
-        int size = sizeClass(stored.contentLength());
-        boolean isResized =
-                checkedSizes.contains(page, now)
-                        && IntStream.rangeClosed(size - 1, size + 1)
-                                .noneMatch(similar ->
-                                        checkedSizes.contains(page + '\n' + similar, now));
-        if (isResized) {
-            unmarkOpenToStrangers(request);
-            stored.discard();
-        }
-        return isResized;
+        int size = sizeClass(length);
+        return (checkedSizes.contains(page, now) || isOpenToStrangers(request))
+                && IntStream.rangeClosed(size - 1, size + 1)
+                        .noneMatch(similar -> checkedSizes.contains(page + '\n' + similar, now));
     }
 
     private static int sizeClass(long length) {
