@@ -144,11 +144,11 @@ start_neurod() {
 
 # Starts all nodes before waiting for any of them, because a single node cannot elect a leader.
 start_cluster() {
-  local node
+  local node output
   for node in $nodes; do launch_neurod "$node"; done
   for node in $nodes; do wait_for_lease "$node"; done
   # Use the shared configuration, because the dashboard cannot change a file that is passed with --origins.
-  neuroctl config apply "$state/origins.yaml" >/dev/null || die "cannot apply $state/origins.yaml"
+  output=$(neuroctl config apply "$state/origins.yaml" 2>&1) || die "cannot apply $state/origins.yaml: $output"
 }
 
 # ---- requests and checks
