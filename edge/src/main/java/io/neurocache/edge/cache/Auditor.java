@@ -333,7 +333,7 @@ final class Auditor {
                     // visitor's response lists more headers.
                     anonymous = request.ofEdge(object.head().fields());
                     isOfCachedResponse = true;
-                    comparisons.compare(this, own, RecordedResponse.of(object));
+                    comparisons.compare(this, own, HeapCopy.of(object));
                 }
             } catch (IOException e) {
                 LOG.debug(

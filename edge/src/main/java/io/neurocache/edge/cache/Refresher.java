@@ -6,7 +6,6 @@ import io.neurocache.edge.cache.fill.ActiveFills;
 import io.neurocache.edge.cache.fill.ChangeTracker;
 import io.neurocache.edge.cache.fill.FillRequest;
 import io.neurocache.edge.cache.fill.StaleResponse;
-import io.neurocache.edge.cache.upstream.RecordedResponse;
 import io.neurocache.edge.cache.upstream.UpstreamSelector;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.RequestHead;
@@ -253,8 +252,7 @@ public final class Refresher implements CacheRefresher {
     private static String decode(ObjectRef playlist) {
         try {
             return new String(
-                    RecordedResponse.of(playlist).decode(MAX_PLAYLIST_BYTES),
-                    StandardCharsets.UTF_8);
+                    HeapCopy.of(playlist).decode(MAX_PLAYLIST_BYTES), StandardCharsets.UTF_8);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

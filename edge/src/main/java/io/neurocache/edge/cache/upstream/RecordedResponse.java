@@ -5,9 +5,7 @@ import com.aayushatharva.brotli4j.decoder.BrotliInputStream;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.neurocache.edge.http.ResponseHead;
-import io.neurocache.edge.store.ObjectRef;
 import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.Arrays;
@@ -28,18 +26,6 @@ public final class RecordedResponse {
     public RecordedResponse(ResponseHead head, byte[] body) {
         this.head = head;
         this.body = body;
-    }
-
-    /**
-     * Copies a stored response, which must not be sliced or larger than {@link #MAX_BYTES}. This
-     * method may block on disk I/O.
-     *
-     * @throws IOException if the body cannot be read
-     */
-    public static RecordedResponse of(ObjectRef stored) throws IOException {
-        var body = new ByteArrayOutputStream((int) stored.bodyLength());
-        stored.copyBody(body::write);
-        return new RecordedResponse(stored.head().response(), body.toByteArray());
     }
 
     public ResponseHead head() {

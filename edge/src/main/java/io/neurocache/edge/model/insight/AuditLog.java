@@ -27,6 +27,9 @@ public final class AuditLog {
 
     private final Map<String, SiteLog> sites = new ConcurrentHashMap<>();
 
+    /** Creates an empty log. */
+    public AuditLog() {}
+
     /**
      * How a cached response compares with the response that the origin has for the same visitor.
      */
