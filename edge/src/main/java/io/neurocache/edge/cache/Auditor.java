@@ -46,10 +46,11 @@ import org.slf4j.LoggerFactory;
  * Checks cached responses against the origin and acts on the results.
  *
  * <p>A check needs the origin's response to a visitor's unmodified request. For a small share of
- * hits, the auditor sends that request in the background. For requests that go to the origin
- * anyway, {@link Observer} supplies the response. In both cases, {@link Comparisons} classifies the
- * difference, {@link AuditLog} counts it, and {@link PersonalizedPages} decides whether the page
- * may still be shared.
+ * hits, the auditor sends that request in the background. A request with credentials is forwarded
+ * instead, because its response may contain something that is sent only once, such as a renewed
+ * login cookie. For all forwarded requests, {@link Observer} supplies the response. In both cases,
+ * {@link Comparisons} classifies the difference, {@link AuditLog} counts it, and {@link
+ * PersonalizedPages} decides whether the page may still be shared.
  *
  * <p>This class is thread-safe. Responses are compared on a background worker.
  */
@@ -67,6 +68,15 @@ final class Auditor {
      * most hits, but are rarely personalized.
      */
     private static final int FILE_ODDS = 8;
+
+    /**
+     * The user agent for anonymous samples. It resembles a browser's, because the samples define
+     * the ordinary version of a page. If they got a version for bots, one client that poses as a
+     * bot could make every other visitor's page look personalized.
+     */
+    private static final String USER_AGENT =
+            "Mozilla/5.0 (Windows NT 10.0; Win64; x64) AppleWebKit/537.36 (KHTML, like Gecko)"
+                    + " Chrome/140.0.0.0 Safari/537.36 NeuroCache";
 
     private static final int MAX_KEY_CHARS = 700;
     private static final int MAX_QUEUED_BYTES = 8 << 20;
@@ -134,30 +144,65 @@ final class Auditor {
     /**
      * Reports a hit on a fresh response, and occasionally starts a check. The reference is only
      * borrowed.
+     *
+     * @return true if the caller must pass the request to {@link Observer#diverted} instead of
+     *     serving it
      */
-    void hit(Exchange exchange, CacheRequest request, ObjectRef object) {
+    boolean divertsHit(Exchange exchange, CacheRequest request, ObjectRef object) {
         Route route = request.route();
         if (route == null || request.peer() != null || !context.observer().allowsChecks()) {
-            return;
+            return false;
         }
         boolean isFollowUp =
                 pages.contains(request.key())
                         && maySample(exchange, request, route, object)
                         && pages.takeFollowUp(request.key(), witness(exchange));
-        if (isFollowUp || isRoutineCheck(exchange, request, route, object)) {
-            var check =
-                    new PendingCheck(
-                            exchange,
-                            request,
-                            route,
-                            budgetOf(route, budgets),
-                            object.head().fields(),
-                            context.clock().nanoTime(),
-                            /* isRepeatable= */ true);
-            int checksum = object.checksum();
-            check.repeat(
-                    response -> response.ifPresent(own -> check.compareWithCache(own, checksum)));
+        if (!isFollowUp && !isRoutineCheck(exchange, request, route, object)) {
+            return false;
         }
+        if (sendsCredentials(exchange, request, route)) {
+            boolean isPaid = budgetOf(route, budgets).tryPay(route);
+            if (isPaid) {
+                charge(route, object.bodyLength());
+            }
+            return isPaid;
+        }
+        var check =
+                new PendingCheck(
+                        exchange,
+                        request,
+                        route,
+                        budgetOf(route, budgets),
+                        object.head().fields(),
+                        context.clock().nanoTime(),
+                        /* isRepeatable= */ true);
+        int checksum = object.checksum();
+        check.repeat(response -> response.ifPresent(own -> check.compareWithCache(own, checksum)));
+        return false;
+    }
+
+    /** Returns whether any of the visitor's credentials reach the origin if a hit is checked. */
+    private static boolean sendsCredentials(Exchange exchange, CacheRequest request, Route route) {
+        Fields sent =
+                route.requestFields().without(request.unshared(exchange.request()).head().fields());
+        return Credentials.find(Credentials.withoutHarmlessCookies(sent)) != null;
+    }
+
+    /** Returns whether the origin might respond to a request with less than the whole body. */
+    private static boolean isConditionalOrPartial(Fields request) {
+        return request.contains("If-None-Match")
+                || request.contains("If-Modified-Since")
+                || request.contains("Range");
+    }
+
+    private void charge(Route route, long bodyBytes) {
+        context.counters().checkRequests.increment();
+        context.observer().checked(route, bodyBytes);
+    }
+
+    /** Returns the anonymous request for the variant that the given response belongs to. */
+    private static CacheRequest anonymize(CacheRequest request, Fields response) {
+        return request.ofEdge(response, Fields.of("User-Agent", USER_AGENT, "Accept", "*/*"));
     }
 
     private boolean isRoutineCheck(
@@ -183,6 +228,9 @@ final class Auditor {
                 && isComparable(object)
                 && isComparable(exchange, request)
                 && !request.isOnlyIfCached()
+                && !(isConditionalOrPartial(request.head().fields())
+                        && sendsCredentials(exchange, request, route))
+                && !upstreams.origins().isFailing(request.group())
                 && !upstreams.origins().isLimited(request.group());
     }
 
@@ -238,7 +286,9 @@ final class Auditor {
         Route route = Objects.requireNonNull(request.route());
         boolean isExcluded = cachedChecksum.isEmpty();
         CheckBudget budget = budgetOf(route, isExcluded ? exclusionBudgets : budgets);
-        budget.earnForwarded();
+        if (isExcluded || route.isObserved()) {
+            budget.earnForwarded();
+        }
         int bytes =
                 CHECK_OVERHEAD_BYTES + own.length() + (int) exchange.request().fields().sizeBytes();
         if (!isComparable(exchange, request)
@@ -315,7 +365,8 @@ final class Auditor {
                                                     && !line.isNamed("Host")));
             this.requestedNanos = requestedNanos;
             this.isRepeatable = isRepeatable;
-            this.anonymous = request.ofEdge(route.storePolicy().keyFields().addToVary(response));
+            this.anonymous =
+                    anonymize(request, route.storePolicy().keyFields().addToVary(response));
         }
 
         /**
@@ -331,7 +382,7 @@ final class Auditor {
                                 != ActivePurges.Verdict.PURGED) {
                     // The stored Vary header decides who shares this response, even if the
                     // visitor's response lists more headers.
-                    anonymous = request.ofEdge(object.head().fields());
+                    anonymous = anonymize(request, object.head().fields());
                     isOfCachedResponse = true;
                     comparisons.compare(this, own, HeapCopy.of(object));
                 }
@@ -431,8 +482,7 @@ final class Auditor {
             var extra =
                     new CheckRequest((response, bytes) -> {
                         budget.ended();
-                        context.counters().checkRequests.increment();
-                        context.observer().checked(route, bytes);
+                        charge(route, bytes);
                         worker.execute(() -> callback.accept(response));
                     });
             Runnable start =

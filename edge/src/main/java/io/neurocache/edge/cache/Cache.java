@@ -295,14 +295,12 @@ public final class Cache {
     }
 
     private void serveClient(Exchange exchange, CacheRequest request) {
-        boolean isObserved = request.isObserved();
-        boolean isExcluded = !isObserved && auditor.excludes(exchange, request);
-        if ((isObserved || isExcluded) && request.isOnlyIfCached()) {
-            errors.onlyIfCached(exchange);
-        } else if (isExcluded) {
-            observer.excluded(exchange, request);
-        } else {
+        if (request.isObserved() || !auditor.excludes(exchange, request)) {
             lookup.start(exchange, request, Attempt.FIRST);
+        } else if (request.isOnlyIfCached()) {
+            errors.onlyIfCached(exchange);
+        } else {
+            observer.excluded(exchange, request);
         }
     }
 

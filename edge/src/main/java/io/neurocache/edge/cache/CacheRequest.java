@@ -260,7 +260,12 @@ public record CacheRequest(
      * response. The remaining headers are replaced by the edge's defaults.
      */
     CacheRequest ofEdge(Fields response) {
-        Fields.Builder own = OF_PREFETCH.toBuilder().remove("Sec-Purpose");
+        return ofEdge(response, OF_PREFETCH.without(line -> line.isNamed("Sec-Purpose")));
+    }
+
+    /** Works like {@link #ofEdge(Fields)}, but with the given default headers. */
+    CacheRequest ofEdge(Fields response, Fields defaults) {
+        Fields.Builder own = defaults.toBuilder();
         for (String name : Tokens.list(response, "Vary")) {
             own.remove(name).addAll(head.fields().without(line -> !line.isNamed(name)));
         }

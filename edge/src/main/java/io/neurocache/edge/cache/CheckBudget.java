@@ -79,9 +79,7 @@ final class CheckBudget {
         return balance.get() >= HITS_PER_CHECK && nowNanos - nextCheckNanos >= 0;
     }
 
-    /**
-     * Pays for a routine check if one is due. The check's request is paid for by {@link #trySend}.
-     */
+    /** Pays for a routine check if one is due. The check's request is paid for separately. */
     synchronized boolean tryStartCheck(long nowNanos) {
         if (!isCheckDue(nowNanos)) {
             return false;
@@ -99,13 +97,23 @@ final class CheckBudget {
      * @param send schedules the request, which must eventually call {@link #ended}
      */
     synchronized boolean trySend(Route route, Runnable send) {
+        if (!tryPay(route)) {
+            return false;
+        }
+        waiting.add(send);
+        startNext();
+        return true;
+    }
+
+    /**
+     * Pays for a request that the caller sends itself, or returns false if the budget is exhausted.
+     */
+    synchronized boolean tryPay(Route route) {
         long overdraft = route.isObserved() ? OBSERVED_OVERDRAFT_REQUESTS : OVERDRAFT_REQUESTS;
         if (balance.get() <= -overdraft * HITS_PER_REQUEST || waiting.size() >= overdraft) {
             return false;
         }
         balance.addAndGet(-HITS_PER_REQUEST);
-        waiting.add(send);
-        startNext();
         return true;
     }
 

@@ -4,15 +4,16 @@ import io.neurocache.edge.cache.fill.PrivateKeys;
 import io.neurocache.edge.cache.upstream.ClientRequest;
 import io.neurocache.edge.cache.upstream.UpstreamSelector;
 import io.neurocache.edge.client.Caller;
+import io.neurocache.edge.client.OriginCall;
 import io.neurocache.edge.client.OriginListener;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.UpstreamFields;
 import io.neurocache.edge.http.rules.CacheStatus;
 import io.neurocache.edge.http.rules.Storability;
-import io.neurocache.edge.model.config.OriginGroup;
 import io.neurocache.edge.model.config.Routes;
 import io.neurocache.edge.model.environment.EdgeContext;
 import io.neurocache.edge.model.exchange.Exchange;
+import io.neurocache.edge.model.exchange.MissReason;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -77,19 +78,56 @@ final class Forwarder {
         PassThrough relay =
                 create(exchange, request, reason, notStored, context.clock().nanoTime());
 
-        OriginGroup group = request.group();
+        relay.start(length -> send(exchange, request, head, length, watcher.apply(relay)));
+    }
 
-        Object client = exchange.visitor().client();
+    /**
+     * Forwards a request as a {@link CheckedHit}.
+     *
+     * @param head the request to send, based on {@link #toOrigin}
+     * @param watcher wraps the listener that passes the response to the client
+     * @param fallback serves the request if the origin fails or is slow to respond
+     */
+    void forwardHit(
+            Exchange exchange,
+            CacheRequest request,
+            RequestHead head,
+            UnaryOperator<OriginListener> watcher,
+            Runnable fallback) {
+        PassThrough relay =
+                create(
+                        exchange,
+                        request,
+                        CacheStatus.Reason.BYPASS,
+                        Storability.Reason.CHECKED,
+                        context.clock().nanoTime());
+        var hit =
+                new CheckedHit(
+                        watcher.apply(relay),
+                        call -> {
+                            context.counters().passed.increment();
+                            exchange.missed(MissReason.UNCACHEABLE);
+                            relay.startBodyless(call, call::cancel);
+                        },
+                        fallback);
+        hit.await(exchange, send(exchange, request, head, 0, hit));
+    }
+
+    private OriginCall send(
+            Exchange exchange,
+            CacheRequest request,
+            RequestHead head,
+            long bodyLength,
+            OriginListener listener) {
         Caller caller =
                 Caller.of(
-                        client,
+                        exchange.visitor().client(),
                         PassThrough.login(exchange, request),
                         false,
                         request.urls(),
                         request.route());
-        relay.start(length ->
-                upstreams.askOrigin(
-                        exchange.eventLoop(), group, head, length, caller, watcher.apply(relay)));
+        return upstreams.askOrigin(
+                exchange.eventLoop(), request.group(), head, bodyLength, caller, listener);
     }
 
     /** Returns the request that the origin receives when a client's request bypasses the cache. */

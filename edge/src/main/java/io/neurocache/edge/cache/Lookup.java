@@ -231,6 +231,12 @@ final class Lookup {
             String detail) {
         if (request.isObserved()) {
             observations.found(exchange, request, action, object);
+        } else if (action == Action.SERVE
+                && attempt.isFirst()
+                && auditor.divertsHit(exchange, request, object)) {
+            // The fallback repeats the lookup, because the response may be purged in the meantime.
+            observations.diverted(
+                    exchange, request, object, () -> start(exchange, request, attempt));
         } else if (action.isHit()) {
             hit(exchange, request, attempt, action, object, detail);
         } else {
@@ -353,8 +359,6 @@ final class Lookup {
             // Force a negative TTL, because a soft purge is not reflected in the stored metadata
             // until the next background sweep.
             ttl = Math.min(ttl, -1);
-        } else {
-            auditor.hit(exchange, request, object);
         }
         if (attempt.isFirst() && request.peer() == null && detail.equals(LEASE_LOST)) {
             counters.servedUnleased.increment();

@@ -37,8 +37,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Forwards the requests that the cache could serve but must not, and passes their responses to the
- * {@link Auditor}. These are the requests on a route with {@code observe: on}, and the requests for
- * pages that differ between visitors.
+ * {@link Auditor}. These are the requests on a route with {@code observe: on}, the requests for
+ * pages that differ between visitors, and the hits with credentials that were selected for a check.
  *
  * <p>On an observed route, the cache is updated after the client's response has arrived, so nothing
  * that the cache does can delay or change that response. Where possible, the client's response is
@@ -64,7 +64,9 @@ final class Observer {
         /** Forward the request, because it is not cacheable. */
         BYPASS,
         /** Forward the request, because the page differs between visitors. */
-        EXCLUDE
+        EXCLUDE,
+        /** Serve the stored response, had the request not been selected for a check. */
+        CHECK
     }
 
     Observer(
@@ -115,6 +117,23 @@ final class Observer {
     void excluded(Exchange exchange, CacheRequest request) {
         exchange.missed(MissReason.UNCACHEABLE);
         forward(exchange, request, Plan.EXCLUDE, OptionalInt.empty());
+    }
+
+    /**
+     * Forwards a hit that the auditor has {@linkplain Auditor#divertsHit diverted}. This method
+     * takes ownership of the reference.
+     *
+     * @param fallback serves the request if the origin fails or is slow to respond
+     */
+    void diverted(Exchange exchange, CacheRequest request, ObjectRef object, Runnable fallback) {
+        OptionalInt checksum = OptionalInt.of(object.checksum());
+        object.close();
+        forwarder.forwardHit(
+                exchange,
+                request,
+                withKnownCodings(forwarder.toOrigin(exchange, request)),
+                next -> new Observation(exchange, request, Plan.CHECK, checksum, next),
+                fallback);
     }
 
     /**
@@ -236,7 +255,7 @@ final class Observer {
                 case HIT -> report(load, load);
                 case HIT_AND_FETCH -> report(load, new AuditLog.Load(0, 0, load.waitMicros()));
                 case FETCH, BYPASS -> report(load, AuditLog.Load.NONE);
-                case EXCLUDE -> {}
+                case EXCLUDE, CHECK -> {}
             }
         }
 
@@ -273,6 +292,7 @@ final class Observer {
 
         private boolean isFillable() {
             return request.head().method().equals("GET")
+                    && !request.isOnlyIfCached()
                     && !Signatures.isSigned(request.head())
                     && !PassThrough.hasLogin(exchange, request);
         }

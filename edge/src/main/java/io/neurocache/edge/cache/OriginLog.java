@@ -72,7 +72,13 @@ final class OriginLog {
         Route route = request.route();
         boolean isTypical =
                 switch (why) {
-                    case METHOD, REQUEST_BODY, BYPASSED, PARTIAL, ONE_REQUEST, REQUEST_NO_STORE ->
+                    case METHOD,
+                            REQUEST_BODY,
+                            BYPASSED,
+                            CHECKED,
+                            PARTIAL,
+                            ONE_REQUEST,
+                            REQUEST_NO_STORE ->
                             false;
                     case CACHE_OFF -> route == null || !route.isConditional();
                     default -> true;

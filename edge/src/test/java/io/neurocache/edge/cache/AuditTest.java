@@ -27,6 +27,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
@@ -58,8 +59,15 @@ class AuditTest {
     private Function<Conversation.Request, String> status = _ -> "200 OK";
     private String headers = CACHEABLE;
     private int chargedRequests;
+    private final CountDownLatch testEnded = new CountDownLatch(1);
+    private boolean isHanging;
 
-    private void respond(Conversation.Request request, Conversation with) throws IOException {
+    private void respond(Conversation.Request request, Conversation with)
+            throws IOException, InterruptedException {
+        if (isHanging) {
+            with.await(testEnded);
+            return;
+        }
         byte[] body =
                 ("<html><body><h1>A shop</h1><p>" + page.apply(request) + "</p></body></html>")
                         .getBytes(StandardCharsets.UTF_8);
@@ -99,6 +107,7 @@ class AuditTest {
 
     @AfterEach
     void stop() throws IOException {
+        testEnded.countDown();
         try (origin) {
             edge.close();
         }
@@ -338,6 +347,100 @@ class AuditTest {
         assertThat(visit(2, "Cookie", "user=two; _ga_X=2").body()).contains("user=two");
     }
 
+    /** Caches a page for which the next signed-in visitors will be checked. */
+    private void startSuspicious() throws IOException {
+        page = AuditTest::greeting;
+        observe();
+        visit(1);
+        visitSignedIn(2);
+        assertThat(report().counts().personalized()).isOne();
+        edge.edge()
+                .activate(
+                        routes(rule ->
+                                rule.with(RouteKey.PASS_COOKIES, List.of(Glob.ofText("none")))));
+        visit(1);
+    }
+
+    @Test
+    void aCheckSendsCredentialsOnceAndDeliversTheResponse() throws IOException {
+        startSuspicious();
+        headers += "Set-Cookie: token=renewed\r\n";
+        var response = visitSignedIn(3);
+        assertThat(response.body()).contains("member3");
+        assertThat(response.headers().allValues("Set-Cookie")).containsExactly("token=renewed");
+        assertThat(response.headers().allValues("Cache-Control")).contains("private");
+        assertThat(EdgeRig.status(response)).contains("detail=checked");
+        assertThat(report().counts().personalized()).isEqualTo(2);
+        assertThat(origin.requests())
+                .filteredOn(each -> "user=member3".equals(each.field("Cookie")))
+                .hasSize(1);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "503 Unavailable, false",
+        "429 Too Many Requests, false",
+        "malformed, false",
+        "200 OK, true"
+    })
+    void aFailedCheckFallsBackToTheCache(String statusLine, boolean hangs) throws IOException {
+        startSuspicious();
+        status = _ -> statusLine;
+        isHanging = hangs;
+        var call = edge.begin("GET", "/", "", "Cookie", "user=member3");
+        edge.pass(Duration.ofSeconds(6));
+        assertThat(EdgeRig.status(call.get())).contains("hit");
+        assertThat(origin.requests().getLast().field("Cookie")).isEqualTo("user=member3");
+    }
+
+    @Test
+    void aFailedCheckDoesNotFallBackToAPurgedCopy() throws IOException {
+        startSuspicious();
+        isHanging = true;
+        var call = edge.begin("GET", "/", "", "Cookie", "user=three");
+        edge.pass(Duration.ofSeconds(1));
+        isHanging = false;
+        page = _ -> "Edited";
+        String url = "http://127.0.0.1:" + edge.port() + "/";
+        edge.cluster().purge(new Purge(Purge.Target.KEYS, List.of(url), false), _ -> {});
+        edge.pass(Duration.ofSeconds(5));
+        assertThat(call.get().body()).contains("Edited");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    @Tag("long")
+    void aVisitorWhoPosesAsABotCannotStopSharing(boolean fillsTheCache) throws IOException {
+        String bot = "Mozilla/5.0 (compatible; ExampleBot)";
+        page =
+                request ->
+                        String.valueOf(request.field("User-Agent")).contains("compatible")
+                                ? "Prerendered"
+                                : "Welcome";
+        start(rule -> rule);
+        visit(66, "User-Agent", fillsTheCache ? bot : "Firefox");
+        for (int i = 0; i < 2_000 && !fillsTheCache && chargedRequests == 0; i++) {
+            visit(66, "User-Agent", bot);
+        }
+        for (int i = 0; i < 2_000; i++) {
+            assertThat(EdgeRig.status(visit(i % 20, "User-Agent", "Firefox")))
+                    .doesNotContain("personalized");
+            edge.pass(Duration.ofMillis(100));
+        }
+        assertThat(report().counts().checked()).isPositive();
+        assertThat(visit(1, "User-Agent", "Firefox").body()).contains("Welcome");
+    }
+
+    @Test
+    void observingForwardsOnlyIfCachedRequests() throws IOException {
+        observe();
+        assertThat(visit(1, "Cache-Control", "only-if-cached").statusCode()).isEqualTo(200);
+        visit(1);
+        assertThat(visit(1, "Cache-Control", "only-if-cached").statusCode()).isEqualTo(200);
+        assertThat(origin.requests()).hasSize(3);
+        assertThat(report().saved().requests()).isOne();
+    }
+
     /** Starts an edge that has learned from another edge that members get their own page. */
     private void startUnshared() throws IOException {
         start(rule -> rule);
@@ -452,6 +555,7 @@ class AuditTest {
             edge.pass(Duration.ofSeconds(1));
         }
         assertThat(EdgeRig.status(visitSignedIn(66))).contains("detail=personalized");
+        assertThat(EdgeRig.status(visitSignedIn(2))).contains("detail=checked");
         assertThat(EdgeRig.status(visitSignedIn(2))).contains("hit");
         assertThat(EdgeRig.status(visit(66))).contains("hit");
         assertThat(chargedRequests).isLessThan(25);

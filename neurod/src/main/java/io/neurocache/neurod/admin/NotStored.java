@@ -73,6 +73,7 @@ final class NotStored {
             case METHOD,
                     REQUEST_BODY,
                     BYPASSED,
+                    CHECKED,
                     REQUEST_NO_STORE,
                     AUTHORIZATION,
                     CREDENTIAL,
@@ -91,6 +92,7 @@ final class NotStored {
         return switch (reason) {
             case CACHE_OFF -> "A matching rule has \"cache: off\".";
             case OBSERVED -> "The site is being observed, so nothing is served from the cache.";
+            case CHECKED -> "The last request was sent to the origin to check the cached response.";
             case PERSONALIZED ->
                     "Checks against the origin have shown that the page differs between visitors.";
             case METHOD -> "The last request was not a GET. Only responses to GET are stored.";
@@ -184,7 +186,7 @@ final class NotStored {
                             "neuroctl audit",
                             Target.SHELL);
             case PERSONALIZED -> Change.of(PersonalizedPage.ADVICE);
-            case METHOD, REQUEST_BODY, INTERIM, ONE_REQUEST, REQUEST_NO_STORE, STREAM ->
+            case METHOD, REQUEST_BODY, INTERIM, ONE_REQUEST, REQUEST_NO_STORE, STREAM, CHECKED ->
                     Change.of("No change is needed: other requests are not affected.");
             case BYPASSED ->
                     Change.of(

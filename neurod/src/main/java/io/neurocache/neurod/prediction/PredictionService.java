@@ -187,7 +187,6 @@ public final class PredictionService implements AutoCloseable {
         PrefetchBudget next = configured.switched(ClusterStore.text(state));
         if (!next.equals(budget)) {
             budget = next;
-            requests.setBudget(next);
             LOG.info(
                     "an operator turned prefetching on or off; the prefetch budget is now {}",
                     next);

@@ -136,6 +136,20 @@ class AutoStaleTest {
     }
 
     @Test
+    void observingReportsAnOutdatedResponseWithoutServingIt() throws Exception {
+        start(AUTO + ", observe: on");
+        assertThat(origin.requests()).hasSize(4);
+        body = "new";
+        assertThat(get()).contains("detail=observed", "new");
+        rig.pass(Duration.ofSeconds(2));
+        var audit =
+                Objects.requireNonNull(rig.edge().counters().audit.reports().get("example.com"));
+        assertThat(audit.counts().outdated()).isOne();
+        assertThat(audit.saved().requests()).isZero();
+        assertThat(outdated()).isZero();
+    }
+
+    @Test
     void countsEveryOutdatedResponse() throws Exception {
         start(AUTO);
         body = "new";

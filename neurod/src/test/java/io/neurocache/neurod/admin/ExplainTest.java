@@ -47,10 +47,11 @@ class ExplainTest {
     private static final String FRESH = "Cache-Control: max-age=60";
     private static final String OLD = "Last-Modified: Mon, 05 Jan 2015 10:00:00 GMT";
 
-    /** Reasons that RecognizedSharingTest and the other tests of this class produce. */
+    /** Reasons that AuditTest, RecognizedSharingTest and the other tests of this class produce. */
     private static final Set<String> ELSEWHERE =
             Set.of(
                     "address-check",
+                    "checked",
                     "no-room",
                     "observed",
                     "personalized",

@@ -11,6 +11,7 @@ import com.aayushatharva.brotli4j.Brotli4jLoader;
 import com.aayushatharva.brotli4j.encoder.BrotliOutputStream;
 import io.neurocache.base.Check;
 import io.neurocache.base.FetchCost;
+import io.neurocache.cluster.protocol.Content;
 import io.neurocache.edge.EdgeObservers;
 import io.neurocache.edge.http.address.AddressRange;
 import io.neurocache.edge.http.address.HostMap;
@@ -35,6 +36,7 @@ import io.neurocache.predict.forecast.RateAgent;
 import io.neurocache.predict.warm.Forecast.Decision;
 import io.neurocache.predict.warm.OriginStats;
 import io.neurocache.predict.warm.WarmedCache.Reason;
+import io.neurocache.raft.ByteString;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -45,7 +47,9 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import java.util.zip.GZIPOutputStream;
@@ -758,6 +762,29 @@ class EdgeWarmerTest implements PredictionListener {
         held.countDown();
         assertFalse(isHit(page.get()));
         assertTrue(isHit(get("/a.css")));
+    }
+
+    @Test
+    void turningPrefetchingOffKeepsTheChecksOfHits() {
+        var cluster =
+                new FakeClusterAccess() {
+                    @Override
+                    public void readValue(ByteString key, Consumer<Optional<Content>> callback) {
+                        callback.accept(Optional.of(new Content.Value(ByteString.utf8("off"))));
+                    }
+                };
+        try (var service =
+                new PredictionService(
+                        new PrefetchBudget(25),
+                        new RateAgent(),
+                        rig.edge(),
+                        requests,
+                        cluster,
+                        this)) {
+            service.followCluster();
+            assertEquals(0, service.status().budget());
+            assertTrue(requests.allowsChecks());
+        }
     }
 
     @Test

@@ -154,7 +154,7 @@ class AuditSimulationTest {
             burst(node, NEWS, 5, () -> ATTACKER);
         }
         assertThat(pages(node, NEWS)).singleElement().matches(PersonalizedPage::isShared);
-        IDS.forEach(id -> assertIsHit(visit(id, LIVE, NEWS, 2)));
+        IDS.forEach(id -> assertIsShared(id, NEWS));
     }
 
     private void repair() {
@@ -165,11 +165,17 @@ class AuditSimulationTest {
         for (int id : IDS) {
             assertThat(pages(id, PERSONAL)).isEmpty();
             visit(id, LIVE, PERSONAL, 1);
-            assertIsHit(visit(id, LIVE, PERSONAL, 2));
+            assertIsShared(id, PERSONAL);
         }
     }
 
-    private static void assertIsHit(Origin.Response response) {
+    /** Asserts that a signed-in visitor gets a hit, after at most one check. */
+    private void assertIsShared(int node, String path) {
+        Origin.Response response = visit(node, LIVE, path, 2);
+        if (String.valueOf(response.head().fields().first("Cache-Status"))
+                .contains("detail=checked")) {
+            response = visit(node, LIVE, path, 2);
+        }
         assertThat(response.head().fields().first("Cache-Status")).contains("hit");
         assertThat(response.body()).doesNotContain("member");
     }

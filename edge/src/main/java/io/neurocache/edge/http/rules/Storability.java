@@ -52,6 +52,8 @@ public final class Storability {
         CACHE_OFF("cache-off", ""),
         /** The route has {@code observe: on}. */
         OBSERVED("observed", ""),
+        /** The request would have been a hit, but was forwarded to check the stored response. */
+        CHECKED("checked", ""),
         /** Checks against the origin have shown that the page differs between visitors. */
         PERSONALIZED("personalized", ""),
         /** Responses to this method cannot be reused. */

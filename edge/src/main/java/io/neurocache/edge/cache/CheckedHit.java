@@ -1,0 +1,106 @@
+package io.neurocache.edge.cache;
+
+import io.netty.buffer.ByteBuf;
+import io.neurocache.edge.client.OriginCall;
+import io.neurocache.edge.client.OriginFailure;
+import io.neurocache.edge.client.OriginListener;
+import io.neurocache.edge.http.Fields;
+import io.neurocache.edge.http.ResponseHead;
+import io.neurocache.edge.model.exchange.Exchange;
+import java.util.Objects;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A request that would have been a hit, but was sent to the origin for a check. If the origin fails
+ * or is slow to respond, the request returns to the cache, so that the check does not turn a hit
+ * into an error.
+ *
+ * <p>An instance is confined to the exchange's event loop.
+ */
+final class CheckedHit implements OriginListener {
+    private static final int TIMEOUT_SECONDS = 5;
+
+    private final OriginListener next;
+    private final Consumer<OriginCall> onAccepted;
+    private final Runnable fallback;
+    private @Nullable OriginCall call;
+
+    /** The timeout for the response headers, or null if they are not being awaited. */
+    private @Nullable Future<?> timeout;
+
+    /**
+     * Creates a listener for the origin's response.
+     *
+     * @param next receives the response if it is accepted
+     * @param onAccepted takes over the call, just before {@code next} receives the response
+     * @param fallback serves the request if there is no acceptable response
+     */
+    CheckedHit(OriginListener next, Consumer<OriginCall> onAccepted, Runnable fallback) {
+        this.next = next;
+        this.onAccepted = onAccepted;
+        this.fallback = fallback;
+    }
+
+    /** Starts waiting for a call that has this object as its listener. */
+    void await(Exchange exchange, OriginCall started) {
+        call = started;
+        timeout = exchange.eventLoop().schedule(this::giveUp, TIMEOUT_SECONDS, TimeUnit.SECONDS);
+        exchange.setListener(_ -> {
+            if (stopWaiting()) {
+                started.cancel();
+            }
+        });
+    }
+
+    /** Cancels the timeout, and returns whether the response headers were still being awaited. */
+    private boolean stopWaiting() {
+        if (timeout == null) {
+            return false;
+        }
+        timeout.cancel(false);
+        timeout = null;
+        return true;
+    }
+
+    private void giveUp() {
+        if (stopWaiting()) {
+            Objects.requireNonNull(call).cancel();
+            fallback.run();
+        }
+    }
+
+    @Override
+    public void head(ResponseHead head, long bodyLength) {
+        if (head.status() >= 500 || head.status() == 429) {
+            giveUp();
+        } else if (stopWaiting()) {
+            onAccepted.accept(Objects.requireNonNull(call));
+            // The origin may have seen cookies that it normally does not, so a cache in front of
+            // this edge must not share the response.
+            Fields fields = head.fields().toBuilder().add("Cache-Control", "private").build();
+            next.head(head.withFields(fields), bodyLength);
+        }
+    }
+
+    @Override
+    public void data(ByteBuf data) {
+        next.data(data);
+    }
+
+    @Override
+    public void end(Fields trailers) {
+        next.end(trailers);
+    }
+
+    @Override
+    public void failed(OriginFailure failure) {
+        if (stopWaiting()) {
+            fallback.run();
+        } else {
+            next.failed(failure);
+        }
+    }
+}

@@ -1,0 +1,37 @@
+package io.neurocache.neurod.monitoring.health;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.neurocache.edge.model.config.Routes;
+import io.neurocache.edge.testing.EdgeRig;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Checks the problems that are derived from an edge's traffic. */
+class TrafficCheckTest {
+    @Test
+    void personalizedPagesRaiseOneProblemForTheirSite(@TempDir Path folder) throws IOException {
+        Files.writeString(
+                folder.resolve("slab.unshared"),
+                """
+                neurocache/unshared/all/example.com/https://example.com/account?token=hunter2
+                neurocache/unshared/members/example.com/https://example.com/cart
+                """);
+        List<Finding> findings = new ArrayList<>();
+        try (EdgeRig rig = EdgeRig.start(folder, Routes.NONE)) {
+            new TrafficCheck(rig.edge()).run(findings, new HashSet<>());
+        }
+        assertThat(findings)
+                .extracting(Finding::kind)
+                .containsExactly(Finding.Kind.PAGE_PERSONALIZED);
+        assertThat(findings.getFirst().message())
+                .contains("https://example.com/account", "no longer shared", "Other pages")
+                .doesNotContain("hunter2");
+    }
+}
