@@ -219,6 +219,9 @@ def run(options, cleanup):
     print(f"\nEach row covers {len(contenders[0].waits):,} page views. During the whole run, the visitors received"
           f" {experiment.auto_stale:,} stale responses under `auto`, of which {experiment.auto_outdated} were"
           f" outdated. The node counted {counted['auto_stale']:,} and {counted['auto_outdated']}.")
+    load = os.getloadavg()[1]
+    if load > os.cpu_count() / 2:
+        print(f"\nThe waiting times are unreliable because the machine was busy (load average {load:.1f}).")
 
 
 def main():
