@@ -1,6 +1,7 @@
 package io.neurocache.base;
 
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.SequencedMap;
 import org.jspecify.annotations.Nullable;
 
@@ -70,6 +71,11 @@ public final class LruTable<V> {
         while (bytes > maxBytes) {
             remove(entries.firstEntry().getKey());
         }
+    }
+
+    /** Returns a copy of the values, starting with the least recently used. */
+    public List<V> values() {
+        return entries.values().stream().map(Entry::value).toList();
     }
 
     /** Removes a key and returns its value, or returns null if the key was absent. */

@@ -3,6 +3,7 @@ package io.neurocache.base;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class LruTableTest {
@@ -19,6 +20,7 @@ class LruTableTest {
         assertEquals(1, table.get("a"));
         assertNull(table.get("b"));
         assertNull(table.get("c"));
+        assertEquals(List.of(4, 1), table.values());
     }
 
     @Test

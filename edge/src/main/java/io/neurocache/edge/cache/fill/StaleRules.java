@@ -3,6 +3,7 @@ package io.neurocache.edge.cache.fill;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.neurocache.base.AtomicFiles;
+import io.neurocache.base.LruTable;
 import io.neurocache.base.staleness.ContentKind;
 import io.neurocache.base.staleness.StaleRule;
 import io.neurocache.edge.model.config.Route;
@@ -16,10 +17,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.SequencedMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -32,8 +30,11 @@ import org.slf4j.LoggerFactory;
 public final class StaleRules {
     private static final Logger LOG = LoggerFactory.getLogger(StaleRules.class);
 
-    /** The maximum number of rules. The least recently used rule is evicted first. */
-    private static final int MAX_RULES = 4_096;
+    /** The heap limit, which is enough for about 4,000 rules. */
+    private static final int MAX_BYTES = 12 << 20;
+
+    /** The estimated heap size of a rule. */
+    private static final int RULE_BYTES = 3_000;
 
     private static final Duration SAVE_DELAY = Duration.ofMinutes(1);
 
@@ -41,11 +42,11 @@ public final class StaleRules {
     private final Worker worker;
     private final AtomicBoolean isUnsaved = new AtomicBoolean();
 
-    /** The rules, least recently used first. Guarded by this. */
-    private final SequencedMap<Name, StaleRule> rules = new LinkedHashMap<>(16, .75f, true);
+    /** The rules by site and route. Guarded by this. */
+    private final LruTable<RouteRule> rules = new LruTable<>(MAX_BYTES);
 
-    /** The key under which a route's rule is kept. */
-    private record Name(String site, String route) {}
+    /** A rule, together with the names of its site and route. */
+    private record RouteRule(String site, String route, StaleRule rule) {}
 
     /**
      * Reads the saved rules, if there are any. This constructor blocks on disk I/O.
@@ -57,7 +58,7 @@ public final class StaleRules {
         this.worker = worker;
         try {
             if (Files.exists(file)) {
-                Files.readAllLines(file).stream().limit(MAX_RULES).forEach(this::read);
+                Files.readAllLines(file).forEach(this::read);
             }
         } catch (IOException | IllegalArgumentException e) {
             warn("read", e);
@@ -69,37 +70,44 @@ public final class StaleRules {
         if (words.length != 3) {
             throw new IllegalArgumentException("the file is corrupt");
         }
-        Name name = new Name(words[0], URLDecoder.decode(words[1], UTF_8));
+        String route = URLDecoder.decode(words[1], UTF_8);
         StaleRule.fromBytes(Base64.getDecoder().decode(words[2]))
-                .ifPresent(rule -> rules.put(name, rule));
+                .ifPresent(rule -> add(new RouteRule(words[0], route, rule)));
+    }
+
+    private void add(RouteRule entry) {
+        rules.put(keyOf(entry.site, entry.route), entry, RULE_BYTES);
+    }
+
+    private static String keyOf(String site, String route) {
+        return site + ' ' + route;
     }
 
     /** Returns a route's rule. Call {@link #saveLater} after updating the rule. */
     synchronized StaleRule of(Route route) {
-        Name name = new Name(route.site(), route.name());
-        StaleRule rule = rules.computeIfAbsent(name, _ -> new StaleRule());
-        if (rules.size() > MAX_RULES) {
-            rules.pollFirstEntry();
+        RouteRule entry = rules.get(keyOf(route.site(), route.name()));
+        if (entry == null) {
+            entry = new RouteRule(route.site(), route.name(), new StaleRule());
+            add(entry);
         }
-        return rule;
+        return entry.rule;
     }
 
-    private synchronized Map<Name, StaleRule> snapshot() {
-        return new LinkedHashMap<>(rules);
+    private synchronized List<RouteRule> snapshot() {
+        return rules.values();
     }
 
     /** Returns the counts for every route and kind of content that has had a refetch. */
     public List<RouteChanges> counts() {
         List<RouteChanges> all = new ArrayList<>();
-        snapshot()
-                .forEach((name, rule) -> {
-                    for (ContentKind kind : ContentKind.values()) {
-                        StaleRule.Counts counts = rule.counts(kind);
-                        if (counts.refetches() > 0) {
-                            all.add(new RouteChanges(name.site, name.route, kind, counts));
-                        }
-                    }
-                });
+        for (RouteRule entry : snapshot()) {
+            for (ContentKind kind : ContentKind.values()) {
+                StaleRule.Counts counts = entry.rule.counts(kind);
+                if (counts.refetches() > 0) {
+                    all.add(new RouteChanges(entry.site, entry.route, kind, counts));
+                }
+            }
+        }
         return all;
     }
 
@@ -119,12 +127,11 @@ public final class StaleRules {
             return;
         }
         StringBuilder text = new StringBuilder();
-        snapshot()
-                .forEach((name, rule) -> {
-                    String route = URLEncoder.encode(name.route, UTF_8);
-                    String state = Base64.getEncoder().encodeToString(rule.toBytes());
-                    text.append(String.join(" ", name.site, route, state)).append('\n');
-                });
+        for (RouteRule entry : snapshot()) {
+            String route = URLEncoder.encode(entry.route, UTF_8);
+            String state = Base64.getEncoder().encodeToString(entry.rule.toBytes());
+            text.append(String.join(" ", entry.site, route, state)).append('\n');
+        }
         try {
             AtomicFiles.writePublic(file, text.toString().getBytes(UTF_8));
         } catch (IOException e) {

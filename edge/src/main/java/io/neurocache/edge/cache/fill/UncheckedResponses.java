@@ -1,8 +1,7 @@
 package io.neurocache.edge.cache.fill;
 
+import io.neurocache.base.LruTable;
 import io.neurocache.edge.store.ObjectRef;
-import java.util.LinkedHashMap;
-import java.util.SequencedMap;
 
 /**
  * Counts how often each expired copy has been served under {@code stale-while-revalidate: auto},
@@ -16,15 +15,14 @@ import java.util.SequencedMap;
  */
 final class UncheckedResponses {
     /**
-     * The maximum number of copies to track. The least recently used copy is forgotten first. A
-     * forgotten copy may be served during one more revalidation.
+     * The heap limit, which is enough for about 20,000 copies. The least recently used copy is
+     * forgotten first. A forgotten copy may be served during one more revalidation.
      */
-    private static final int MAX_COPIES = 16_384;
+    private static final int MAX_BYTES = 3 << 20;
 
-    /**
-     * The tallies by {@linkplain ObjectRef#sequence sequence number}, least recently used first.
-     */
-    private final SequencedMap<Long, Tally> tallies = new LinkedHashMap<>(16, .75f, true);
+    private static final int TALLY_BYTES = 24;
+
+    private final LruTable<Tally> tallies = new LruTable<>(MAX_BYTES);
 
     /** The unchecked responses from one copy, and whether more may be added. */
     private static final class Tally {
@@ -43,15 +41,21 @@ final class UncheckedResponses {
     }
 
     private Tally tallyOf(ObjectRef copy) {
-        Tally tally = tallies.computeIfAbsent(copy.sequence(), _ -> new Tally());
-        if (tallies.size() > MAX_COPIES) {
-            tallies.pollFirstEntry();
+        String key = keyOf(copy);
+        Tally tally = tallies.get(key);
+        if (tally == null) {
+            tally = new Tally();
+            tallies.put(key, tally, TALLY_BYTES);
         }
         return tally;
     }
 
+    private static String keyOf(ObjectRef copy) {
+        return Long.toString(copy.sequence());
+    }
+
     synchronized boolean isClosed(ObjectRef copy) {
-        Tally tally = tallies.get(copy.sequence());
+        Tally tally = tallies.get(keyOf(copy));
         return tally != null && tally.isClosed;
     }
 
@@ -62,7 +66,7 @@ final class UncheckedResponses {
      *     if it has not been served stale yet
      */
     synchronized void close(ObjectRef copy, boolean isInDoubt) {
-        Tally tally = isInDoubt && copy.isCurrent() ? tallyOf(copy) : tallies.get(copy.sequence());
+        Tally tally = isInDoubt && copy.isCurrent() ? tallyOf(copy) : tallies.get(keyOf(copy));
         if (tally != null) {
             tally.isClosed = true;
         }
@@ -70,8 +74,8 @@ final class UncheckedResponses {
 
     /** Returns and resets the number of unchecked responses from a copy. */
     synchronized long take(ObjectRef copy) {
-        long sequence = copy.sequence();
-        Tally tally = copy.isCurrent() ? tallies.get(sequence) : tallies.remove(sequence);
+        String key = keyOf(copy);
+        Tally tally = copy.isCurrent() ? tallies.get(key) : tallies.remove(key);
         if (tally == null) {
             return 0;
         }
