@@ -1,6 +1,7 @@
 package io.neurocache.neurod.admin;
 
 import io.neurocache.base.staleness.ContentKind;
+import io.neurocache.base.staleness.ExpiredCopy;
 import io.neurocache.base.staleness.StaleRule;
 import io.neurocache.cluster.admin.AdminReply.Finding;
 import io.neurocache.cluster.admin.AdminReply.Fix;
@@ -138,6 +139,15 @@ final class StaleAdvice {
             case SERVE ->
                     " It is unlikely to change, so visitors get the expired copy while it is"
                             + " revalidated.";
+            case TOO_STALE ->
+                    " Visitors wait while it is revalidated, because it expired over a week ago.";
+            case OLD_TOKENS ->
+                    " Visitors wait while it is revalidated, because a copy that is more than "
+                            + ExpiredCopy.MAX_APPLICATION_AGE.toHours()
+                            + " hours old may contain expired tokens.";
+            case UNCONFIRMED ->
+                    " Visitors wait for the origin, because the last revalidation failed or its"
+                            + " response could not be stored.";
             case UNCERTAIN -> " It may well change, so visitors wait while it is revalidated.";
             case STOPPED ->
                     " Visitors wait while it is revalidated, because too many of the route's stale"

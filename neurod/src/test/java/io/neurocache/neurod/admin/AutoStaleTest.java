@@ -110,6 +110,10 @@ class AutoStaleTest {
         return rig.edge().explain(URL, new RequestHead("GET", "http", "", "/", Fields.EMPTY));
     }
 
+    private String explanation() {
+        return Diagnosis.of(report(), rig.now().toEpochMilli()).text();
+    }
+
     private CopyChanges changes() {
         return Objects.requireNonNull(report().copy()).changes();
     }
@@ -128,7 +132,7 @@ class AutoStaleTest {
         assertThat(get()).contains("hit; ttl=").doesNotContain(STALE);
         assertThat(origin.requests()).hasSize(5);
         assertThat(outdated()).isZero();
-        assertThat(Diagnosis.of(report(), rig.now().toEpochMilli()).text())
+        assertThat(explanation())
                 .contains(
                         "unchanged for 44 s",
                         "visitors get the expired copy",
@@ -223,6 +227,24 @@ class AutoStaleTest {
         assertThat(get()).contains(isServed ? STALE : "fwd=stale");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"ttl: 10s", "default-ttl: 10s, pass-cookies: none"})
+    void noncesAlsoLimitAPresetWithACustomLifetime(String settings) throws Exception {
+        headers = "Server: app";
+        start(AUTO + ", preset: wordpress, " + settings);
+        rig.pass(Duration.ofHours(10));
+        assertThat(explanation()).contains("more than 10 hours old");
+        assertThat(get()).contains("fwd=stale");
+    }
+
+    @Test
+    void reportsThatACopyExpiredTooLongAgo() throws Exception {
+        start(AUTO);
+        headers = LIFETIME + "\r\nETag: \"1\"\r\nAge: " + Duration.ofDays(8).toSeconds();
+        get();
+        assertThat(changes().decision()).isEqualTo(CopyChanges.Decision.TOO_STALE);
+    }
+
     @Test
     void aVisitorWithAnUnknownCookieCausesNoExtraRequest() throws Exception {
         start(AUTO);
@@ -245,6 +267,7 @@ class AutoStaleTest {
         headers = "X-Reason: withdrawn";
         body = "gone";
         assertThat(get("Cache-Control: max-age=0")).contains("gone");
+        assertThat(explanation()).contains("the last revalidation failed");
         assertThat(get()).contains("gone");
     }
 

@@ -74,7 +74,7 @@ final class RiskTable {
     }
 
     private static int cell(ExpiredCopy copy) {
-        if (copy.staleMillis() > StaleRule.MAX_STALE_MILLIS) {
+        if (copy.isTooStale()) {
             return TOO_STALE;
         }
         int row =

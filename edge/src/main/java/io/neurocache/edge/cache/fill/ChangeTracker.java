@@ -21,7 +21,6 @@ import io.neurocache.edge.model.insight.EdgeCounters;
 import io.neurocache.edge.model.insight.RouteChanges;
 import io.neurocache.edge.store.ObjectRef;
 import io.neurocache.edge.store.StoredHead;
-import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -36,12 +35,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class ChangeTracker {
     private static final Logger LOG = LoggerFactory.getLogger(ChangeTracker.class);
-
-    /**
-     * The maximum age at which an application's pages and data are served stale. They may contain
-     * tokens that expire: WordPress, for example, accepts a form's nonce for only 12 to 24 hours.
-     */
-    private static final Duration MAX_APPLICATION_AGE = Duration.ofHours(10);
 
     private final SteadyClock clock;
     private final Cluster cluster;
@@ -112,19 +105,19 @@ public final class ChangeTracker {
         }
         StaleRule rule = rules.of(route);
         ExpiredCopy copy = copyAt(ageMillis, object);
-        if (mayHaveExpiredTokens(route, object.head(), copy)) {
-            return Decision.UNCERTAIN;
+        if (copy.isTooStale()) {
+            return Decision.TOO_STALE;
         }
-        if (rule.allows(copy, route.get(RouteKey.MAX_OUTDATED)) && !unchecked.isClosed(object)) {
+        if (copy.mayHaveExpiredTokens() && route.hasApplicationPreset()) {
+            return Decision.OLD_TOKENS;
+        }
+        if (unchecked.isClosed(object)) {
+            return Decision.UNCONFIRMED;
+        }
+        if (rule.allows(copy, route.get(RouteKey.MAX_OUTDATED))) {
             return Decision.SERVE;
         }
         return rule.isStopped(copy.kind()) ? Decision.STOPPED : Decision.UNCERTAIN;
-    }
-
-    private static boolean mayHaveExpiredTokens(Route route, StoredHead head, ExpiredCopy copy) {
-        return copy.ageMillis() > MAX_APPLICATION_AGE.toMillis()
-                && copy.kind() != ContentKind.FILE
-                && route.isPresetLifetime(head.freshness().source());
     }
 
     /**

@@ -457,8 +457,19 @@ public final class Route {
                 && (lifetime == Freshness.Source.HEURISTIC || isPresetLifetime(lifetime));
     }
 
+    /**
+     * Returns whether the route uses a preset that caches an application's pages by default, even
+     * if the operator has overridden that preset's lifetime.
+     */
+    public boolean hasApplicationPreset() {
+        return applied.stream()
+                .map(Applied::rule)
+                .anyMatch(rule ->
+                        !rule.source().preset().isEmpty() && rule.has(RouteKey.DEFAULT_TTL));
+    }
+
     /** Returns whether a lifetime with the given source is an application preset's default. */
-    public boolean isPresetLifetime(Freshness.Source lifetime) {
+    private boolean isPresetLifetime(Freshness.Source lifetime) {
         return lifetime == Freshness.Source.DEFAULT
                 && applied.stream()
                         .filter(each -> each.keys.contains(RouteKey.DEFAULT_TTL))

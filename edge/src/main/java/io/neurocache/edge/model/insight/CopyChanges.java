@@ -19,6 +19,12 @@ public record CopyChanges(long unchangedMillis, Decision decision, @Nullable Rou
         OFF,
         /** A directive, a purge or the type of response rules out {@code auto}. */
         FORBIDDEN,
+        /** The response expired too long ago. */
+        TOO_STALE,
+        /** The response comes from an application, and is old enough to contain expired tokens. */
+        OLD_TOKENS,
+        /** A revalidation has ended without confirming or replacing the response. */
+        UNCONFIRMED,
         /** The response is too likely to have changed. */
         UNCERTAIN,
         /** Too many stale responses of this kind on the route have turned out to be outdated. */

@@ -46,7 +46,10 @@ final class CachedCopies {
     boolean allowsStale(int key, double time) {
         return switch (lifetime.staleness()) {
             case Staleness.Fixed(long seconds) -> time < expiresAt(key) + seconds;
-            case Staleness.Auto(double tolerance) -> rule.allows(copyAt(key, time), tolerance);
+            case Staleness.Auto(double tolerance, boolean hasPreset) -> {
+                ExpiredCopy copy = copyAt(key, time);
+                yield !(hasPreset && copy.mayHaveExpiredTokens()) && rule.allows(copy, tolerance);
+            }
         };
     }
 
@@ -65,9 +68,8 @@ final class CachedCopies {
     long revalidate(int key, double now, int staleResponses) {
         ExpiredCopy old = copyAt(key, now);
         boolean changed = isOutdated(key);
-        if (lifetime.staleness() instanceof Staleness.Auto(double tolerance)
-                && now >= expiresAt(key)) {
-            rule.refetched(old, changed, staleResponses, /* hasWaited= */ false, tolerance);
+        if (lifetime.staleness() instanceof Staleness.Auto auto && now >= expiresAt(key)) {
+            rule.refetched(old, changed, staleResponses, /* hasWaited= */ false, auto.tolerance());
         }
         store(key, old.history().after(old.ageMillis(), changed), now);
         boolean hasValidator = old.kind() == ContentKind.FILE || trace.wasRevalidated(key);

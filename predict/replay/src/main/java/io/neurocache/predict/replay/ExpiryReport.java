@@ -87,7 +87,9 @@ final class ExpiryReport {
     /** Returns the settings to compare, starting with the baseline of waiting at every expiry. */
     private Set<Lifetime> choices() {
         double seconds = given.seconds();
-        Staleness auto = new Staleness.Auto(options.tolerance());
+        Staleness auto = new Staleness.Auto(options.tolerance(), /* hasPreset= */ false);
+        Staleness withPreset = new Staleness.Auto(options.tolerance(), /* hasPreset= */ true);
+        Staleness strict = new Staleness.Auto(STRICT_TOLERANCE, /* hasPreset= */ false);
         return new LinkedHashSet<>(
                 List.of(
                         new Lifetime(seconds, 0, Staleness.OFF),
@@ -96,7 +98,8 @@ final class ExpiryReport {
                         new Lifetime(seconds, 0, new Staleness.Fixed(HOUR)),
                         new Lifetime(seconds, 0, new Staleness.Fixed(6 * HOUR)),
                         new Lifetime(seconds, 0, new Staleness.Fixed(DAY)),
-                        new Lifetime(seconds, 0, new Staleness.Auto(STRICT_TOLERANCE)),
+                        new Lifetime(seconds, 0, strict),
+                        new Lifetime(seconds, 0, withPreset),
                         new Lifetime(seconds, 0, auto),
                         new Lifetime(seconds, given.budget(), auto),
                         given));
@@ -127,12 +130,17 @@ final class ExpiryReport {
         String value =
                 switch (choice.staleness()) {
                     case Staleness.Fixed(long seconds) -> duration(seconds);
-                    case Staleness.Auto(double tolerance) ->
-                            tolerance == StaleRule.DEFAULT_TOLERANCE
-                                    ? "auto"
-                                    : "auto, max-outdated: " + percent(tolerance);
+                    case Staleness.Auto auto -> label(auto);
                 };
         return "stale-while-revalidate: " + value + (choice.budget() > 0 ? ", and prefetch" : "");
+    }
+
+    private static String label(Staleness.Auto auto) {
+        String value =
+                auto.tolerance() == StaleRule.DEFAULT_TOLERANCE
+                        ? "auto"
+                        : "auto, max-outdated: " + percent(auto.tolerance());
+        return auto.hasPreset() ? value + ", with a preset" : value;
     }
 
     private static String percent(double share) {

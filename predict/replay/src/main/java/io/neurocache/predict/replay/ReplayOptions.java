@@ -112,10 +112,6 @@ final class ReplayOptions {
                         + " shipped.")
     String model = SHIPPED;
 
-    /** A former option, which is parsed only so that {@link #check} can name its replacement. */
-    @Option(names = "--objective", hidden = true)
-    private @Nullable String objective;
-
     @Option(
             names = "--price",
             paramLabel = "LIST",
@@ -171,10 +167,7 @@ final class ReplayOptions {
      * @throws IllegalArgumentException if an option is invalid
      */
     void check() {
-        Check.argument(
-                objective == null,
-                "--objective has been removed because eviction now counts both requests and bytes;"
-                        + " to change their weights, use --price");
+
         sizes();
         contenders();
         finiteLifetime();
@@ -218,7 +211,7 @@ final class ReplayOptions {
         Staleness staleness =
                 switch (stale) {
                     case "off", "0" -> Staleness.OFF;
-                    case "auto" -> new Staleness.Auto(tolerance());
+                    case "auto" -> new Staleness.Auto(tolerance(), /* hasPreset= */ false);
                     default ->
                             new Staleness.Fixed(
                                     seconds(

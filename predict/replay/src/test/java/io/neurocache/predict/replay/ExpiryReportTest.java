@@ -48,6 +48,15 @@ class ExpiryReportTest {
     }
 
     @Test
+    void aPresetLimitsTheAgeOfPages() throws IOException {
+        for (int i = 0; i < 50; i++) {
+            request(11 * 60 * i, "/about", 200, 1_000);
+        }
+
+        assertThat(replay()).contains("auto, with a preset 0.0 ", "revalidate: auto -");
+    }
+
+    @Test
     void onlyANewSizeOfACompleteResponseIsAChange() throws IOException {
         request(0, "/", 304, 0);
         request(20, "/", 200, 1_000);

@@ -192,7 +192,6 @@ class ReplayMainTest {
             value = {
                 "--sizes|many|is not a valid cache size",
                 "--policies|best|unknown policy",
-                "--objective|bytes|--objective has been removed",
                 "--policies|learned|the learned policy is now called ppo",
                 "--price|gb=0,million-requests=0|must not both be 0",
                 "--price|gb|--price must be a list such as cache=3",
