@@ -550,7 +550,7 @@ class NodeCommandsIT {
                 shop    1.5 s  30     40       50        40       25
 
                 NODE  BUDGET%  MODELS  EVICTION  HIT%  LRU_HIT%
-                n1    25       rate    learned   -     -
+                n1    25       rate    ppo       -     -
                 n1: no library
                 """,
                 out.toString(UTF_8));
