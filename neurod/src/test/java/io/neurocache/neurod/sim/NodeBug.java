@@ -9,7 +9,7 @@ import java.util.function.Predicate;
 @SuppressWarnings("ImmutableEnumChecker") // a function without state, and a record of strings
 enum NodeBug implements SimulatedBug {
     LEASE_COVERS_AN_EARLIER_LOOKUP(
-            970115,
+            1169853,
             NodeBug::hasStalls,
             "edge/cache/Lookup.java",
             "leased = cluster.isLeased([seenIndex])",
@@ -21,7 +21,7 @@ enum NodeBug implements SimulatedBug {
             "|| [!purgeGuard.isCurrent()])",
             "false"),
     PURGED_VALIDATION_IS_SHARED(
-            19079,
+            25464,
             NodeBug::keepsObjects,
             "edge/cache/fill/FillDelivery.java",
             "boolean isCurrent = [purgeGuard.isCurrent()];",
@@ -33,7 +33,7 @@ enum NodeBug implements SimulatedBug {
             "[isPurged()] ? WaitingRequest::retry",
             "false"),
     COPY_GETS_A_LATER_INDEX(
-            3505,
+            4606,
             NodeBug::isStrict,
             "edge/cache/fill/Fill.java",
             "purgeGuard.lowerIndex([peer.asOfIndex()]);",
@@ -45,7 +45,7 @@ enum NodeBug implements SimulatedBug {
             "[cluster.appliedIndex() >= peer.lastPurgeIndex()]",
             "true"),
     PEER_JOINS_ANY_FILL(
-            22423,
+            24347,
             NodeBug::hasOneZone,
             "edge/cache/fill/Fill.java",
             "&& [path.hasReached(firstHop)]",
@@ -69,7 +69,7 @@ enum NodeBug implements SimulatedBug {
             "Purge.Target.ALL, List.of(), [false]",
             "true"),
     FORGOTTEN_PURGES_ARE_IGNORED(
-            200802,
+            202315,
             NodeBug::hasShortHistory,
             "neurod/cluster/RaftCluster.java",
             "[skippedIndex > settledIndex]",
@@ -87,7 +87,7 @@ enum NodeBug implements SimulatedBug {
             "boolean isMatchedByPurge = [mayServe]",
             "true"),
     FILL_IS_JOINED_WITHOUT_A_LEASE(
-            858,
+            2308,
             NodeBug::hasPartitions,
             "edge/cache/fill/ActiveFills.java",
             "if ([mayJoin] ||",
@@ -99,7 +99,7 @@ enum NodeBug implements SimulatedBug {
             "public long index() { return [index];",
             "Math.max(index, activePurges.last())"),
     PURGED_RESPONSE_IS_PUBLISHED(
-            2295,
+            4606,
             NodeBug::isStrict,
             "edge/store/Variants.java",
             "if ([!purgeGuard.mayPublish()])",
@@ -151,7 +151,7 @@ enum NodeBug implements SimulatedBug {
             "[nowNanos - endNanos] <",
             "-1L"),
     LEASE_STARTS_AT_THE_GRANT(
-            38380,
+            46626,
             NodeBug::hasPartitions,
             "cluster/server/LeaseRenewer.java",
             "hold([granted], kv);",
@@ -169,7 +169,7 @@ enum NodeBug implements SimulatedBug {
             "[each.hold(nowNanos);]",
             ""),
     REQUEST_COUNTS_AS_ACKNOWLEDGEMENT(
-            2195,
+            2386,
             NodeBug::isStrict,
             "cluster/server/LeaseTable.java",
             "holder.acknowledged = [request.applied()];",
@@ -181,7 +181,7 @@ enum NodeBug implements SimulatedBug {
             "nowNanos, [each.logged.staleMillis()]);",
             "0"),
     PURGE_IS_CONFIRMED_AT_COMMIT(
-            20194,
+            22907,
             NodeBug::hasLongLeases,
             "cluster/server/LeaseTable.java",
             "[each.acknowledged < index && all > 0]",

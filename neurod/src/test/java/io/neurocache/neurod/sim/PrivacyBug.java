@@ -18,7 +18,7 @@ enum PrivacyBug implements SimulatedBug {
             "isInAudience = [head.isFor(request.unkeyedFields())];",
             "true"),
     REFUSAL_IS_TAKEN_FOR_A_PAGE(
-            241,
+            492,
             "edge/http/rules/Audience.java",
             "isSuccess = [response.status() < FIRST_REDIRECT];",
             "true"),
