@@ -195,7 +195,7 @@ final class Lookup {
         }
 
         if (RequestRules.isMerelyExpired(action, reuse, verdict, leased)
-                && stalePolicy.tryAutoStale(request, directives, object)) {
+                && stalePolicy.tryAutoStale(exchange, request, directives, object)) {
             perform(
                     exchange,
                     request,

@@ -50,7 +50,11 @@ final class StalePolicy {
      * because the response has to be revalidated anyway. While the origin is failing, only the
      * route's settings for outages apply.
      */
-    boolean tryAutoStale(CacheRequest request, CacheControl.Request directives, ObjectRef object) {
+    boolean tryAutoStale(
+            Exchange exchange,
+            CacheRequest request,
+            CacheControl.Request directives,
+            ObjectRef object) {
         Route route = request.route();
         return route != null
                 && request.peer() == null
@@ -59,7 +63,7 @@ final class StalePolicy {
                 && directives.minFresh() == CacheControl.ABSENT
                 && !origins.isFailing(request.group())
                 && !needsComparison(request, object.head())
-                && changes.tryServe(route, request.key(), object);
+                && changes.tryServe(route, request.key(), object, exchange.visitor());
     }
 
     /**

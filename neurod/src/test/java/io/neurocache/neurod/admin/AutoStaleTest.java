@@ -78,7 +78,7 @@ class AutoStaleTest {
 
     private Origins configure(String settings) throws Exception {
         String text =
-                "sites: [{ hosts: example.com, origin: '%s', %s }]"
+                "trusted-proxies: 127.0.0.1\nsites: [{ hosts: example.com, origin: '%s', %s }]"
                         .formatted(origin.address(), settings);
         Origins origins = OriginsFile.read(Files.writeString(folder.resolve("origins.yaml"), text));
         rig.edge().activate(origins.routes());
@@ -348,6 +348,22 @@ class AutoStaleTest {
         assertThat(get()).contains(STALE);
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"192.0.2.1", "2001:db8:1:N::1"})
+    void oneClientCannotStopTheRouteByRepeatingARequest(String address) throws Exception {
+        start(AUTO + ", max-outdated: 5%");
+        body = "new";
+        mayRespond = new CountDownLatch(1);
+        for (int i = 0; i < 20; i++) {
+            get("X-Forwarded-For: " + address.replace("N", Integer.toString(i)));
+        }
+        mayRespond.countDown();
+        rig.settle();
+
+        assertThat(outdated()).isEqualTo(20);
+        assertThat(rig.edge().counters().autoStops.sum()).isZero();
+    }
+
     @Test
     @Tag("long")
     void stopsAboveTheToleranceAndResumes() throws Exception {
@@ -355,7 +371,7 @@ class AutoStaleTest {
         body = "new";
         mayRespond = new CountDownLatch(1);
         for (int i = 0; i < 12; i++) {
-            get();
+            get("X-Forwarded-For: 192.0.2." + i);
         }
         mayRespond.countDown();
         rig.settle();
@@ -364,8 +380,9 @@ class AutoStaleTest {
         learn("/page");
         assertThat(changes().decision()).isEqualTo(CopyChanges.Decision.STOPPED);
         assertThat(get()).contains("fwd=stale");
-        for (int i = 0; i < 250 && changes().decision() != CopyChanges.Decision.SERVE; i++) {
-            learn("/page");
+        for (int i = 0; i < 1_000 && changes().decision() != CopyChanges.Decision.SERVE; i++) {
+            get("X-Forwarded-For: 192.0.2." + i % 250);
+            rig.pass(pastExpiry);
         }
         assertThat(get()).contains(STALE);
     }

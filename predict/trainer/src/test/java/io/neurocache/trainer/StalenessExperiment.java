@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import ai.djl.ndarray.NDManager;
 import io.neurocache.base.staleness.ExpiredCopy;
+import io.neurocache.base.staleness.Revalidation;
 import io.neurocache.base.staleness.StaleRule;
 import io.neurocache.predict.gpt.Observation;
 import io.neurocache.predict.gpt.Weights;
@@ -37,6 +38,9 @@ class StalenessExperiment {
     };
 
     private static final double REFRESH_BUDGET = .25;
+
+    /** The models do not distinguish between clients, so the rule sees a single client too. */
+    private static final long CLIENT = 1;
 
     private final SplittableRandom random = new SplittableRandom(Long.getLong("staleness.seed", 1));
     private final int steps = Integer.getInteger("staleness.steps", 800);
@@ -127,14 +131,18 @@ class StalenessExperiment {
             Copy old = copy.previous;
             if (old != null) {
                 ExpiredCopy expired = old.at(old.ageSeconds);
-                boolean isServed = rule.allows(expired, tolerance);
-                rule.refetched(expired, old.hasChanged, isServed ? 1 : 0, !isServed, tolerance);
+                boolean isServed = rule.allows(expired, CLIENT, tolerance);
+                rule.refetched(
+                        new Revalidation(
+                                expired, old.hasChanged, isServed ? 1 : 0, List.of(CLIENT)),
+                        !isServed,
+                        tolerance);
                 if (isServed) {
                     stale.add(old);
                 }
             }
             if (copy.visitRate > ExpiryTask.REFRESH_PRICE
-                    && !rule.allows(copy.at(2 * CopyLog.LIFETIME_SECONDS), tolerance)) {
+                    && !rule.allows(copy.at(2 * CopyLog.LIFETIME_SECONDS), CLIENT, tolerance)) {
                 refresh.add(copy);
             }
         }

@@ -7,10 +7,9 @@ import java.nio.ByteBuffer;
  * access.
  */
 final class KindStatistics {
-    static final int BYTES = 6 * Long.BYTES + RiskTable.BYTES + CircuitBreaker.BYTES;
+    static final int BYTES = 6 * Long.BYTES + EvidencePool.BYTES;
 
-    private final RiskTable risks = new RiskTable();
-    private final CircuitBreaker breaker = new CircuitBreaker();
+    private final EvidencePool pool = new EvidencePool();
 
     private long refetches;
     private long changes;
@@ -19,45 +18,23 @@ final class KindStatistics {
     private long avoidableWaits;
     private long avoidableOutdated;
 
-    boolean allows(ExpiredCopy copy, double tolerance) {
-        return !isStopped() && isSafe(copy, tolerance);
+    EvidencePool pool() {
+        return pool;
     }
 
-    /**
-     * Returns whether a copy is unlikely to have changed. The tolerance is halved while the overall
-     * share of outdated responses exceeds it, to make up for mistakes that were made while the
-     * estimates were still rough.
-     */
-    private boolean isSafe(ExpiredCopy copy, double tolerance) {
-        boolean isBehind = outdated > tolerance * servedStale;
-        return risks.isProbablyUnchanged(copy, isBehind ? tolerance / 2 : tolerance);
-    }
-
-    void refetched(
-            ExpiredCopy old,
-            boolean changed,
-            long staleResponses,
-            boolean hasWaited,
-            double tolerance) {
-        int change = changed ? 1 : 0;
+    void refetched(Revalidation result, boolean hasWaited, double tolerance) {
+        int change = result.isChanged() ? 1 : 0;
         refetches++;
         changes += change;
-        servedStale += staleResponses;
-        outdated += change * staleResponses;
-        if (hasWaited && allows(old, tolerance)) {
+        servedStale += result.staleResponses();
+        outdated += change * result.staleResponses();
+        if (hasWaited
+                && result.clients().stream()
+                        .anyMatch(client -> pool.of(client).allows(result.old(), tolerance))) {
             avoidableWaits++;
             avoidableOutdated += change;
         }
-        if (staleResponses > 0) {
-            breaker.served(staleResponses, changed, tolerance);
-        } else if (isSafe(old, tolerance)) {
-            breaker.withheld(changed, tolerance);
-        }
-        risks.record(old, changed, tolerance);
-    }
-
-    boolean isStopped() {
-        return breaker.isOpen();
+        pool.record(result, tolerance);
     }
 
     StaleRule.Counts counts() {
@@ -68,8 +45,7 @@ final class KindStatistics {
     void writeTo(ByteBuffer out) {
         out.putLong(refetches).putLong(changes).putLong(servedStale).putLong(outdated);
         out.putLong(avoidableWaits).putLong(avoidableOutdated);
-        risks.writeTo(out);
-        breaker.writeTo(out);
+        pool.writeTo(out);
     }
 
     /** Reads the output of {@link #writeTo} and returns whether the values are valid. */
@@ -83,6 +59,6 @@ final class KindStatistics {
 
         long all =
                 refetches | changes | servedStale | outdated | avoidableWaits | avoidableOutdated;
-        return all >= 0 && risks.readFrom(in) && breaker.readFrom(in);
+        return all >= 0 && pool.readFrom(in);
     }
 }

@@ -25,6 +25,9 @@ import java.util.Optional;
  *       CircuitBreaker}).
  * </ol>
  *
+ * <p>Clients choose which objects are refetched, so the rule limits each client's influence on the
+ * others (see {@link EvidencePool}). A client's ID can be any number that it cannot easily change.
+ *
  * <p>The caller remains responsible for purges and for directives that forbid stale responses. This
  * class is thread-safe.
  */
@@ -35,7 +38,13 @@ public final class StaleRule {
     /** The maximum time past its expiry that a response may be served. */
     public static final long MAX_STALE_MILLIS = Duration.ofDays(7).toMillis();
 
-    private static final byte FORMAT = 1;
+    /** The client ID to use when asking how the rule would treat a new visitor. */
+    public static final long NEW_CLIENT = Long.MIN_VALUE;
+
+    /** The estimated heap size of one {@link ChangeEvidence} object and its owner. */
+    private static final int EVIDENCE_HEAP_BYTES = ChangeEvidence.BYTES + 256;
+
+    private static final byte FORMAT = 2;
     private static final int BYTES = 1 + ContentKind.values().length * KindStatistics.BYTES;
 
     private final Map<ContentKind, KindStatistics> kinds = new EnumMap<>(ContentKind.class);
@@ -67,32 +76,24 @@ public final class StaleRule {
     }
 
     /**
-     * Returns whether a copy may be served while it is revalidated. This method has no side
-     * effects.
+     * Returns whether a copy may be served to a client while it is revalidated. This method has no
+     * side effects.
      *
      * @param tolerance the share of stale responses that may be outdated, from 0 to 1
      */
-    public synchronized boolean allows(ExpiredCopy copy, double tolerance) {
-        return of(copy.kind()).allows(copy, tolerance);
+    public synchronized boolean allows(ExpiredCopy copy, long client, double tolerance) {
+        return of(copy.kind()).pool().of(client).allows(copy, tolerance);
     }
 
     /**
      * Records the result of refetching an expired copy. Call this method even if the copy was not
      * served stale, because a stopped rule has no other way to resume.
      *
-     * @param old the copy as it was when the refetch began
-     * @param changed whether the origin's content differed from the copy
-     * @param staleResponses the number of times that the copy was served stale, which may be 0
      * @param hasWaited whether a client waited for the refetch
      * @param tolerance the share of stale responses that may be outdated, from 0 to 1
      */
-    public synchronized void refetched(
-            ExpiredCopy old,
-            boolean changed,
-            long staleResponses,
-            boolean hasWaited,
-            double tolerance) {
-        of(old.kind()).refetched(old, changed, staleResponses, hasWaited, tolerance);
+    public synchronized void refetched(Revalidation result, boolean hasWaited, double tolerance) {
+        of(result.old().kind()).refetched(result, hasWaited, tolerance);
     }
 
     /**
@@ -100,7 +101,7 @@ public final class StaleRule {
      * outdated.
      */
     public synchronized boolean isStopped(ContentKind kind) {
-        return of(kind).isStopped();
+        return of(kind).pool().of(NEW_CLIENT).isStopped();
     }
 
     /** Returns a snapshot of the totals for a kind of content. */
@@ -108,7 +109,16 @@ public final class StaleRule {
         return of(kind).counts();
     }
 
-    /** Encodes everything that the rule has learned, so that it can survive a restart. */
+    /** Returns a generous estimate of the rule's heap size, which each refetch may change. */
+    public synchronized int heapBytes() {
+        int copies = 0;
+        for (KindStatistics statistics : kinds.values()) {
+            copies += 1 + statistics.pool().trackedClients();
+        }
+        return copies * EVIDENCE_HEAP_BYTES;
+    }
+
+    /** Encodes the totals and the shared evidence, so that they can survive a restart. */
     public synchronized byte[] toBytes() {
         ByteBuffer out = ByteBuffer.allocate(BYTES).put(FORMAT);
         kinds.values().forEach(statistics -> statistics.writeTo(out));

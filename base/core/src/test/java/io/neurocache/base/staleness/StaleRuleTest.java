@@ -2,10 +2,13 @@ package io.neurocache.base.staleness;
 
 import static io.neurocache.base.staleness.ContentKind.FILE;
 import static io.neurocache.base.staleness.ContentKind.PAGE;
+import static io.neurocache.base.staleness.StaleRule.NEW_CLIENT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.Arrays;
+import java.util.List;
 import java.util.SplittableRandom;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -18,7 +21,10 @@ class StaleRuleTest {
     private static final double TOLERANCE = StaleRule.DEFAULT_TOLERANCE;
     private static final ExpiredCopy STABLE = copy(PAGE, DAY, MINUTE);
 
-    private final StaleRule rule = new StaleRule();
+    private static final long BUSY_CLIENT = -1;
+
+    private StaleRule rule = new StaleRule();
+    private long nextClient;
 
     private static ExpiredCopy copy(ContentKind kind, long unchangedMillis, long staleMillis) {
         ChangeHistory history = ChangeHistory.NONE.after(unchangedMillis, false);
@@ -26,15 +32,92 @@ class StaleRuleTest {
     }
 
     private boolean allows(ExpiredCopy copy) {
-        return rule.allows(copy, TOLERANCE);
+        return rule.allows(copy, NEW_CLIENT, TOLERANCE);
     }
 
     /** Handles requests for expired copies as a cache would, serving them stale if allowed. */
     private void request(int times, ExpiredCopy copy, boolean changed) {
         for (int i = 0; i < times; i++) {
             boolean isStale = allows(copy);
-            rule.refetched(copy, changed, isStale ? 1 : 0, !isStale, TOLERANCE);
+            refetched(copy, changed, isStale ? 1 : 0, !isStale, TOLERANCE);
         }
+    }
+
+    /** Reports a refetch in which every response went to a new client. */
+    private void refetched(
+            ExpiredCopy copy, boolean changed, int stale, boolean hasWaited, double tolerance) {
+        List<Long> clients =
+                LongStream.generate(() -> nextClient++).limit(Math.max(1, stale)).boxed().toList();
+        rule.refetched(new Revalidation(copy, changed, stale, clients), hasWaited, tolerance);
+    }
+
+    /** Requests expired copies as one client, and returns how many were served stale. */
+    private int requestAs(long client, int times, boolean changed) {
+        int served = 0;
+        for (int i = 0; i < times; i++) {
+            int stale = rule.allows(STABLE, client, TOLERANCE) ? 1 : 0;
+            rule.refetched(
+                    new Revalidation(STABLE, changed, stale, List.of(client)),
+                    stale == 0,
+                    TOLERANCE);
+            served += stale;
+        }
+        return served;
+    }
+
+    @ParameterizedTest
+    @CsvSource({"2, 1000", "100, 1000", "100, 10", "100, 1"})
+    void oneClientCannotHideTheOutdatedResponsesOfOthers(int rate, int visitors) {
+        request(100, STABLE, false);
+        int outdated = 0;
+        for (int i = 0; i < 1_000; i++) {
+            requestAs(BUSY_CLIENT, rate, false);
+            boolean changed = i % 4 == 0;
+            int served = requestAs(i % visitors, 1, changed);
+            outdated += changed ? served : 0;
+        }
+
+        assertThat(outdated).as("outdated responses after 250 changes").isLessThan(40);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, 1", "100, 1", "100, 50"})
+    void oneClientCannotStopStaleResponsesForOthers(int changes, int visitsBetween) {
+        request(100, STABLE, false);
+        for (int i = 0; i < 200; i++) {
+            requestAs(BUSY_CLIENT, changes, true);
+            assertThat(allows(STABLE)).as("round %d", i).isTrue();
+            request(visitsBetween, STABLE, false);
+        }
+    }
+
+    @Test
+    void aRestartDoesNotLiftTheLimitOnOneClient() {
+        request(100, STABLE, false);
+        rule = StaleRule.fromBytes(rule.toBytes()).orElseThrow();
+        requestAs(BUSY_CLIENT, 100, true);
+
+        assertThat(allows(STABLE)).isTrue();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 5})
+    void stopsAndResumesForAProxyThatSendsMostRequests(int otherRequests) {
+        request(otherRequests, STABLE, false);
+
+        assertThat(requestAs(BUSY_CLIENT, 1_000, false)).isEqualTo(1_000);
+        assertThat(requestAs(BUSY_CLIENT, 50, true)).isEqualTo(18);
+        assertThat(rule.isStopped(PAGE)).isEqualTo(otherRequests == 0);
+        assertThat(requestAs(BUSY_CLIENT, 200, false)).isPositive();
+    }
+
+    @Test
+    void manyBusyClientsTakeLimitedMemory() {
+        for (int client = 0; client < 100; client++) {
+            requestAs(client, 10, true);
+        }
+
+        assertThat(rule.heapBytes()).isLessThan(12_000);
     }
 
     @Test
@@ -69,7 +152,7 @@ class StaleRuleTest {
 
         assertThat(allows(copy(FILE, 100 * DAY, 7 * DAY))).isTrue();
         assertThat(allows(copy(FILE, 100 * DAY, 7 * DAY + 1))).isFalse();
-        assertThat(rule.allows(STABLE, 0)).isFalse();
+        assertThat(rule.allows(STABLE, NEW_CLIENT, 0)).isFalse();
     }
 
     @Test
@@ -90,7 +173,7 @@ class StaleRuleTest {
     @Test
     void manyOutdatedResponsesFromOneCopyStopAQuietRoute() {
         request(100, STABLE, false);
-        rule.refetched(STABLE, true, 50, false, TOLERANCE);
+        refetched(STABLE, true, 50, false, TOLERANCE);
 
         assertThat(rule.isStopped(PAGE)).isTrue();
     }
@@ -98,7 +181,7 @@ class StaleRuleTest {
     @Test
     void oneEditDoesNotStopABusyRoute() {
         for (int i = 0; i <= 100; i++) {
-            rule.refetched(STABLE, i == 100, 50, false, TOLERANCE);
+            refetched(STABLE, i == 100, 50, false, TOLERANCE);
         }
 
         assertThat(rule.isStopped(PAGE)).isFalse();
@@ -115,8 +198,8 @@ class StaleRuleTest {
             long age = MINUTE + (long) (HOUR * random.nextExponential());
             boolean changed = MINUTE * Math.pow(1.2, object) * random.nextExponential() < age;
             ExpiredCopy copy = new ExpiredCopy(PAGE, histories[object], age, MINUTE);
-            boolean isStale = rule.allows(copy, tolerance);
-            rule.refetched(copy, changed, isStale ? 1 : 0, !isStale, tolerance);
+            boolean isStale = rule.allows(copy, NEW_CLIENT, tolerance);
+            refetched(copy, changed, isStale ? 1 : 0, !isStale, tolerance);
             histories[object] = histories[object].after(age, changed);
         }
 
@@ -127,11 +210,11 @@ class StaleRuleTest {
 
     @Test
     void countsOnlyWaitsThatItWouldHaveAvoided() {
-        rule.refetched(STABLE, false, 0, true, TOLERANCE);
-        rule.refetched(STABLE, true, 0, true, TOLERANCE);
-        rule.refetched(STABLE, false, 0, false, TOLERANCE);
-        rule.refetched(copy(PAGE, 0, HOUR), false, 0, true, TOLERANCE);
-        rule.refetched(STABLE, true, 3, false, TOLERANCE);
+        refetched(STABLE, false, 0, true, TOLERANCE);
+        refetched(STABLE, true, 0, true, TOLERANCE);
+        refetched(STABLE, false, 0, false, TOLERANCE);
+        refetched(copy(PAGE, 0, HOUR), false, 0, true, TOLERANCE);
+        refetched(STABLE, true, 3, false, TOLERANCE);
 
         assertThat(rule.counts(PAGE)).isEqualTo(new StaleRule.Counts(5, 2, 3, 3, 2, 1));
     }
@@ -139,12 +222,12 @@ class StaleRuleTest {
     @Test
     void survivesARestart() {
         request(10, copy(FILE, 0, MINUTE), false);
-        rule.refetched(STABLE, true, 50, false, TOLERANCE);
+        refetched(STABLE, true, 50, false, TOLERANCE);
 
         StaleRule restored = StaleRule.fromBytes(rule.toBytes()).orElseThrow();
 
         assertThat(restored.isStopped(PAGE)).isTrue();
-        assertThat(restored.allows(copy(FILE, 0, MINUTE), TOLERANCE)).isTrue();
+        assertThat(restored.allows(copy(FILE, 0, MINUTE), NEW_CLIENT, TOLERANCE)).isTrue();
         assertThat(restored.toBytes()).isEqualTo(rule.toBytes());
     }
 

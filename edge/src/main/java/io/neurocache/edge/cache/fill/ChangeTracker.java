@@ -2,6 +2,7 @@ package io.neurocache.edge.cache.fill;
 
 import io.neurocache.base.staleness.ContentKind;
 import io.neurocache.base.staleness.ExpiredCopy;
+import io.neurocache.base.staleness.Revalidation;
 import io.neurocache.base.staleness.StaleRule;
 import io.neurocache.edge.cache.fill.Fingerprint.Comparison;
 import io.neurocache.edge.http.UrlText;
@@ -14,6 +15,7 @@ import io.neurocache.edge.model.config.Route;
 import io.neurocache.edge.model.config.RouteKey;
 import io.neurocache.edge.model.environment.EdgeContext;
 import io.neurocache.edge.model.environment.SteadyClock;
+import io.neurocache.edge.model.exchange.Visitor;
 import io.neurocache.edge.model.insight.AuditLog;
 import io.neurocache.edge.model.insight.CopyChanges;
 import io.neurocache.edge.model.insight.CopyChanges.Decision;
@@ -21,6 +23,7 @@ import io.neurocache.edge.model.insight.EdgeCounters;
 import io.neurocache.edge.model.insight.RouteChanges;
 import io.neurocache.edge.store.ObjectRef;
 import io.neurocache.edge.store.StoredHead;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -54,10 +57,11 @@ public final class ChangeTracker {
      * Decides whether to serve an expired response. If the result is true, the response has been
      * counted, and the caller must both serve and revalidate it.
      */
-    public boolean tryServe(Route route, String key, ObjectRef object) {
+    public boolean tryServe(Route route, String key, ObjectRef object, Visitor visitor) {
+        long client = visitor.network();
         boolean isServed =
-                decide(route, key, object, ageMillis(object)) == Decision.SERVE
-                        && unchecked.tryAdd(object);
+                decide(route, key, object, ageMillis(object), client) == Decision.SERVE
+                        && unchecked.tryAdd(object, client);
         if (isServed && !route.isObserved()) {
             counters.autoStale.increment();
         }
@@ -72,7 +76,8 @@ public final class ChangeTracker {
     public boolean makesRefreshUseless(Route route, String key, ObjectRef object) {
         long lifetime = object.head().freshness().freshnessLifetimeMillis();
         long age = ageMillis(object);
-        return decide(route, key, object, age < lifetime ? 2 * lifetime : age) == Decision.SERVE;
+        return decide(route, key, object, age < lifetime ? 2 * lifetime : age, StaleRule.NEW_CLIENT)
+                == Decision.SERVE;
     }
 
     /** Describes what is known about the changes of a stored response. */
@@ -86,7 +91,12 @@ public final class ChangeTracker {
         StaleRule.Counts counts = rules.of(route).counts(kind);
         return new CopyChanges(
                 unchangedMillis,
-                decide(route, key, object, Math.max(ageMillis(object), lifetime)),
+                decide(
+                        route,
+                        key,
+                        object,
+                        Math.max(ageMillis(object), lifetime),
+                        StaleRule.NEW_CLIENT),
                 counts.refetches() == 0
                         ? null
                         : new RouteChanges(route.site(), route.name(), kind, counts));
@@ -96,7 +106,8 @@ public final class ChangeTracker {
         return object.head().freshness().currentAgeMillis(clock.millis());
     }
 
-    private Decision decide(Route route, String key, ObjectRef object, long ageMillis) {
+    private Decision decide(
+            Route route, String key, ObjectRef object, long ageMillis, long client) {
         if (!route.usesAutoStale(object.head().freshness().source())) {
             return Decision.OFF;
         }
@@ -114,7 +125,7 @@ public final class ChangeTracker {
         if (unchecked.isClosed(object)) {
             return Decision.UNCONFIRMED;
         }
-        if (rule.allows(copy, route.get(RouteKey.MAX_OUTDATED))) {
+        if (rule.allows(copy, client, route.get(RouteKey.MAX_OUTDATED))) {
             return Decision.SERVE;
         }
         return rule.isStopped(copy.kind()) ? Decision.STOPPED : Decision.UNCERTAIN;
@@ -173,7 +184,8 @@ public final class ChangeTracker {
             return;
         }
         boolean isChanged = result == Comparison.DIFFERENT;
-        long staleResponses = unchecked.take(old);
+        UncheckedResponses.Served served = unchecked.take(old);
+        long staleResponses = served.responses();
         count(route, request.key(), isChanged, staleResponses);
 
         if (staleResponses > 0
@@ -187,13 +199,22 @@ public final class ChangeTracker {
             StaleRule rule = rules.of(route);
             boolean wasStopped = rule.isStopped(copy.kind());
             double tolerance = route.get(RouteKey.MAX_OUTDATED);
-            rule.refetched(copy, isChanged, staleResponses, wasWaitAvoidable, tolerance);
-            rules.saveLater();
+            rule.refetched(
+                    new Revalidation(copy, isChanged, staleResponses, clientsOf(request, served)),
+                    wasWaitAvoidable,
+                    tolerance);
+            rules.updated(route);
             if (rule.isStopped(copy.kind()) != wasStopped
                     && route.usesAutoStale(freshness.source())) {
                 announce(route, copy.kind(), !wasStopped);
             }
         }
+    }
+
+    private static List<Long> clientsOf(FillRequest request, UncheckedResponses.Served served) {
+        return served.responses() > 0 || request.isPrefetch()
+                ? served.clients()
+                : List.of(request.client().visitor().network());
     }
 
     private void count(Route route, String key, boolean isChanged, long staleResponses) {

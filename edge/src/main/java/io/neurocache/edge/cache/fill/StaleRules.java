@@ -30,11 +30,8 @@ import org.slf4j.LoggerFactory;
 public final class StaleRules {
     private static final Logger LOG = LoggerFactory.getLogger(StaleRules.class);
 
-    /** The heap limit, which is enough for about 4,000 rules. */
+    /** The heap limit, which is enough for 400 busy routes or 4,000 quiet ones. */
     private static final int MAX_BYTES = 12 << 20;
-
-    /** The estimated heap size of a rule. */
-    private static final int RULE_BYTES = 3_000;
 
     private static final Duration SAVE_DELAY = Duration.ofMinutes(1);
 
@@ -76,14 +73,14 @@ public final class StaleRules {
     }
 
     private void add(RouteRule entry) {
-        rules.put(keyOf(entry.site, entry.route), entry, RULE_BYTES);
+        rules.put(keyOf(entry.site, entry.route), entry, entry.rule.heapBytes());
     }
 
     private static String keyOf(String site, String route) {
         return site + ' ' + route;
     }
 
-    /** Returns a route's rule. Call {@link #saveLater} after updating the rule. */
+    /** Returns a route's rule. Call {@link #updated} after updating the rule. */
     synchronized StaleRule of(Route route) {
         RouteRule entry = rules.get(keyOf(route.site(), route.name()));
         if (entry == null) {
@@ -111,8 +108,9 @@ public final class StaleRules {
         return all;
     }
 
-    /** Ensures that the rules are saved within a minute. */
-    void saveLater() {
+    /** Accounts for the new size of a route's rule, and saves the rules within a minute. */
+    synchronized void updated(Route route) {
+        add(new RouteRule(route.site(), route.name(), of(route)));
         if (isUnsaved.compareAndSet(false, true)) {
             var _ = worker.schedule(this::save, SAVE_DELAY.toNanos());
         }

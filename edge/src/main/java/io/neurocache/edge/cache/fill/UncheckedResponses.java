@@ -2,6 +2,8 @@ package io.neurocache.edge.cache.fill;
 
 import io.neurocache.base.LruTable;
 import io.neurocache.edge.store.ObjectRef;
+import java.util.ArrayList;
+import java.util.List;
 
 /**
  * Counts how often each expired copy has been served under {@code stale-while-revalidate: auto},
@@ -15,28 +17,41 @@ import io.neurocache.edge.store.ObjectRef;
  */
 final class UncheckedResponses {
     /**
-     * The heap limit, which is enough for about 20,000 copies. The least recently used copy is
+     * The heap limit, which is enough for about 15,000 copies. The least recently used copy is
      * forgotten first. A forgotten copy may be served during one more revalidation.
      */
     private static final int MAX_BYTES = 3 << 20;
 
-    private static final int TALLY_BYTES = 24;
+    private static final int TALLY_BYTES = 64;
+    private static final int CLIENT_BYTES = 32;
+
+    /** The number of clients that are remembered for each copy. */
+    private static final int MAX_CLIENTS = 32;
 
     private final LruTable<Tally> tallies = new LruTable<>(MAX_BYTES);
 
     /** The unchecked responses from one copy, and whether more may be added. */
     private static final class Tally {
+        final List<Long> clients = new ArrayList<>();
         long responses;
         boolean isClosed;
     }
 
+    /** The number of stale responses from a copy, and the distinct clients that received them. */
+    record Served(long responses, List<Long> clients) {}
+
     /** Counts a stale response, or returns false if the copy must no longer be served. */
-    synchronized boolean tryAdd(ObjectRef copy) {
+    synchronized boolean tryAdd(ObjectRef copy, long client) {
         // If the copy has just been replaced, no revalidation would ever check this response.
         if (isClosed(copy) || !copy.isCurrent()) {
             return false;
         }
-        tallyOf(copy).responses++;
+        Tally tally = tallyOf(copy);
+        tally.responses++;
+        if (tally.clients.size() < MAX_CLIENTS && !tally.clients.contains(client)) {
+            tally.clients.add(client);
+            tallies.put(keyOf(copy), tally, TALLY_BYTES + CLIENT_BYTES * tally.clients.size());
+        }
         return true;
     }
 
@@ -72,15 +87,16 @@ final class UncheckedResponses {
         }
     }
 
-    /** Returns and resets the number of unchecked responses from a copy. */
-    synchronized long take(ObjectRef copy) {
+    /** Returns and resets the unchecked responses from a copy. */
+    synchronized Served take(ObjectRef copy) {
         String key = keyOf(copy);
         Tally tally = copy.isCurrent() ? tallies.get(key) : tallies.remove(key);
         if (tally == null) {
-            return 0;
+            return new Served(0, List.of());
         }
-        long responses = tally.responses;
+        var served = new Served(tally.responses, List.copyOf(tally.clients));
         tally.responses = 0;
-        return responses;
+        tally.clients.clear();
+        return served;
     }
 }

@@ -14,6 +14,7 @@ import io.neurocache.edge.http.address.HostMap;
 import io.neurocache.edge.model.config.RequestValues;
 import io.neurocache.edge.model.config.Routes;
 import java.net.InetAddress;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HexFormat;
@@ -206,6 +207,15 @@ public record Visitor(
     /** Returns the key under which this client's resource usage is charged to a {@link Budget}. */
     public Object client() {
         return Budget.clientOf(address);
+    }
+
+    /**
+     * Returns a number that identifies the client's IPv4 address or IPv6 /48 network, which is the
+     * largest network that one subscriber commonly controls.
+     */
+    public long network() {
+        ByteBuffer bytes = ByteBuffer.wrap(address.getAddress());
+        return bytes.remaining() == Integer.BYTES ? bytes.getInt() : bytes.getLong() >>> 16;
     }
 
     /**

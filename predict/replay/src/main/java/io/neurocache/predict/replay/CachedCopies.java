@@ -3,8 +3,10 @@ package io.neurocache.predict.replay;
 import io.neurocache.base.staleness.ChangeHistory;
 import io.neurocache.base.staleness.ContentKind;
 import io.neurocache.base.staleness.ExpiredCopy;
+import io.neurocache.base.staleness.Revalidation;
 import io.neurocache.base.staleness.StaleRule;
 import io.neurocache.predict.trace.Trace;
+import java.util.List;
 
 /**
  * Tracks the age of each cached copy in a replay, and whether the origin has replaced its content.
@@ -42,13 +44,14 @@ final class CachedCopies {
         return fetchedAt[key] + lifetime.seconds();
     }
 
-    /** Returns whether a copy may be served at a time after its expiry. */
-    boolean allowsStale(int key, double time) {
+    /** Returns whether a copy may be served to a client at a time after its expiry. */
+    boolean allowsStale(int key, long client, double time) {
         return switch (lifetime.staleness()) {
             case Staleness.Fixed(long seconds) -> time < expiresAt(key) + seconds;
             case Staleness.Auto(double tolerance, boolean hasPreset) -> {
                 ExpiredCopy copy = copyAt(key, time);
-                yield !(hasPreset && copy.mayHaveExpiredTokens()) && rule.allows(copy, tolerance);
+                yield !(hasPreset && copy.mayHaveExpiredTokens())
+                        && rule.allows(copy, client, tolerance);
             }
         };
     }
@@ -64,12 +67,16 @@ final class CachedCopies {
      * to support conditional requests for files, and for other objects only if the log proves it.
      *
      * @param staleResponses the number of times that the copy was served after its expiry
+     * @param clients the client that requested the copy, or an empty list for a prefetch
      */
-    long revalidate(int key, double now, int staleResponses) {
+    long revalidate(int key, double now, int staleResponses, List<Long> clients) {
         ExpiredCopy old = copyAt(key, now);
         boolean changed = isOutdated(key);
         if (lifetime.staleness() instanceof Staleness.Auto auto && now >= expiresAt(key)) {
-            rule.refetched(old, changed, staleResponses, /* hasWaited= */ false, auto.tolerance());
+            rule.refetched(
+                    new Revalidation(old, changed, staleResponses, clients),
+                    /* hasWaited= */ false,
+                    auto.tolerance());
         }
         store(key, old.history().after(old.ageMillis(), changed), now);
         boolean hasValidator = old.kind() == ContentKind.FILE || trace.wasRevalidated(key);

@@ -1,6 +1,7 @@
 package io.neurocache.predict.replay;
 
 import io.neurocache.base.FetchCost;
+import io.neurocache.base.staleness.StaleRule;
 import io.neurocache.predict.eviction.EvictionAdvisor;
 import io.neurocache.predict.eviction.Policy;
 import io.neurocache.predict.eviction.PolicyConfig;
@@ -25,6 +26,7 @@ import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.EnumMap;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Queue;
@@ -293,7 +295,8 @@ final class SiteReplay implements WarmedCache {
             if (!isCached) {
                 lookUp(key);
             }
-            long bytes = isCached ? copies.revalidate(key, now, 0) : copies.fetch(key, now);
+            long bytes =
+                    isCached ? copies.revalidate(key, now, 0, List.of()) : copies.fetch(key, now);
             originBytes += bytes;
             warmer.fetched(name, response(key, Source.ORIGIN), bytes, now);
         }
@@ -327,15 +330,19 @@ final class SiteReplay implements WarmedCache {
             outdatedFresh += copies.isOutdated(key) ? 1 : 0;
             return Outcome.HIT;
         }
+        long client = client(request);
         long bytes;
-        if (miss == Miss.EXPIRED && copies.allowsStale(key, now)) {
+        if (miss == Miss.EXPIRED && copies.allowsStale(key, client, now)) {
             staleResponses++;
             outdatedStale += copies.isOutdated(key) ? 1 : 0;
-            bytes = copies.revalidate(key, now, 1);
+            bytes = copies.revalidate(key, now, 1, List.of(client));
         } else {
             misses.merge(miss, 1L, Long::sum);
             missedMillis += trace.millis(key);
-            bytes = miss == Miss.EXPIRED ? copies.revalidate(key, now, 0) : copies.fetch(key, now);
+            bytes =
+                    miss == Miss.EXPIRED
+                            ? copies.revalidate(key, now, 0, List.of(client))
+                            : copies.fetch(key, now);
         }
         originBytes += bytes;
         return new Outcome(miss == Miss.TOO_LARGE ? Source.UNCACHEABLE : Source.ORIGIN, bytes);
@@ -371,7 +378,8 @@ final class SiteReplay implements WarmedCache {
         boolean isFresh = now < copies.expiresAt(key);
         // Refreshing a fresh copy is useless if it can be served stale for another lifetime.
         double neededAt = isFresh ? copies.expiresAt(key) + lifetime.seconds() : now;
-        if (lifetime.staleness() instanceof Staleness.Auto && copies.allowsStale(key, neededAt)) {
+        if (lifetime.staleness() instanceof Staleness.Auto
+                && copies.allowsStale(key, StaleRule.NEW_CLIENT, neededAt)) {
             return State.SERVED_STALE;
         }
         return isFresh ? State.FRESH : State.STALE;
