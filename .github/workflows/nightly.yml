@@ -107,7 +107,8 @@ jobs:
           [ -s target/failures.patch ] || exit 0
           git switch -c "seeds/$GITHUB_RUN_ID-$GITHUB_RUN_ATTEMPT"
           git apply --index --include='*/regression-seeds.txt' target/failures.patch
-          git -c user.name=nightly -c user.email=nightly@example.com commit \
+          git -c 'user.name=github-actions[bot]' \
+            -c "user.email=github-actions[bot]@users.noreply.${GITHUB_SERVER_URL#https://}" commit \
             -m "Add the seeds that failed in the nightly run" \
             -m "The failures are in $GITHUB_SERVER_URL/$GITHUB_REPOSITORY/actions/runs/$GITHUB_RUN_ID."
           git push -u origin HEAD
