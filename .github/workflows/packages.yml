@@ -1,5 +1,5 @@
-# Builds and tests the packages every week. When a tag is pushed, it also creates a draft release with the
-# packages attached.
+# Builds and tests the packages every week. When a tag is pushed, it also pushes the container image and the
+# Helm chart to this repository's registry, and creates a draft release with the packages attached.
 name: packages
 
 on:
@@ -57,16 +57,33 @@ jobs:
       contents: write
       id-token: write
       attestations: write
+      packages: write
     steps:
+      - uses: actions/checkout@v4
+        with:
+          persist-credentials: false
+      - uses: azure/setup-helm@v4
       - uses: actions/download-artifact@v4
         with:
           pattern: packages-*
       # Copy the two artifacts one after the other, because both contain the Helm chart.
-      - run: mkdir release && cp packages-arm64/* release && cp packages-amd64/* release && cd release && sha256sum neurocache* >SHA256SUMS
+      - run: mkdir release && cp packages-arm64/* release && cp packages-amd64/* release
+      - name: Push the image and the chart
+        env:
+          GH_TOKEN: ${{ github.token }}
+          REGISTRY: ${{ vars.REGISTRY }}
+        # Ask GitHub for the address of its registry, unless the repository variable REGISTRY specifies it.
+        run: |
+          registry=${REGISTRY:-$(gh api "$GITHUB_API_URL/packages/container-registry-url" --jq '.url | split("/")[2]')}
+          buildah login --username "$GITHUB_ACTOR" --password-stdin "$registry" <<<"$GH_TOKEN"
+          helm registry login --username "$GITHUB_ACTOR" --password-stdin "$registry" <<<"$GH_TOKEN"
+          .ci/publish release "$registry/${GITHUB_REPOSITORY,,}" >notes.md
+      # Compute the checksums after publishing, which writes the image's name into the chart.
+      - run: cd release && sha256sum neurocache* >SHA256SUMS
       - uses: actions/attest-build-provenance@v2
         with:
           subject-checksums: release/SHA256SUMS
-      - run: gh release create "$GITHUB_REF_NAME" --draft --verify-tag --title "$GITHUB_REF_NAME" --notes "See CHANGELOG.md." release/*
+      - run: gh release create "$GITHUB_REF_NAME" --draft --verify-tag --title "$GITHUB_REF_NAME" --notes-file notes.md release/*
         env:
           GH_TOKEN: ${{ github.token }}
           GH_REPO: ${{ github.repository }}

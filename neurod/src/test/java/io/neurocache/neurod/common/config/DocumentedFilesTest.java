@@ -30,7 +30,10 @@ class DocumentedFilesTest {
         List<Example> examples = new ArrayList<>();
         for (Path document : MarkdownFiles.all()) {
             for (List<String> lines : MarkdownFiles.blocks(document, "yaml")) {
-                examples.add(new Example(document, examples.size(), lines));
+                // The tests of the packages run the Compose file.
+                if (!lines.getFirst().equals("services:")) {
+                    examples.add(new Example(document, examples.size(), lines));
+                }
             }
         }
         return examples;
