@@ -3,7 +3,6 @@ package io.neurocache.edge.cache;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.neurocache.edge.http.glob.Glob;
-import io.neurocache.edge.model.config.OriginRules;
 import io.neurocache.edge.model.config.RouteKey;
 import io.neurocache.edge.model.config.Routes;
 import io.neurocache.edge.model.config.Rule;
@@ -26,16 +25,16 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Responses that take longer than the response timeout, because the site wants them to. */
 class LongResponsesTest {
-    private static final Duration TIMEOUT = Duration.ofMillis(300);
-    private static final Duration PAUSE = TIMEOUT.multipliedBy(4);
+    /** A pause that is longer than the default response timeout of 30 seconds. */
+    private static final Duration PAUSE = Duration.ofSeconds(45);
 
     @TempDir Path folder;
 
-    private VirtualEdge rig(FakeOrigin origin, Duration headTimeout) throws IOException {
-        Rule plain = Rules.of(Glob.of("**"), List.of(origin.address()));
-        Rule route =
-                plain.with(RouteKey.RESPONSE_TIMEOUT, TIMEOUT)
-                        .with(RouteKey.HEAD_TIMEOUT, headTimeout);
+    private static Rule routeTo(FakeOrigin origin) {
+        return Rules.of(Glob.of("**"), List.of(origin.address()));
+    }
+
+    private VirtualEdge rig(Rule route) throws IOException {
         return VirtualEdge.start(folder, new Routes(List.of(route)));
     }
 
@@ -48,7 +47,7 @@ class LongResponsesTest {
     @ValueSource(strings = {"GET", "POST"})
     void longPollIsNeitherAbortedNorRetried(String method) throws Exception {
         try (FakeOrigin origin = FakeOrigin.inMemory(FakeOrigin.each(LongResponsesTest::poll));
-                VirtualEdge rig = rig(origin, OriginRules.DEFAULT_HEAD_TIMEOUT)) {
+                VirtualEdge rig = rig(routeTo(origin))) {
             HttpResponse<String> response = rig.send(method, "/poll?t=1", "");
             assertEquals(200, response.statusCode());
             assertEquals("news", response.body());
@@ -70,7 +69,7 @@ class LongResponsesTest {
                     with.send("Content-Length: 1\r\n\r\n" + run);
                 });
         try (FakeOrigin origin = FakeOrigin.inMemory(script);
-                VirtualEdge rig = rig(origin, OriginRules.DEFAULT_HEAD_TIMEOUT)) {
+                VirtualEdge rig = rig(routeTo(origin))) {
             var first = rig.begin("/report");
             assertEquals(1, runs.get());
 
@@ -85,7 +84,10 @@ class LongResponsesTest {
     @ValueSource(strings = {"GET", "POST"})
     void honorsAConfiguredTimeout(String method) throws Exception {
         try (FakeOrigin origin = FakeOrigin.inMemory(FakeOrigin.each(LongResponsesTest::poll));
-                VirtualEdge rig = rig(origin, TIMEOUT)) {
+                VirtualEdge rig =
+                        rig(
+                                routeTo(origin)
+                                        .with(RouteKey.RESPONSE_TIMEOUT, Duration.ofSeconds(30)))) {
             assertEquals(504, rig.send(method, "/poll?t=1", "").statusCode());
         }
     }
@@ -102,7 +104,7 @@ class LongResponsesTest {
                     with.awaitEnd();
                 });
         try (FakeOrigin origin = FakeOrigin.inMemory(script);
-                VirtualEdge rig = rig(origin, OriginRules.DEFAULT_HEAD_TIMEOUT)) {
+                VirtualEdge rig = rig(routeTo(origin))) {
             Call events = rig.begin("GET", "/events", "", "Accept", accept);
             assertEquals("data: 1\n\ndata: 2\n\n", events.read(18));
             events.disconnect();

@@ -7,7 +7,6 @@ import io.neurocache.edge.http.rules.Conditional;
 import io.neurocache.edge.http.rules.VariantSet;
 import io.neurocache.edge.model.coherence.ActivePurges.Verdict;
 import io.neurocache.edge.model.coherence.Cluster;
-import io.neurocache.edge.model.config.Limit;
 import io.neurocache.edge.model.environment.EdgeContext;
 import io.neurocache.edge.model.environment.SteadyClock;
 import io.neurocache.edge.model.exchange.Exchange;
@@ -23,18 +22,20 @@ import io.neurocache.edge.store.Variants;
  * <p>This class is thread-safe.
  */
 final class WriteGate {
+    /** The maximum number of writes that may be queued for a single key. */
+    private static final int MAX_WAITING_WRITES = 10_000;
+
     private final Cluster cluster;
     private final SteadyClock clock;
     private final Variants variants;
     private final SyntheticResponses responses;
-    private final KeyLocks keyLocks;
+    private final KeyLocks keyLocks = new KeyLocks(MAX_WAITING_WRITES);
 
     WriteGate(EdgeContext context, Variants variants, SyntheticResponses responses) {
         this.cluster = context.cluster();
         this.clock = context.clock();
         this.variants = variants;
         this.responses = responses;
-        this.keyLocks = new KeyLocks(context.limits().getInt(Limit.MAX_WAITERS));
     }
 
     /**

@@ -36,8 +36,6 @@ public enum Limit {
      */
     MIN_UPLOAD_RATE(Unit.BYTES, 500, 0, 1L << 30),
     MAX_VARIANTS(Unit.COUNT, 32, 1, 32),
-    /** The maximum number of writes that may be queued for a single key. */
-    MAX_WAITERS(Unit.COUNT, 10_000, 1, 1_000_000),
     /**
      * The maximum number of fetches that may run in the background or continue after their client
      * has disconnected.

@@ -144,12 +144,11 @@ public final class Route {
     }
 
     private OriginRules newOriginRules() {
-        Duration head = get(RouteKey.RESPONSE_TIMEOUT, OriginRules.DEFAULT_HEAD_TIMEOUT);
         return new OriginRules(
                 get(RouteKey.BALANCE),
                 get(RouteKey.WEIGHTS),
                 get(RouteKey.MAX_REQUESTS),
-                get(RouteKey.HEAD_TIMEOUT, head),
+                get(RouteKey.RESPONSE_TIMEOUT, OriginRules.DEFAULT_HEAD_TIMEOUT),
                 find(RouteKey.S3),
                 get(RouteKey.HTTP2),
                 get(RouteKey.PRICE));

@@ -140,8 +140,6 @@ public final class RouteKey<T> {
     public static final RouteKey<Duration> RESPONSE_TIMEOUT =
             duration("response-timeout", "1ms", "1h").byDefault(Duration.ofSeconds(30));
 
-    public static final RouteKey<Duration> HEAD_TIMEOUT = duration("head-timeout", "1ms", "1h");
-
     /**
      * How long requests wait for an origin that has stopped accepting connections, as it does
      * during a restart.

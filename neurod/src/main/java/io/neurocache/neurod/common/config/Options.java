@@ -111,27 +111,11 @@ public final class Options {
      */
     public static Options parse(List<String> args, Map<String, String> environment) {
         Options options = new Options(environment);
-        options.rejectObjective(args);
         options.line.parseArgs(args.toArray(String[]::new));
         for (Flag flag : Flag.values()) {
             options.values.put(flag, options.read(flag));
         }
         return options;
-    }
-
-    /**
-     * Rejects the removed {@code --objective} option with a message that names its replacement. Its
-     * environment variable would otherwise be silently ignored.
-     */
-    private void rejectObjective(List<String> args) {
-        boolean hasFlag = args.stream().anyMatch(arg -> arg.matches("--objective(=.*)?"));
-        if (hasFlag || !environment("NEURO_OBJECTIVE").isEmpty()) {
-            throw new ParameterException(
-                    line,
-                    (hasFlag ? "--objective" : "NEURO_OBJECTIVE")
-                            + " has been removed because eviction now counts both requests and"
-                            + " bytes; to change their weights, set \"price\" in origins.yaml");
-        }
     }
 
     private List<Value> read(Flag flag) {

@@ -1,7 +1,6 @@
 package io.neurocache.neurod.common.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -52,15 +51,6 @@ final class SettingsTest {
 
     private Path file(String name, String text) throws Exception {
         return Files.writeString(directory.resolve(name), text);
-    }
-
-    @Test
-    void removedObjectiveNamesItsReplacement() {
-        assertThatThrownBy(() -> Options.parse(List.of("--objective", "time"), Map.of()))
-                .hasMessageStartingWith("--objective has been removed")
-                .hasMessageContaining("price");
-        assertThatThrownBy(() -> Options.parse(List.of(), Map.of("NEURO_OBJECTIVE", "bytes")))
-                .hasMessageStartingWith("NEURO_OBJECTIVE has been removed");
     }
 
     @Test
