@@ -36,7 +36,7 @@ final class Help {
             Run "neuroctl help COMMAND" for details, or "neuroctl version" for the version.
 
             Flags override NEURO_* environment variables, which override the saved login.
-            Run "neuroctl settings --origin" to see where each setting comes from.
+            Run "neuroctl settings" to see where each setting comes from.
 
             Exit codes:
             """;

@@ -57,7 +57,7 @@ final class BrokenSettingsTest {
 
     @Test
     void showingSettingsOnlyWarnsOfAMissingSecretFile() {
-        assertEquals(0, run("settings", "--origin", "--secret-file", "/does/not/exist"));
+        assertEquals(0, run("settings", "--secret-file", "/does/not/exist"));
         assertThat(out).contains("/does/not/exist  --secret-file");
         assertThat(err).contains("/does/not/exist: no such file");
     }

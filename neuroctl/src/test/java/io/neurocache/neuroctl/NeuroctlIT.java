@@ -517,8 +517,8 @@ class NeuroctlIT {
 
     private String endpoints(String... more) {
         out.reset();
-        String[] all = Arrays.copyOf(new String[] {"settings", "--origin"}, 2 + more.length);
-        System.arraycopy(more, 0, all, 2, more.length);
+        String[] all = Arrays.copyOf(new String[] {"settings"}, 1 + more.length);
+        System.arraycopy(more, 0, all, 1, more.length);
         assertEquals(0, run(out, all), () -> err.toString(UTF_8));
         String line =
                 out.toString(UTF_8)

@@ -109,29 +109,21 @@ public sealed interface SettingsCommand extends Action {
     /** The {@code settings} command, which shows the effective value of each setting. */
     @Command(
             name = "settings",
-            header = "Show neuroctl's current settings and, optionally, where they come from.",
-            footer = {"neuroctl settings", "neuroctl settings --origin"})
+            header = "Show neuroctl's current settings and where they come from.",
+            footer = "neuroctl settings")
     @Action.Offline
     final class Show implements SettingsCommand {
-        @Option(
-                names = "--origin",
-                description = "Show the flag, variable or login that set each value.")
-        boolean hasOrigin;
-
         @Override
         public void run(Io io) throws IOException {
             Map<String, String> fields = new LinkedHashMap<>();
             List<List<?>> rows = new ArrayList<>();
-            rows.add(List.of("KEY", "VALUE", hasOrigin ? "ORIGIN" : ""));
+            rows.add(List.of("KEY", "VALUE", "SOURCE"));
             for (Settings.Key key : Settings.Key.values()) {
                 Settings.Value value = io.settings().value(key);
                 String text = key.show(value.text());
-                String origin = hasOrigin ? value.origin() : "";
-                rows.add(List.of(key.text(), text.isEmpty() ? "-" : text, origin));
+                rows.add(List.of(key.text(), text.isEmpty() ? "-" : text, value.origin()));
                 fields.put(key.text(), text);
-                if (hasOrigin) {
-                    fields.put(key.text() + "-origin", value.origin());
-                }
+                fields.put(key.text() + "-source", value.origin());
             }
             io.table(fields, rows);
         }

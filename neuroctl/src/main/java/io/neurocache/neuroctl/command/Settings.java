@@ -356,7 +356,7 @@ public final class Settings {
         if (certificate != null || key != null || authority != null) {
             throw CommandException.usage(
                     "TLS requires --tls-cert, --tls-key and --tls-ca",
-                    "run neuroctl settings --origin to see which of them are set");
+                    "run neuroctl settings to see which of them are set");
         }
         return new SecurityFiles(secret, null);
     }
@@ -368,7 +368,7 @@ public final class Settings {
         } catch (InvalidPathException e) {
             throw CommandException.usage(
                     value.origin() + " is not a valid file name: \"" + value.text() + "\"",
-                    "run neuroctl settings --origin to see the current settings");
+                    "run neuroctl settings to see the current settings");
         }
     }
 
