@@ -425,10 +425,8 @@ final class Lookup {
         if (!isMatchedByPurge) {
             counters.unleased.increment();
         }
-        switch (verdict) {
-            case CURRENT -> {}
-            case SOFT_PURGED -> counters.foundSoftPurged.increment();
-            case PURGED -> counters.foundPurged.increment();
+        if (verdict != Verdict.CURRENT) {
+            counters.foundPurged.increment();
         }
     }
 

@@ -362,7 +362,7 @@ final class PurgeSweeper implements AutoCloseable {
                                         head.softPurgeMillis(activePurges, key)));
         if (!isKept && slab.remove(handle)) {
             store.removedKeys().purged(slab.keyHash(CacheKey.bytes(key)));
-            counters.swept.increment();
+            counters.purged.increment();
         }
     }
 

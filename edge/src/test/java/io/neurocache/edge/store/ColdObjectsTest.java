@@ -265,9 +265,9 @@ class ColdObjectsTest {
             cool(rig);
             rig.cluster().apply(new Purge(Purge.Target.TAGS, List.of("t"), false));
             rig.pass(Duration.ofMillis(60));
-            assertEquals(256, rig.edge().counters().swept.sum());
+            assertEquals(256, rig.edge().counters().purged.sum());
             rig.pass(Duration.ofMillis(100));
-            assertEquals(600, rig.edge().counters().swept.sum());
+            assertEquals(600, rig.edge().counters().purged.sum());
         }
     }
 }

@@ -42,7 +42,7 @@ class PurgeSweeperTest {
             rig.passUntil(
                     () -> rig.edge().storage().objects() == 200,
                     () -> "now: " + rig.edge().storage().objects());
-            assertEquals(400, rig.edge().counters().swept.sum());
+            assertEquals(400, rig.edge().counters().purged.sum());
             assertTrue(rig.edge().storage().usedBytes() < used / 2);
             assertEquals(200, rig.get("/cache/doc/1").statusCode());
             assertEquals(404, rig.get("/cache/doc/2").statusCode());
@@ -71,8 +71,8 @@ class PurgeSweeperTest {
             assertEquals(3, rig.edge().storage().objects());
             rig.cluster().apply(new Purge(Target.TAGS, List.of("t"), false));
             rig.passUntil(
-                    () -> rig.edge().counters().swept.sum() == 2,
-                    () -> "now: " + rig.edge().counters().swept.sum());
+                    () -> rig.edge().counters().purged.sum() == 2,
+                    () -> "now: " + rig.edge().counters().purged.sum());
             // The list may be visited before its variants. The next sweep then finds it empty.
             rig.cluster().apply(new Purge(Target.TAGS, List.of("u"), false));
             rig.passUntil(

@@ -524,7 +524,6 @@ public final class CatalogReporter {
                     if (reply instanceof Reply.Written(long index)) {
                         reportedIndex = index;
                         reportedLosses = lost;
-                        edge.counters().catalogReports.add((long) placed.size() + removed.size());
                     } else {
                         lost.forEach(this::copyLost);
                         expired.forEach(each -> uploadExpired(each.key().text(), each.index()));

@@ -73,7 +73,6 @@ final class Guard {
     private long windowsSinceChange;
     private int wait = FIRST_WAIT;
     private long fallbacks;
-    private long returns;
 
     Expert live() {
         return live;
@@ -146,7 +145,6 @@ final class Guard {
                 ratio[Expert.S3FIFO.ordinal()],
                 ratio[Expert.LRU.ordinal()],
                 fallbacks,
-                returns,
                 modelResets,
                 allRequests);
     }
@@ -174,7 +172,6 @@ final class Guard {
             // fallback.
             wait = windowsSinceChange > 16L * wait ? FIRST_WAIT : wait;
         } else if (to == Expert.LEARNED) {
-            returns++;
             wait = Math.min(MAX_WAIT, wait * 4);
         }
         live = to;

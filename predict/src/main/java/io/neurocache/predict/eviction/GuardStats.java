@@ -13,7 +13,6 @@ package io.neurocache.predict.eviction;
  * @param s3fifoHitRatio the hit ratio of a simulated S3-FIFO cache
  * @param lruHitRatio the hit ratio of a simulated LRU cache
  * @param fallbacks the number of times the learned model lost control
- * @param returns the number of times the learned model regained control
  * @param modelResets the number of times the model was reset because its weights became invalid
  * @param sampledRequests the total number of requests that the guard has compared
  */
@@ -23,6 +22,5 @@ public record GuardStats(
         double s3fifoHitRatio,
         double lruHitRatio,
         long fallbacks,
-        long returns,
         long modelResets,
         long sampledRequests) {}

@@ -58,7 +58,6 @@ class GuardTest {
         assertEquals(Expert.S3FIFO, guard.live());
         windows(4, 0.5, 0.5, 0.1, 0.9);
         assertEquals(Expert.LEARNED, guard.live());
-        assertEquals(1, stats().returns());
     }
 
     @Test

@@ -63,11 +63,6 @@ public final class EdgeCounters extends Counters {
                             + " allowance for origin traffic.");
     public final LongAdder compressed =
             cache("compressed", "Responses compressed in the background.");
-    public final LongAdder compressionsDropped =
-            cache(
-                    "compressions_dropped",
-                    "Background compressions postponed until the next hit because the queue was"
-                            + " full.");
     public final LongAdder prefetches = cache("prefetches", "Objects prefetched.");
     public final LongAdder prefetchesDropped =
             cache(
@@ -88,14 +83,13 @@ public final class EdgeCounters extends Counters {
     public final LongAdder purgesApplied =
             cache("purges", "Purges applied, including those caused by PUT requests.");
     public final LongAdder purged =
-            cache("purged", "Objects removed by hard purges of individual keys.");
-    public final LongAdder swept = cache("purged_swept", "Purged objects freed in the background.");
+            cache(
+                    "purged",
+                    "Objects removed by purges, either immediately or by a background scan.");
     public final LongAdder sweeps =
             cache("sweeps", "Background scans of the whole cache to apply purges.");
     public final LongAdder foundPurged =
-            cache("purged_found", "Lookups that found a purged object.");
-    public final LongAdder foundSoftPurged =
-            cache("purged_soft_found", "Lookups that found a soft-purged object.");
+            cache("purged_found", "Lookups that found an object affected by a hard or soft purge.");
     public final LongAdder superseded =
             cache("superseded", "Responses not stored because of a purge during the fetch.");
     public final LongAdder unleased =
@@ -132,12 +126,6 @@ public final class EdgeCounters extends Counters {
             cache(
                     "uploads_lost",
                     "Uploaded objects whose last copy was evicted or lost on this node.");
-
-    public final LongAdder catalogReports =
-            cache(
-                    "catalog_reports",
-                    "Updates that this node sent to the catalog, the index of which nodes hold"
-                            + " which objects.");
 
     public final LongAdder evictions =
             counter("storage", "evictions", "Objects evicted to free space.");

@@ -83,7 +83,6 @@ public final class Compressor implements AutoCloseable {
             worker.execute(() -> compress(id));
         } else {
             waiting.remove(id);
-            counters.compressionsDropped.increment();
         }
     }
 

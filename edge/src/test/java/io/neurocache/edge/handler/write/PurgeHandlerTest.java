@@ -115,7 +115,7 @@ class PurgeHandlerTest {
             assertThat(EdgeRig.status(validated)).contains("fwd=stale; fwd-status=304");
             assertThat(EdgeRig.status(hit)).contains("hit");
             assertEquals(2, origin.requests());
-            assertEquals(1, rig.edge().counters().foundSoftPurged.sum());
+            assertEquals(1, rig.edge().counters().foundPurged.sum());
         }
     }
 

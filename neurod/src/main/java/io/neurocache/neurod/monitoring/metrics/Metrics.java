@@ -86,7 +86,7 @@ final class Metrics {
         models(section("predict"));
         eviction(section("predict"));
         tlsAndEvents(new Section(all, "tls", PREFIX), section("wire"));
-        process(new Section(all, "process", PREFIX), section("process"));
+        process(new Section(all, "process", PREFIX));
         series(new Section(all, "", PREFIX), new Section(all, "", "process_"));
         return List.copyOf(all);
     }
@@ -227,10 +227,6 @@ final class Metrics {
                 "byte_hit_ratio",
                 "Fraction of the bytes served that came from this node's cache.",
                 s -> (double) s.total.bytes(FROM_CACHE) / s.total.bytes(OF_VISITORS));
-        cache.counter(
-                "served_stale",
-                "Stale responses served.",
-                s -> s.total.requests(List.of(Outcome.STALE)));
         cache.counters(new EdgeCounters(), s -> s.edge.counters());
 
         recent.json(
@@ -399,10 +395,6 @@ final class Metrics {
                 "Number of times eviction fell back from the learned policy to S3-FIFO or LRU.",
                 s -> s.guard(GuardStats::fallbacks));
         predict.counter(
-                "policy_returns",
-                "Number of times eviction returned to the learned policy after a fallback.",
-                s -> s.guard(GuardStats::returns));
-        predict.counter(
                 "policy_resets",
                 "Number of times the learned eviction model was reset.",
                 s -> s.guard(GuardStats::modelResets));
@@ -447,7 +439,7 @@ final class Metrics {
                 s -> s.parts.events().bus().dropped());
     }
 
-    private void process(Section process, Section clients) {
+    private void process(Section process) {
         new Section(all, "process", "process_")
                 .gauge(
                         "resident_memory_bytes",
@@ -463,11 +455,11 @@ final class Metrics {
                 "memory_direct_bytes",
                 "Memory used by the JVM's direct buffers.",
                 _ -> ProcessStatus.directBytes());
-        clients.gauge(
+        process.gauge(
                 "client_memory_bytes",
                 "Memory currently used for client connections and their requests.",
                 s -> s.edge.memory().usedBytes());
-        clients.gauge(
+        process.gauge(
                 "client_memory_limit_bytes",
                 "Maximum memory available for client connections and their requests.",
                 s -> s.edge.memory().capacityBytes());
