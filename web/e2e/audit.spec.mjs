@@ -4,16 +4,50 @@ import { SITE } from "./support/origin.mjs";
 
 test.use({ ownNodes: 1, sites: "" });
 
-test("the home screen shows the report for an observed site", async ({ page, cluster, node }) => {
+/** Turns on observation, and visits a page until its cached copy has been checked. */
+async function observe(cluster, node, path) {
     await node.applyConfig(`${cluster.origin.configFor([SITE])}    observe: on\n`, 0);
     await expect
         .poll(async () => {
-            await node.visit("/");
+            await node.visit(path);
             return (await node.json("/admin/audit")).sites[0].checked;
         })
         .toBeGreaterThan(0);
+}
+
+test("the home screen shows the report for an observed site", async ({ page, cluster, node }) => {
+    await observe(cluster, node, "/");
     await page.goto("/ui/");
     await expect(page.locator(".audit")).toContainText(/would have saved [1-9]\d* of \d+ requests/);
     await expect(page.locator(".audit")).toContainText("0 would have been wrong");
     await expectAccessible(page, ".audit");
+});
+
+test("the report tells leaks, edits and nonces apart", async ({ page, cluster, node }) => {
+    let edition = 1;
+    cluster.origin.textFor = ({ url, headers }) =>
+        ({
+            "/offers": `Offers for ${headers["user-agent"].split(" ")[0]} today `,
+            "/stock": `We have ${edition} left `,
+            "/form": `The nonce is ${crypto.randomUUID()} now `,
+        })[url] ?? "";
+    await observe(cluster, node, "/stock");
+    edition++;
+    let visitor = 0;
+    await expect(async () => {
+        visitor++;
+        for (const path of ["/offers", "/stock", "/form"]) {
+            await node.visit(path, { client: `198.51.100.${visitor}`, agent: `Guest${visitor}` });
+        }
+        expect((await node.json("/admin/audit")).sites[0].groups).toHaveLength(3);
+    }).toPass();
+
+    await page.goto("/ui/");
+    const groups = page.locator(".audit details");
+    await expect(groups).toContainText([/leaked.*offers/, /outdated.*stock/, /every time.*form/]);
+    await expect(groups.last()).toBeInViewport();
+    await page.setViewportSize({ width: 320, height: 800 });
+    await expectAccessible(page, ".audit");
+    await groups.getByRole("link", { name: "/offers" }).click();
+    await expect(page).toHaveURL(/explain.*offers/);
 });

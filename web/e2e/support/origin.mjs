@@ -21,10 +21,13 @@ export class Origin {
             "content-length": 1024,
             ...headers,
         });
-        response.end("x".repeat(1024));
+        response.end(this.textFor(request).padEnd(1024, "x"));
     });
 
     isFailing = false;
+
+    /** Returns the text with which a page begins. Tests can replace this function. */
+    textFor = () => "";
 
     /** The number of requests that have arrived. */
     requests = 0;

@@ -10,37 +10,57 @@ interface SiteAudit {
     observing: boolean;
     checked: number;
     summary: string[];
-    groups: { title: string; advice: string; pages: { url: string; text: string }[] }[];
+    groups: {
+        result: string;
+        title: string;
+        advice: string;
+        pages: { url: string; text: string }[];
+    }[];
 }
 
 const POLL_MS = 10_000;
 
 /**
- * Shows how cached responses compare with the origin, for one site or for all sites if `site` is
+ * Polls the results of the checks against the origin, for one site or for all sites if `site` is
  * empty. In a list of several sites, those without any results are left out.
  */
-export function Audit({ site }: { site: string }) {
+export function useAudits(site: string): SiteAudit[] {
     const { data } = useResource(`/admin/audit?${new URLSearchParams({ site })}`, POLL_MS);
     const sites = (data as { sites: SiteAudit[] } | null)?.sites ?? [];
-    const isOnly = sites.length === 1;
-    return sites
-        .filter((each) => isOnly || each.observing || each.checked + each.groups.length > 0)
-        .map((each) => (
-            <section key={each.site} className="audit">
-                <h2>Checks against the origin{isOnly ? "" : `: ${siteName(each.site)}`}</h2>
-                <p>{each.summary.join(" ")}</p>
-                {each.groups.map(({ title, advice, pages }, index) => (
-                    <details key={title} open={index === 0}>
-                        <summary>{title}</summary>
-                        <p className="soft">{advice}</p>
-                        {pages.map(({ url, text }) => (
-                            <p key={url}>
-                                <Link href={linkTo("/explain", explainQuery(url))}>{url}</Link> (
-                                {text})
-                            </p>
-                        ))}
-                    </details>
+    return sites.filter(
+        (each) => sites.length === 1 || each.observing || each.checked + each.groups.length > 0,
+    );
+}
+
+/** Shows how the cached responses of each site compare with its origin's responses. */
+export function Audits({ audits, showsNames }: { audits: SiteAudit[]; showsNames: boolean }) {
+    return audits.map((each) => (
+        <section key={each.site} className="panel audit">
+            <h2>
+                {each.observing ? "What caching would do" : "Checks against the origin"}
+                {showsNames ? `: ${siteName(each.site)}` : ""}
+            </h2>
+            <div>
+                {each.summary.map((sentence) => (
+                    <p key={sentence}>{sentence}</p>
                 ))}
-            </section>
-        ));
+            </div>
+            {each.groups.map(({ result, title, advice, pages }) => (
+                <details key={result} open={result === "personalized"}>
+                    <summary className={result === "personalized" ? "warn" : undefined}>
+                        {title} ({pages.length})
+                    </summary>
+                    <p className="soft">{advice}</p>
+                    <ul>
+                        {pages.map(({ url, text }) => (
+                            <li key={url}>
+                                <Link href={linkTo("/explain", explainQuery(url))}>{url}</Link>
+                                <span className="soft">{text}</span>
+                            </li>
+                        ))}
+                    </ul>
+                </details>
+            ))}
+        </section>
+    ));
 }

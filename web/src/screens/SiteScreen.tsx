@@ -1,7 +1,7 @@
 import { useState } from "react";
 import type { Action } from "../api/actions";
 import { ActionDialog } from "../components/ActionDialog";
-import { Audit } from "../components/Audit";
+import { Audits, useAudits } from "../components/Audit";
 import { Findings } from "../components/Findings";
 import { Link } from "../components/Link";
 import { Empty, Failed, Loading } from "../components/PanelState";
@@ -82,6 +82,7 @@ export function SiteScreen() {
         [...query].filter(([name]) => LISTS.some(({ filter }) => filter === name)),
     );
     const polled = useSiteTraffic({ site, window: last, by, limit, history: "true", ...filters });
+    const audits = useAudits(site);
     const found = useFindings(site);
     const { traffic, failure } = polled;
     const only = traffic?.sites.length === 1 ? traffic.sites[0] : undefined;
@@ -112,10 +113,18 @@ export function SiteScreen() {
             ) : null}
             {traffic === null ? null : (
                 <div className="site" aria-busy={polled.isLoading}>
+                    {/* An observed site has no hits, so its report matters more than its charts. */}
+                    <Audits
+                        audits={audits.filter((each) => each.observing)}
+                        showsNames={traffic.sites.length > 1}
+                    />
                     <Saved traffic={traffic} period={PERIODS[last]} />
                     <Sites sites={traffic.sites} last={last} />
                     <SiteChanges site={only?.site ?? ""} />
-                    <Audit site={site} />
+                    <Audits
+                        audits={audits.filter((each) => !each.observing)}
+                        showsNames={traffic.sites.length > 1}
+                    />
                     <section aria-label="Findings">
                         {found.shown.length > 0 ? <h2>Findings</h2> : null}
                         <Findings found={found} />
