@@ -34,6 +34,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -74,6 +75,7 @@ final class NodeSimulation implements Edges {
     private final Map<String, Long> purgeIndexes = new HashMap<>();
     private @Nullable LeaseTroubles troubles;
     private boolean isCalm;
+    private boolean hasChecks;
     private @Nullable Routes scriptedRoutes;
     private EdgeObservers observers = Unobserved.EDGE;
     private @Nullable Function<RequestHead, Origin.Response> scriptedOrigin;
@@ -106,12 +108,22 @@ final class NodeSimulation implements Edges {
 
     /** Runs the simulation of a seed; throws if a rule is broken. */
     static ServerSimulation.Outcome live(long seed, @Nullable Consumer<String> tracer) {
-        return live(seed, false, tracer);
+        return live(seed, false, new TreeMap<>(), UnaryOperator.identity(), tracer);
     }
 
     /** Does the same with a second site, whose application has {@link Members}. */
     static ServerSimulation.Outcome liveWithMembers(long seed, @Nullable Consumer<String> tracer) {
-        return live(seed, true, tracer);
+        return live(seed, true, new TreeMap<>(), UnaryOperator.identity(), tracer);
+    }
+
+    /**
+     * Runs a simulation with enough traffic for the edges to check their hits against the origin.
+     *
+     * @param counts receives the number of times that each kind of event occurred
+     */
+    static void liveWithChecks(
+            long seed, Map<String, Long> counts, @Nullable Consumer<String> tracer) {
+        live(seed, false, counts, NodeSimulation::withChecks, tracer);
     }
 
     /**
@@ -148,19 +160,24 @@ final class NodeSimulation implements Edges {
     }
 
     private static ServerSimulation.Outcome live(
-            long seed, boolean hasMembers, @Nullable Consumer<String> tracer) {
+            long seed,
+            boolean hasMembers,
+            Map<String, Long> counts,
+            UnaryOperator<NodeSimulation> setUp,
+            @Nullable Consumer<String> tracer) {
         try {
             Path slabs = Files.createTempDirectory(SCRATCH, "slabs");
             try {
                 return ServerSimulation.live(
                         seed,
                         simulation ->
-                                new NodeSimulation(
-                                        simulation,
-                                        NodePlan.of(seed),
-                                        slabs,
-                                        new TreeMap<>(),
-                                        hasMembers),
+                                setUp.apply(
+                                        new NodeSimulation(
+                                                simulation,
+                                                NodePlan.of(seed),
+                                                slabs,
+                                                counts,
+                                                hasMembers)),
                         tracer);
             } finally {
                 ServerSimulation.delete(slabs);
@@ -456,6 +473,9 @@ origins:
                       stale-while-revalidate: auto, allow: 192.0.2.1 }
 """
                         .formatted(plan.staleMillis());
+        if (hasChecks) {
+            text = text.replace("192.0.2.1", "192.0.2.0/24") + "trusted-proxies: 192.0.2.1\n";
+        }
         return ROUTES.computeIfAbsent(
                 signedIn == null ? text : text + signedIn.site(), this::readRoutes);
     }
@@ -473,8 +493,13 @@ origins:
 
     /** Gives the edges a budget for checking their hits against the origin. */
     NodeSimulation withChecks() {
-        observers = Unobserved.checking(() -> {});
+        observers = Unobserved.checking(() -> count("check requests"));
+        hasChecks = true;
         return this;
+    }
+
+    boolean hasChecks() {
+        return hasChecks;
     }
 
     EdgeObservers observers() {

@@ -74,7 +74,10 @@ final class Traffic {
                     world.after(
                             (2 * plan.originMillis() + 50) * World.MILLI, () -> raceWithFills(key));
                 });
-        if (plan.hasFilms()) {
+        if (simulation.hasChecks()) {
+            every(200, this::readAsCrowd);
+        }
+        if (plan.hasFilms() || simulation.hasChecks()) {
             // Without a purge.
             every(400, () -> simulation.origin().publish(anyPage().number()));
         }
@@ -124,6 +127,31 @@ final class Traffic {
         }
     }
 
+    /** Sends many reads to one edge, because it takes about a thousand hits to earn a check. */
+    private void readAsCrowd() {
+        int node = anyNode();
+        for (int i = 0; i < 600; i++) {
+            Key key = anyPage();
+            world.after(
+                    random.between(1, 500_000) * World.MICRO,
+                    () -> {
+                        if (!simulation.isCalm() && !simulation.origin().isFilm(key)) {
+                            read(node, key, _ -> {});
+                        }
+                    });
+        }
+    }
+
+    /**
+     * Adds an address and sometimes a cookie, because visitors with cookies are checked
+     * differently.
+     */
+    private Fields ofAnyVisitor(Fields fields) {
+        int visitor = random.between(2, 100);
+        Fields.Builder own = fields.toBuilder().add("X-Forwarded-For", "192.0.2." + visitor);
+        return (visitor % 3 == 0 ? own.add("Cookie", "visitor=" + visitor) : own).build();
+    }
+
     /** Reads a key at every edge at once, and at one of them later. */
     private void probe(Key key) {
         for (int node = 1; node <= simulation.maxId(); node++) {
@@ -156,6 +184,9 @@ final class Traffic {
         Fields fields =
                 Fields.of(
                         "Accept-Language", simulation.isCalm() || random.chance(700) ? "en" : "de");
+        if (simulation.hasChecks() && !simulation.isCalm()) {
+            fields = ofAnyVisitor(fields);
+        }
         boolean isFilm = simulation.origin().isFilm(key);
         boolean isRange = isFilm && !simulation.isCalm() && random.chance(600);
         int first = isRange ? Film.FRAME_BYTES * random.nextInt(Film.FRAMES) : 0;
@@ -204,6 +235,9 @@ final class Traffic {
                                             : "other reads");
                             if (status != null && status.contains("auto-stale")) {
                                 simulation.count("auto-stale hits");
+                            }
+                            if (status != null && status.contains("detail=checked")) {
+                                simulation.count("hits forwarded for a check");
                             }
                             then.accept(head);
                         });
