@@ -4,6 +4,7 @@ import io.netty.channel.EventLoop;
 import io.neurocache.base.Sha256;
 import io.neurocache.base.staleness.ContentKind;
 import io.neurocache.edge.cache.audit.Comparisons;
+import io.neurocache.edge.cache.audit.Network;
 import io.neurocache.edge.cache.audit.PersonalizedPages;
 import io.neurocache.edge.cache.audit.Witness;
 import io.neurocache.edge.cache.upstream.RecordedResponse;
@@ -34,6 +35,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.Semaphore;
@@ -70,9 +72,8 @@ final class Auditor {
     private static final int FILE_ODDS = 8;
 
     /**
-     * The user agent for anonymous samples. It resembles a browser's, because the samples define
-     * the ordinary version of a page. If they got a version for bots, one client that poses as a
-     * bot could make every other visitor's page look personalized.
+     * The user agent for anonymous samples. It resembles a browser's, because visitors' responses
+     * are compared with the samples, and many sites send bots a different page.
      */
     private static final String USER_AGENT =
             "Mozilla/5.0 (Windows NT 10.0; Win64; x64) AppleWebKit/537.36 (KHTML, like Gecko)"
@@ -109,6 +110,25 @@ final class Auditor {
 
     /** Limits the responses that are waiting for the worker, with one permit per byte. */
     private final Semaphore queueSpace = new Semaphore(MAX_QUEUED_BYTES);
+
+    /** The page of each site whose cached response was most recently found to be outdated. */
+    private final Map<String, Suspect> suspects = new ConcurrentHashMap<>();
+
+    /**
+     * A page whose cached response seemed outdated, but may have been made for a signed-in visitor.
+     * Only checking a few such visitors can tell.
+     *
+     * @param checked the networks of the visitors who have been checked since then
+     */
+    private record Suspect(String key, Set<Network> checked) {
+        private static final int CHECKS = 4;
+
+        boolean wants(CacheRequest request) {
+            return key.equals(request.key())
+                    && checked.size() < CHECKS
+                    && Credentials.find(request.unkeyedFields()) != null;
+        }
+    }
 
     Auditor(
             EdgeContext context,
@@ -153,15 +173,12 @@ final class Auditor {
         if (route == null || request.peer() != null || !context.observer().allowsChecks()) {
             return false;
         }
-        boolean isFollowUp =
-                pages.contains(request.key())
-                        && maySample(exchange, request, route, object)
-                        && pages.takeFollowUp(request.key(), witness(exchange));
-        if (!isFollowUp && !isRoutineCheck(exchange, request, route, object)) {
+        if (!isFollowUp(exchange, request, route, object)
+                && !isRoutineCheck(exchange, request, route, object)) {
             return false;
         }
         if (sendsCredentials(exchange, request, route)) {
-            boolean isPaid = budgetOf(route, budgets).tryPay(route);
+            boolean isPaid = budgetOf(route, budgets).tryPay(route, network(exchange));
             if (isPaid) {
                 charge(route, object.bodyLength());
             }
@@ -188,11 +205,28 @@ final class Auditor {
         return Credentials.find(Credentials.withoutHarmlessCookies(sent)) != null;
     }
 
-    /** Returns whether the origin might respond to a request with less than the whole body. */
-    private static boolean isConditionalOrPartial(Fields request) {
-        return request.contains("If-None-Match")
-                || request.contains("If-Modified-Since")
-                || request.contains("Range");
+    private static Network network(Exchange exchange) {
+        return Network.of(exchange.visitor().address());
+    }
+
+    /** Returns whether to check a hit because an earlier check has cast doubt on its page. */
+    private boolean isFollowUp(
+            Exchange exchange, CacheRequest request, Route route, ObjectRef object) {
+        boolean hasWitness = pages.contains(request.key());
+        Suspect suspect = suspects.get(route.site());
+        boolean isSuspect = suspect != null && suspect.wants(request);
+        if (!(hasWitness || isSuspect)
+                || !budgetOf(route, budgets).allowsFollowUp(network(exchange))
+                || !maySample(exchange, request, route, object)) {
+            return false;
+        }
+        return hasWitness
+                ? pages.takeFollowUp(request.key(), witness(exchange))
+                : Objects.requireNonNull(suspect).checked().add(network(exchange));
+    }
+
+    private static boolean isFile(Fields response) {
+        return ContentKind.ofMediaType(response.first("Content-Type")) == ContentKind.FILE;
     }
 
     private void charge(Route route, long bodyBytes) {
@@ -213,13 +247,11 @@ final class Auditor {
         }
         CheckBudget budget = budgetOf(route, budgets);
         budget.earnHits(HITS_PER_DRAW);
-        long now = context.clock().nanoTime();
-        return budget.isCheckDue(now)
+        Network network = network(exchange);
+        return budget.isCheckDue(network)
                 && maySample(exchange, request, route, object)
-                && (random.nextInt(FILE_ODDS) == 0
-                        || ContentKind.ofMediaType(object.head().fields().first("Content-Type"))
-                                != ContentKind.FILE)
-                && budget.tryStartCheck(now);
+                && (random.nextInt(FILE_ODDS) == 0 || !isFile(object.head().fields()))
+                && budget.tryStartCheck(network);
     }
 
     private boolean maySample(
@@ -228,7 +260,7 @@ final class Auditor {
                 && isComparable(object)
                 && isComparable(exchange, request)
                 && !request.isOnlyIfCached()
-                && !(isConditionalOrPartial(request.head().fields())
+                && !(request.head().fields().contains("Range")
                         && sendsCredentials(exchange, request, route))
                 && !upstreams.origins().isFailing(request.group())
                 && !upstreams.origins().isLimited(request.group());
@@ -256,16 +288,17 @@ final class Auditor {
         return known != null
                 ? known
                 : bySite.computeIfAbsent(
-                        route.site(), _ -> new CheckBudget(context.clock().nanoTime()));
+                        route.site(), _ -> new CheckBudget(context.clock(), context.observer()));
     }
 
     /**
-     * Resets the budgets, so that an overdraft incurred while a site was observed does not delay
-     * later checks.
+     * Discards the state for each site, because the new routes may have different sites and
+     * origins.
      */
     void routesReplaced() {
         budgets.clear();
         exclusionBudgets.clear();
+        suspects.clear();
     }
 
     /**
@@ -286,13 +319,13 @@ final class Auditor {
         Route route = Objects.requireNonNull(request.route());
         boolean isExcluded = cachedChecksum.isEmpty();
         CheckBudget budget = budgetOf(route, isExcluded ? exclusionBudgets : budgets);
-        if (isExcluded || route.isObserved()) {
-            budget.earnForwarded();
+        if (route.isObserved()) {
+            budget.earnObserved();
         }
         int bytes =
                 CHECK_OVERHEAD_BYTES + own.length() + (int) exchange.request().fields().sizeBytes();
         if (!isComparable(exchange, request)
-                || (isExcluded && !budget.tryCompare(context.clock().nanoTime()))
+                || (isExcluded && !budget.tryCompare(network(exchange)))
                 || !queueSpace.tryAcquire(bytes)) {
             then.run();
             return;
@@ -313,10 +346,19 @@ final class Auditor {
             if (cachedChecksum.isPresent()) {
                 check.compareWithCache(own, cachedChecksum.getAsInt());
             } else {
-                comparisons.compare(check, own, null);
+                check.compareWithoutCache(own);
             }
             exchange.execute(then);
         });
+    }
+
+    private Runnable differedIfExcluded(String site, String key, Witness witness) {
+        return () -> {
+            if (pages.excludes(key, witness)) {
+                // There is no notice to send, because an excluded visitor cannot complete a quorum.
+                var _ = pages.differed(site, key, witness);
+            }
+        };
     }
 
     /**
@@ -341,6 +383,10 @@ final class Auditor {
         private CacheRequest anonymous;
 
         private boolean isOfCachedResponse;
+        private boolean mayOwnCopy;
+
+        /** Whether the budget has allowed this check to start sending requests. */
+        private boolean isAdmitted = true;
 
         PendingCheck(
                 Exchange exchange,
@@ -384,6 +430,9 @@ final class Auditor {
                     // visitor's response lists more headers.
                     anonymous = anonymize(request, object.head().fields());
                     isOfCachedResponse = true;
+                    mayOwnCopy =
+                            !isFile(object.head().fields())
+                                    && Credentials.find(request.unkeyedFields()) != null;
                     comparisons.compare(this, own, HeapCopy.of(object));
                 }
             } catch (IOException e) {
@@ -392,6 +441,21 @@ final class Auditor {
                         UrlText.of(request.key()),
                         e.getMessage());
             }
+        }
+
+        /** Checks whether a visitor who bypasses the cache still gets a personalized response. */
+        void compareWithoutCache(RecordedResponse own) {
+            if (variesByCredentials()) {
+                agreed();
+            } else {
+                isAdmitted = false;
+                comparisons.compare(this, own, null);
+            }
+        }
+
+        /** Returns whether {@code Vary} already keeps other visitors from getting this response. */
+        private boolean variesByCredentials() {
+            return !isRepeatable && Credentials.find(anonymous.unkeyedFields()) != null;
         }
 
         @Override
@@ -418,8 +482,13 @@ final class Auditor {
         }
 
         @Override
-        public boolean isMember() {
-            return witness.isMember();
+        public boolean hasCredentials() {
+            return !isRepeatable;
+        }
+
+        @Override
+        public boolean mayOwnCopy() {
+            return mayOwnCopy && !variesByCredentials();
         }
 
         @Override
@@ -441,41 +510,20 @@ final class Auditor {
         }
 
         @Override
-        public boolean isRepeatable() {
-            return isRepeatable;
-        }
-
-        @Override
         public void repeat(Consumer<Optional<RecordedResponse>> callback) {
-            send(original, callback);
+            send(
+                    isRepeatable
+                            ? original
+                            : upstreams
+                                    .requests()
+                                    .shared(request.withCredentialsOf(anonymous).client(visitor)),
+                    callback);
         }
 
         @Override
         public void sample(Consumer<Optional<RecordedResponse>> callback) {
-            if (isRepeatable || Credentials.find(anonymous.unkeyedFields()) == null) {
-                send(
-                        upstreams
-                                .requests()
-                                .shared(
-                                        anonymous.client(
-                                                Visitor.none(CacheKey.scheme(request.key()))
-                                                        .asStranger())),
-                        callback);
-            } else {
-                // The response varies by this visitor's credentials, so the cache would not share
-                // it anyway.
-                if (!isOfCachedResponse) {
-                    pages.agreed(request.key(), witness);
-                }
-                worker.execute(() -> callback.accept(Optional.empty()));
-            }
-        }
-
-        @Override
-        public void repeatAsGuest(Consumer<Optional<RecordedResponse>> callback) {
-            send(
-                    upstreams.requests().shared(request.withoutCredentials().client(visitor)),
-                    callback);
+            Visitor stranger = Visitor.none(CacheKey.scheme(request.key())).asStranger();
+            send(upstreams.requests().shared(anonymous.client(stranger)), callback);
         }
 
         private void send(RequestHead toOrigin, Consumer<Optional<RecordedResponse>> callback) {
@@ -493,7 +541,11 @@ final class Auditor {
                             LOG.debug("skipped a check because the edge has been closed");
                         }
                     };
-            if (upstreams.origins().isFailing(request.group()) || !budget.trySend(route, start)) {
+            isAdmitted |= budget.allowsRoutineRequest(witness.network());
+            if (!isAdmitted
+                    || variesByCredentials()
+                    || upstreams.origins().isFailing(request.group())
+                    || !budget.trySend(route, witness.network(), start)) {
                 worker.execute(() -> callback.accept(Optional.empty()));
             }
         }
@@ -503,14 +555,52 @@ final class Auditor {
             if (isOfCachedResponse) {
                 context.counters().audit.checked(route.site(), request.key(), result, 1);
             }
-            Optional<String> notice = Optional.empty();
-            if (result != AuditLog.Result.PERSONALIZED) {
-                pages.agreed(request.key(), witness);
-            } else if (route.get(RouteKey.CHECK_HITS)) {
-                notice = pages.differed(route.site(), request.key(), witness);
+            if (isCopyWrong) {
+                purgePage();
             }
-            notice.ifPresent(this::purge);
-            if ((isCopyWrong || notice.isPresent()) && !route.isObserved()) {
+            if (result == AuditLog.Result.OUTDATED) {
+                // A follow-up check must not start further ones, or a page that changes often would
+                // be checked without end.
+                suspects.compute(
+                        route.site(),
+                        (_, old) ->
+                                old != null
+                                                && old.key().equals(request.key())
+                                                && old.checked().contains(witness.network())
+                                        ? old
+                                        : new Suspect(
+                                                request.key(), ConcurrentHashMap.newKeySet()));
+            }
+        }
+
+        @Override
+        public void differed() {
+            if (route.get(RouteKey.CHECK_HITS)) {
+                pages.differed(route.site(), request.key(), witness)
+                        .ifPresent(notice -> {
+                            purge(notice);
+                            purgePage();
+                        });
+            }
+        }
+
+        @Override
+        public Runnable differedLater() {
+            return differedIfExcluded(route.site(), request.key(), witness);
+        }
+
+        @Override
+        public Network network() {
+            return witness.network();
+        }
+
+        @Override
+        public void agreed() {
+            pages.agreed(request.key(), witness);
+        }
+
+        private void purgePage() {
+            if (!route.isObserved()) {
                 purge(CacheKey.unconditional(request.key()));
             }
         }

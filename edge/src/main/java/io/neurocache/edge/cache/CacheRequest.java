@@ -317,6 +317,22 @@ public record CacheRequest(
                                                 line, Credentials.Scope.POSSIBLE))));
     }
 
+    /**
+     * Returns a copy of this request whose credentials are replaced by those of another request.
+     */
+    CacheRequest withCredentialsOf(CacheRequest other) {
+        Fields credentials =
+                other.head
+                        .fields()
+                        .without(line ->
+                                !Credentials.isCredential(line, Credentials.Scope.POSSIBLE));
+        return with(
+                head.withFields(
+                        withoutCredentials().head.fields().toBuilder()
+                                .addAll(credentials)
+                                .build()));
+    }
+
     OriginGroup group() {
         return Objects.requireNonNull(route, "no route").originGroup();
     }

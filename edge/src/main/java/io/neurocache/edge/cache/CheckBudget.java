@@ -1,92 +1,118 @@
 package io.neurocache.edge.cache;
 
+import io.neurocache.edge.cache.audit.Network;
 import io.neurocache.edge.model.config.Route;
+import io.neurocache.edge.model.environment.SteadyClock;
+import io.neurocache.edge.model.insight.CacheObserver;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Limits the extra requests that the {@link Auditor} sends to one site's origins to check cached
- * responses. Each cache hit adds one credit to a balance. A routine check starts only once enough
- * credit has accumulated, so a site with little traffic gets no extra requests. Investigating a
- * difference may overdraw the balance, which postpones the next routine check.
+ * responses.
  *
- * <p>This class is thread-safe.
+ * <p>A routine check must be earned by hits, so a site with little traffic gets no extra requests.
+ * All requests also count toward one rate, which is lower while the origin's prefetch budget is
+ * exhausted. Investigating a difference may run ahead of that rate, which postpones the next
+ * routine check. Pages that take more requests to check are therefore checked less often.
+ *
+ * <p>An observed site has a fixed allowance instead, because its operator is waiting for results.
+ * This class is thread-safe.
  */
 final class CheckBudget {
     private static final long HITS_PER_CHECK = 1_000;
-    private static final long HITS_PER_REQUEST = 100;
-    private static final long MAX_BALANCE = 2 * HITS_PER_CHECK;
-
-    /** The credit for a forwarded request. Four forwarded requests pay for one extra request. */
-    private static final long HITS_PER_FORWARDED = HITS_PER_REQUEST / 4;
-
-    private static final long OVERDRAFT_REQUESTS = 100;
+    private static final Duration REQUEST_INTERVAL = Duration.ofSeconds(10);
 
     /**
-     * The larger overdraft for an observed site, whose operator is waiting for the first results.
+     * The interval between requests while the origin's budget is exhausted. Only misses earn that
+     * budget, so a fully cached site would otherwise never be checked.
      */
-    private static final long OBSERVED_OVERDRAFT_REQUESTS = 500;
+    private static final Duration EXHAUSTED_INTERVAL = Duration.ofMinutes(1);
 
-    private static final int MAX_BURST = 30;
-    private static final Duration CHECK_INTERVAL = Duration.ofSeconds(10);
+    // How far requests may be ahead of their rate for a routine check to start, for a follow-up
+    // check to start, and for a check in progress to continue.
+    private static final Duration ROUTINE_BACKLOG = Duration.ofMinutes(5);
+    private static final Duration FOLLOW_UP_BACKLOG = Duration.ofMinutes(60);
+    private static final Duration MAX_BACKLOG = Duration.ofMinutes(75);
 
-    private static final int MAX_COMPARISON_BURST = 60;
     private static final Duration COMPARISON_INTERVAL = Duration.ofMillis(500);
+    private static final Duration COMPARISON_BACKLOG = Duration.ofSeconds(30);
+
+    private static final int OBSERVED_REQUESTS = 500;
+    private static final double REQUESTS_PER_OBSERVED_RESPONSE = 0.25;
 
     /** The maximum number of requests in flight. Further requests wait for their turn. */
     private static final int MAX_RUNNING = 4;
 
-    private final AtomicLong balance = new AtomicLong();
+    private static final int MAX_WAITING = 500;
 
-    /**
-     * The earliest time for the next routine check, which hits can read without taking the lock.
-     */
-    private volatile long nextCheckNanos;
+    private final CacheObserver origins;
+    private final FairPace requests;
+    private final FairPace comparisons;
+    private final AtomicLong hits = new AtomicLong();
+    private volatile @Nullable Network lastChecked;
 
-    // Guarded by this. The overdraft limits the length of the queue.
-    private final Pace pace;
-    private final Pace comparisons;
+    // Guarded by this.
     private final Queue<Runnable> waiting = new ArrayDeque<>();
     private int running;
+    private double observedRequests = OBSERVED_REQUESTS;
 
-    CheckBudget(long nowNanos) {
-        pace = new Pace(MAX_BURST, CHECK_INTERVAL, nowNanos);
-        comparisons = new Pace(MAX_COMPARISON_BURST, COMPARISON_INTERVAL, nowNanos);
-        nextCheckNanos = nowNanos;
+    CheckBudget(SteadyClock clock, CacheObserver origins) {
+        this.origins = origins;
+        this.requests = new FairPace(clock);
+        this.comparisons = new FairPace(clock);
     }
 
-    void earnHits(long hits) {
-        if (balance.get() < MAX_BALANCE) {
-            balance.addAndGet(hits);
+    void earnHits(long count) {
+        if (hits.get() < 2 * HITS_PER_CHECK) {
+            hits.addAndGet(count);
         }
     }
 
-    void earnForwarded() {
-        earnHits(HITS_PER_FORWARDED);
+    synchronized void earnObserved() {
+        observedRequests =
+                Math.min(OBSERVED_REQUESTS, observedRequests + REQUESTS_PER_OBSERVED_RESPONSE);
     }
 
     /**
      * Returns whether a response that bypassed the cache may be compared. Comparisons are
      * rate-limited because they take CPU time even if they need no extra request.
      */
-    synchronized boolean tryCompare(long nowNanos) {
-        return comparisons.tryTake(nowNanos);
+    boolean tryCompare(Network network) {
+        boolean isAllowed = comparisons.isBelow(COMPARISON_BACKLOG, network);
+        if (isAllowed) {
+            comparisons.add(COMPARISON_INTERVAL, network);
+        }
+        return isAllowed;
     }
 
-    boolean isCheckDue(long nowNanos) {
-        return balance.get() >= HITS_PER_CHECK && nowNanos - nextCheckNanos >= 0;
+    /**
+     * Returns whether a hit may get a routine check. The network that had the previous check must
+     * leave enough hits for another one, so that it cannot take every check by timing its requests.
+     */
+    boolean isCheckDue(Network network) {
+        return hits.get() >= (network.equals(lastChecked) ? 2 : 1) * HITS_PER_CHECK
+                && allowsRoutineRequest(network);
     }
 
-    /** Pays for a routine check if one is due. The check's request is paid for separately. */
-    synchronized boolean tryStartCheck(long nowNanos) {
-        if (!isCheckDue(nowNanos)) {
+    boolean allowsRoutineRequest(Network network) {
+        return requests.isBelow(ROUTINE_BACKLOG, network);
+    }
+
+    boolean allowsFollowUp(Network network) {
+        return requests.isBelow(FOLLOW_UP_BACKLOG, network);
+    }
+
+    /** Spends the hits for a routine check if one is due. Its requests are paid for separately. */
+    synchronized boolean tryStartCheck(Network network) {
+        if (!isCheckDue(network)) {
             return false;
         }
-        balance.addAndGet(HITS_PER_REQUEST - HITS_PER_CHECK);
-        pace.take(nowNanos);
-        nextCheckNanos = nowNanos + pace.delayNanos(nowNanos);
+        hits.addAndGet(-HITS_PER_CHECK);
+        lastChecked = network;
         return true;
     }
 
@@ -96,8 +122,8 @@ final class CheckBudget {
      *
      * @param send schedules the request, which must eventually call {@link #ended}
      */
-    synchronized boolean trySend(Route route, Runnable send) {
-        if (!tryPay(route)) {
+    synchronized boolean trySend(Route route, Network network, Runnable send) {
+        if (waiting.size() >= MAX_WAITING || !tryPay(route, network)) {
             return false;
         }
         waiting.add(send);
@@ -108,12 +134,15 @@ final class CheckBudget {
     /**
      * Pays for a request that the caller sends itself, or returns false if the budget is exhausted.
      */
-    synchronized boolean tryPay(Route route) {
-        long overdraft = route.isObserved() ? OBSERVED_OVERDRAFT_REQUESTS : OVERDRAFT_REQUESTS;
-        if (balance.get() <= -overdraft * HITS_PER_REQUEST || waiting.size() >= overdraft) {
+    synchronized boolean tryPay(Route route, Network network) {
+        if (route.isObserved() ? observedRequests < 1 : !requests.isBelow(MAX_BACKLOG)) {
             return false;
         }
-        balance.addAndGet(-HITS_PER_REQUEST);
+        if (route.isObserved()) {
+            observedRequests--;
+        } else {
+            requests.add(origins.hasBudget(route) ? REQUEST_INTERVAL : EXHAUSTED_INTERVAL, network);
+        }
         return true;
     }
 

@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A request that would have been a hit, but was sent to the origin for a check. If the origin fails
- * or is slow to respond, the request returns to the cache, so that the check does not turn a hit
- * into an error.
+ * or is slow to respond, the request is served from the cache after all, so that the check does not
+ * turn a hit into an error.
  *
  * <p>An instance is confined to the exchange's event loop.
  */
@@ -34,8 +34,9 @@ final class CheckedHit implements OriginListener {
     /**
      * Creates a listener for the origin's response.
      *
-     * @param next receives the response if it is accepted
-     * @param onAccepted takes over the call, just before {@code next} receives the response
+     * @param next receives the response, unless it is late, a server error or a 429
+     * @param onAccepted becomes responsible for canceling the origin request, and runs just before
+     *     {@code next} receives the response
      * @param fallback serves the request if there is no acceptable response
      */
     CheckedHit(OriginListener next, Consumer<OriginCall> onAccepted, Runnable fallback) {
@@ -44,7 +45,12 @@ final class CheckedHit implements OriginListener {
         this.fallback = fallback;
     }
 
-    /** Starts waiting for a call that has this object as its listener. */
+    /**
+     * Starts the timeout for the origin's response headers, and cancels the origin request if the
+     * client disconnects before they arrive.
+     *
+     * @param started the origin request, which must deliver its response to this listener
+     */
     void await(Exchange exchange, OriginCall started) {
         call = started;
         timeout = exchange.eventLoop().schedule(this::giveUp, TIMEOUT_SECONDS, TimeUnit.SECONDS);
@@ -78,10 +84,7 @@ final class CheckedHit implements OriginListener {
             giveUp();
         } else if (stopWaiting()) {
             onAccepted.accept(Objects.requireNonNull(call));
-            // The origin may have seen cookies that it normally does not, so a cache in front of
-            // this edge must not share the response.
-            Fields fields = head.fields().toBuilder().add("Cache-Control", "private").build();
-            next.head(head.withFields(fields), bodyLength);
+            next.head(head, bodyLength);
         }
     }
 

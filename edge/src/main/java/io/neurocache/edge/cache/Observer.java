@@ -36,9 +36,9 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Forwards the requests that the cache could serve but must not, and passes their responses to the
- * {@link Auditor}. These are the requests on a route with {@code observe: on}, the requests for
- * pages that differ between visitors, and the hits with credentials that were selected for a check.
+ * Forwards requests to the origin and records the responses, so that the {@link Auditor} can check
+ * them. These are the requests on a route with {@code observe: on}, the requests for pages that
+ * differ between visitors, and the hits with credentials that were selected for a check.
  *
  * <p>On an observed route, the cache is updated after the client's response has arrived, so nothing
  * that the cache does can delay or change that response. Where possible, the client's response is
@@ -55,18 +55,25 @@ final class Observer {
     private final Forwarder forwarder;
     private final Auditor auditor;
 
-    /** What the cache would normally do with a request. */
+    /** How a request would be handled if its route were not observed. */
     private enum Plan {
+        /** Serve the stored response. */
         HIT,
         /** Serve a stale response, and revalidate it in the background. */
         HIT_AND_FETCH,
+        /** Fetch the response and store it. */
         FETCH,
         /** Forward the request, because it is not cacheable. */
         BYPASS,
         /** Forward the request, because the page differs between visitors. */
         EXCLUDE,
-        /** Serve the stored response, had the request not been selected for a check. */
-        CHECK
+        /** Forward a hit, in order to compare the origin's response with the stored one. */
+        CHECK;
+
+        /** Returns whether the response may be personalized even if its headers allow sharing. */
+        boolean isPrivate() {
+            return this == EXCLUDE || this == CHECK;
+        }
     }
 
     Observer(
@@ -131,7 +138,7 @@ final class Observer {
         forwarder.forwardHit(
                 exchange,
                 request,
-                withKnownCodings(forwarder.toOrigin(exchange, request)),
+                toOrigin(exchange, request, Plan.CHECK),
                 next -> new Observation(exchange, request, Plan.CHECK, checksum, next),
                 fallback);
     }
@@ -159,8 +166,20 @@ final class Observer {
                 request,
                 CacheStatus.Reason.BYPASS,
                 why,
-                withKnownCodings(forwarder.toOrigin(exchange, request)),
+                toOrigin(exchange, request, plan),
                 next -> new Observation(exchange, request, plan, checksum, next));
+    }
+
+    /**
+     * Returns the request to forward. A page that may be personalized is requested without
+     * validators, because all its versions may have the same ETag. A 304 response would then let
+     * the client keep another visitor's version.
+     */
+    private RequestHead toOrigin(Exchange exchange, CacheRequest request, Plan plan) {
+        RequestHead head = withKnownCodings(forwarder.toOrigin(exchange, request));
+        return plan.isPrivate() && !Signatures.isSigned(head)
+                ? head.without("If-None-Match").without("If-Modified-Since")
+                : head;
     }
 
     /**
@@ -224,7 +243,12 @@ final class Observer {
                             0,
                             TimeUnit.NANOSECONDS.toMicros(
                                     context.clock().nanoTime() - startNanos)));
-            next.head(received, bodyLength);
+            next.head(
+                    plan.isPrivate()
+                            ? PrivateResponses.mark(
+                                    exchange, Objects.requireNonNull(request.route()), received)
+                            : received,
+                    bodyLength);
         }
 
         private static boolean isPartial(ResponseHead response) {
@@ -313,6 +337,8 @@ final class Observer {
                 if (object != null && isUsable(object)) {
                     filled(Outcome.HIT, own);
                 } else if (own != null && isReusable()) {
+                    // A response to a request with credentials is checked as soon as it is stored,
+                    // because its owner may never return.
                     fills.replay(
                             fill,
                             own,
@@ -320,7 +346,11 @@ final class Observer {
                             stale,
                             outcome ->
                                     exchange.onLoop(() ->
-                                            filled(outcome, outcome == Outcome.HIT ? own : null)));
+                                            filled(
+                                                    outcome,
+                                                    outcome == Outcome.HIT || hasCredentials()
+                                                            ? own
+                                                            : null)));
                 } else if (isWorthFetching()) {
                     fetch(stale, own);
                 }

@@ -2,7 +2,9 @@ package io.neurocache.edge.cache;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.neurocache.edge.cache.audit.Witness;
 import io.neurocache.edge.cache.upstream.RecordedResponse;
+import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.address.AddressRange;
 import io.neurocache.edge.http.address.HostMap;
 import io.neurocache.edge.http.glob.Glob;
@@ -19,6 +21,7 @@ import io.neurocache.edge.testing.Unobserved;
 import io.neurocache.edge.testing.VirtualEdge;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -61,6 +64,7 @@ class AuditTest {
     private int chargedRequests;
     private final CountDownLatch testEnded = new CountDownLatch(1);
     private boolean isHanging;
+    private boolean hasBudget = true;
 
     private void respond(Conversation.Request request, Conversation with)
             throws IOException, InterruptedException {
@@ -86,7 +90,9 @@ class AuditTest {
                         + "Content-Length: "
                         + body.length
                         + "\r\n\r\n");
-        with.send(body);
+        if (!request.method().equals("HEAD")) {
+            with.send(body);
+        }
     }
 
     private Routes routes(UnaryOperator<Rule> settings) {
@@ -98,7 +104,9 @@ class AuditTest {
     private void start(UnaryOperator<Rule> settings) throws IOException {
         edge =
                 VirtualEdge.startObserved(
-                        folder, routes(settings), Unobserved.checking(() -> chargedRequests++));
+                        folder,
+                        routes(settings),
+                        Unobserved.checking(() -> chargedRequests++, () -> hasBudget));
     }
 
     private void observe() throws IOException {
@@ -233,6 +241,7 @@ class AuditTest {
                     USER NONCE | PERSONALIZED
                     NONCE ADDRESS TIME | PERSONALIZED
                     LANGUAGE EDITION | PERSONALIZED
+                    <q>QUOTE</q> USER | PERSONALIZED
                     <q>QUOTE</q></p><p>Signed in as USER | PERSONALIZED
                     """)
     void differencesAreToldApart(String template, AuditLog.Result expected) throws IOException {
@@ -290,7 +299,7 @@ class AuditTest {
         page = AuditTest::greeting;
         observe();
         visitAsMembers(4);
-        assertThat(report().counts().personalized()).isEqualTo(3);
+        assertThat(report().counts().personalized()).isEqualTo(4);
         assertThat(origin.requests()).filteredOn(each -> each.field("Cookie") != null).hasSize(4);
     }
 
@@ -368,7 +377,8 @@ class AuditTest {
         var response = visitSignedIn(3);
         assertThat(response.body()).contains("member3");
         assertThat(response.headers().allValues("Set-Cookie")).containsExactly("token=renewed");
-        assertThat(response.headers().allValues("Cache-Control")).contains("private");
+        assertThat(response.headers().allValues("Cache-Control"))
+                .containsExactly("private, max-age=3600");
         assertThat(EdgeRig.status(response)).contains("detail=checked");
         assertThat(report().counts().personalized()).isEqualTo(2);
         assertThat(origin.requests())
@@ -443,8 +453,15 @@ class AuditTest {
 
     /** Starts an edge that has learned from another edge that members get their own page. */
     private void startUnshared() throws IOException {
-        start(rule -> rule);
-        String notice = "neurocache/unshared/members/*/http://127.0.0.1:" + edge.port() + "/";
+        startUnshared(rule -> rule);
+    }
+
+    private void startUnshared(UnaryOperator<Rule> settings) throws IOException {
+        start(settings);
+        int kind =
+                Witness.of(InetAddress.getLoopbackAddress(), Fields.of("Cookie", "user=a")).kind();
+        String notice =
+                "neurocache/unshared/%x/*/http://127.0.0.1:%d/".formatted(kind, edge.port());
         edge.cluster().purge(new Purge(Purge.Target.KEYS, List.of(notice), false), _ -> {});
         edge.settle();
         assertThat(EdgeRig.status(visitSignedIn(1))).contains("detail=personalized");
@@ -486,7 +503,7 @@ class AuditTest {
             visit(1);
         }
         assertThat(origin.requests()).hasSize(1);
-        visitUntilChecked(1);
+        visitAsGuestUntilChecked();
         assertThat(report().counts()).isEqualTo(new AuditLog.Counts(1, 0, 0, 0));
         assertThat(origin.requests()).hasSize(2);
         assertThat(chargedRequests).isOne();
@@ -500,6 +517,147 @@ class AuditTest {
         visit(9, "Cookie", "admin=1");
         visitUntilChecked(1);
         assertThat(visit(2).body()).contains("Welcome");
+    }
+
+    @Test
+    @Tag("long")
+    void aMembersCopyIsRecognizedAfterAGuestWasChecked() throws IOException {
+        hasBudget = false;
+        page = request -> request.field("Cookie") == null ? "Subscribe" : "The article";
+        start(rule -> rule);
+        visitSignedIn(9);
+        visitAsGuestUntilChecked();
+        visitAsMembers(8);
+        assertThat(EdgeRig.status(visit(99))).contains("detail=personalized");
+    }
+
+    @Test
+    void observingReportsAMembersCopyEvenIfItsOwnerNeverReturns() throws IOException {
+        page = AuditTest::greeting;
+        observe();
+        visitSignedIn(1);
+        assertThat(report().counts().personalized()).isOne();
+    }
+
+    @Test
+    void observingReportsAVersionThatSeemedOutdatedIfTheOriginSendsItAgain() throws IOException {
+        page = request -> request.field("Accept-Language") == null ? "Hello" : "Hallo";
+        observe();
+        visit(1, "Accept-Language", "de");
+        visit(2);
+        assertThat(report().counts().worst()).isEqualTo(AuditLog.Result.OUTDATED);
+        visit(3, "Accept-Language", "de");
+        assertThat(report().counts().worst()).isEqualTo(AuditLog.Result.PERSONALIZED);
+    }
+
+    @Test
+    void aPageThatIsEditedDuringACheckIsNotPersonalized() throws IOException {
+        observe();
+        visitAsMembers(2);
+        page =
+                request -> {
+                    page = _ -> "Second edit";
+                    return "First edit";
+                };
+        visitSignedIn(3);
+        assertThat(report().counts().worst()).isEqualTo(AuditLog.Result.OUTDATED);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "X-Other, value, 'private, max-age=5'",
+        "Cache-Control, 'public, max-age=9', 'private, max-age=9'",
+        "Cache-Control, '', private",
+        "CDN-Cache-Control, max-age=9, 'private, max-age=5'"
+    })
+    void aPersonalizedResponseForbidsSharingWhateverTheRouteAdds(
+            String name, String value, String expected) throws IOException {
+        headers =
+                "Cache-Control: Public, s-maxage=60, private=\"A, B\", max-age=5\r\n"
+                        + "CDN-Cache-Control: max-age=60\r\nSurrogate-Control: max-age=60\r\n";
+        startUnshared(rule -> rule.with(RouteKey.HEADERS, Rules.fields(Map.of(name, value))));
+        for (String method : List.of("GET", "HEAD")) {
+            var sent = edge.send(method, "/", "", "Surrogate-Capability", "cdn").headers();
+            assertThat(sent.allValues("Cache-Control")).containsExactly(expected);
+            assertThat(sent.allValues("CDN-Cache-Control")).containsExactly("no-store");
+            assertThat(sent.allValues("Surrogate-Control")).containsExactly("no-store");
+        }
+    }
+
+    @Test
+    void aConditionalRequestIsCheckedAndCannotKeepAnotherVisitorsVersion() throws IOException {
+        headers += "ETag: \"template\"\r\n";
+        startSuspicious();
+        for (String detail : List.of("detail=checked", "detail=personalized")) {
+            var response = visit(3, "Cookie", "user=three", "If-None-Match", "\"template\"");
+            assertThat(EdgeRig.status(response)).contains(detail);
+            assertThat(response.body()).contains("user=three");
+            edge.pass(Duration.ofSeconds(2));
+        }
+        assertThat(origin.requests()).allMatch(each -> each.field("If-None-Match") == null);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "GET, Accept, */*",
+        "HEAD, Accept, */*",
+        "POST, Accept, */*",
+        "OPTIONS, Accept, */*",
+        "GET, Range, bytes=0-3",
+        "GET, If-None-Match, *",
+        "GET, Authorization, Bearer a",
+        "GET, Cache-Control, max-stale"
+    })
+    void observingForwardsEveryKindOfRequestForACachedPage(String method, String name, String value)
+            throws IOException {
+        observe();
+        visit(1);
+        headers += "X-Edition: 2\r\n";
+        assertThat(edge.send(method, "/", "", name, value).headers().allValues("X-Edition"))
+                .containsExactly("2");
+        assertThat(origin.requests().get(1).field(name)).isEqualTo(value);
+    }
+
+    @Test
+    void checksSlowDownWhenTheOriginsBudgetIsExhausted() throws IOException {
+        hasBudget = false;
+        page = AuditTest::greeting;
+        startUnshared();
+        visitAsMembers(60);
+        assertThat(chargedRequests).as("the initial burst, and two more minutes").isBetween(6, 8);
+        assertThat(EdgeRig.status(visit(99))).contains("detail=personalized");
+    }
+
+    @Test
+    @Tag("long")
+    void anExhaustedBudgetDoesNotResumeSharingOfAPageThatFewVisitorsSeeDifferently()
+            throws IOException {
+        hasBudget = false;
+        page = request -> greeting(request).matches(".*[05]") ? greeting(request) : "Welcome";
+        startUnshared();
+        for (int i = 0; i < 90; i++) {
+            assertThat(EdgeRig.status(visitSignedIn(i))).contains("detail=personalized");
+            edge.pass(Duration.ofSeconds(2));
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"Cookie, customer=1", "Cookie, _ga=1", "Accept-Language, de", "User-Agent, Mobile"})
+    void observingFindsAnOfferNextToANonceInOneBurstOfVisits(String name, String value)
+            throws IOException {
+        page = request -> (value.equals(request.field(name)) ? "Save 10% " : "") + nonce();
+        observe();
+        visit(0);
+        visit(1, name, value);
+        visit(2);
+        assertThat(report().counts()).isEqualTo(new AuditLog.Counts(2, 1, 0, 1));
+    }
+
+    private void visitAsGuestUntilChecked() throws IOException {
+        for (int i = 0; i < 2_000 && chargedRequests == 0; i++) {
+            visit(1);
+        }
+        edge.pass(Duration.ofSeconds(2));
     }
 
     private void visitUntilChecked(int visitor) throws IOException {

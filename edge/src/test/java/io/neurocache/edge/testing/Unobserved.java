@@ -6,6 +6,7 @@ import io.neurocache.edge.model.exchange.ResponseListener;
 import io.neurocache.edge.model.insight.CacheObserver;
 import io.neurocache.edge.model.insight.CacheObserver.FillInfo;
 import io.neurocache.edge.model.insight.EvictionListener;
+import java.util.function.BooleanSupplier;
 
 /** Observers of an edge that ignore everything. */
 public final class Unobserved {
@@ -31,6 +32,11 @@ public final class Unobserved {
      * that a check sends.
      */
     public static EdgeObservers checking(Runnable onRequest) {
+        return checking(onRequest, () -> true);
+    }
+
+    /** Works like {@link #checking(Runnable)} for an origin whose budget may be exhausted. */
+    public static EdgeObservers checking(Runnable onRequest, BooleanSupplier hasBudget) {
         CacheObserver budget =
                 new CacheObserver() {
                     @Override
@@ -39,6 +45,11 @@ public final class Unobserved {
                     @Override
                     public boolean allowsChecks() {
                         return true;
+                    }
+
+                    @Override
+                    public boolean hasBudget(Route route) {
+                        return hasBudget.getAsBoolean();
                     }
 
                     @Override

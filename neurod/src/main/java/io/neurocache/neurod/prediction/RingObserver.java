@@ -3,6 +3,7 @@ package io.neurocache.neurod.prediction;
 import io.neurocache.base.Hashes;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.RequestHead;
+import io.neurocache.edge.http.address.OriginAddress;
 import io.neurocache.edge.http.rules.CacheControl;
 import io.neurocache.edge.model.coherence.Purge;
 import io.neurocache.edge.model.config.Route;
@@ -16,6 +17,8 @@ import io.neurocache.neurod.prediction.EventRing.Event;
 import io.neurocache.neurod.prediction.EventRing.Kind;
 import io.neurocache.predict.warm.Request;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -97,6 +100,9 @@ public final class RingObserver implements CacheObserver {
     private volatile boolean isAsleep;
     private volatile boolean allowsChecks;
 
+    /** The origins that had budget left after their latest check. */
+    private final Set<List<OriginAddress>> fundedOrigins = ConcurrentHashMap.newKeySet();
+
     /** The total number of events in all previous batches. Only the consumer updates it. */
     private final AtomicLong taken = new AtomicLong();
 
@@ -164,6 +170,23 @@ public final class RingObserver implements CacheObserver {
             event.route = route;
             event.bodyBytes = bodyBytes;
             publish(event, false);
+        }
+    }
+
+    @Override
+    public boolean hasBudget(Route route) {
+        return fundedOrigins.contains(route.origins());
+    }
+
+    /** Records whether the budget of a route's origin covers another check. */
+    void setHasBudget(Route route, boolean hasBudget) {
+        if (fundedOrigins.size() > EdgeWarmer.MAX_ROUTES) {
+            fundedOrigins.clear();
+        }
+        if (hasBudget) {
+            fundedOrigins.add(route.origins());
+        } else {
+            fundedOrigins.remove(route.origins());
         }
     }
 

@@ -760,7 +760,7 @@ class ExplainTest {
             }
             Files.writeString(
                     folder.resolve("slab.unshared"),
-                    "neurocache/unshared/all/*/http://127.0.0.1:8080/page");
+                    "neurocache/unshared/1/*/http://127.0.0.1:8080/page");
             try (VirtualEdge rig = VirtualEdge.start(folder, origins.routes())) {
                 rig.get("/page");
                 assertThat(code(explain(rig, origins, "/page"))).isEqualTo("personalized");

@@ -166,8 +166,8 @@ final class OriginBudget {
 
     /**
      * Charges the balance for a request that checked a cached response against the origin. Checks
-     * have a separate limit, so this charge never overdraws the balance, which could otherwise
-     * suspend prefetching indefinitely.
+     * continue at a low rate without a budget, so this charge never overdraws the balance, which
+     * could otherwise suspend prefetching indefinitely.
      */
     void spendOnCheck(long bytes) {
         balance -= Math.clamp(balance, 0, 1);

@@ -1,6 +1,7 @@
 package io.neurocache.predict.warm;
 
 import io.neurocache.base.Check;
+import io.neurocache.base.FetchCost;
 import io.neurocache.base.Hashes;
 import io.neurocache.base.LruTable;
 import io.neurocache.predict.forecast.Agent;
@@ -464,12 +465,16 @@ public final class Warmer {
     /**
      * Reports an extra request that the cache sent to check a response, so that less of the
      * origin's budget is left for prefetching.
+     *
+     * @return whether the remaining budget covers another such request
      */
-    public void checked(String originName, long bodyBytes) {
+    public boolean checked(String originName, long bodyBytes) {
         OriginBudget origin = origins.get(originName);
-        if (origin != null) {
-            origin.spendOnCheck(bodyBytes);
+        if (origin == null) {
+            return false;
         }
+        origin.spendOnCheck(bodyBytes);
+        return origin.canAfford(FetchCost.DEFAULT, 1, bodyBytes);
     }
 
     /**

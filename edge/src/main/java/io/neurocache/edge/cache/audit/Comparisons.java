@@ -8,9 +8,7 @@ import io.neurocache.edge.model.insight.AuditLog;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
@@ -23,49 +21,48 @@ import org.slf4j.LoggerFactory;
 /**
  * Determines why a cached response differs from the response that the origin sent to a visitor.
  *
- * <p>Two responses alone cannot reveal the reason, so this class requests the page as an anonymous
- * client, twice and more than a second apart. The result is a {@link Baseline}, which identifies
- * the page's volatile parts. Ignoring those parts, the page is:
+ * <p>Two responses alone cannot reveal the reason, so this class requests the page again. Words
+ * that change when the same request is repeated are <i>volatile</i>, and are ignored (see {@link
+ * Baseline}). A page is <i>personalized</i> for a visitor if the visitor's response differs from an
+ * anonymous client's, and either
  *
  * <ul>
- *   <li><i>personalized</i> if the visitor's response deviates from the baseline in a way that the
- *       cached response does not;
- *   <li><i>outdated</i> if only the cached response has deviations of its own;
- *   <li><i>volatile</i> otherwise.
+ *   <li>the cached response lacks that difference, or
+ *   <li>the difference disappears when the visitor's credentials are left out.
  * </ul>
  *
- * <p>Deviations that both responses share are ignored, because the origin may treat the edge's own
- * requests as those of a bot. A response that was cached for an unusual visitor looks outdated at
- * first. It is recognized as personalized when the origin sends it to a visitor again.
+ * <p>Otherwise, a cached response that differs from the visitor's is <i>outdated</i>.
  *
- * <p>If the origin refuses the anonymous requests, one more request shows whether it refuses bots
- * or everyone who is not signed in. Only in the second case is the page personalized.
+ * <p>It follows that a page is never personalized for a visitor who gets the same page as an
+ * anonymous client, whatever other clients have requested or caused to be cached. {@link Evidence}
+ * relies on this. The two further conditions avoid a false alarm if the anonymous client is the
+ * exception, for example because the origin takes it for a bot.
  *
- * <p>An edit or randomly chosen content can look like personalization. That result therefore
- * requires further anonymous samples and, if the visitor's request may be repeated, the same
- * deviation in three responses. Baselines are reused, so most comparisons need no request at all.
+ * <p>The anonymous responses are reused, so most comparisons need no request at all.
  */
 public final class Comparisons {
     private static final Logger LOG = LoggerFactory.getLogger(Comparisons.class);
 
-    /** The delay between the first two samples, which is long enough for a timestamp to change. */
-    private static final long SAMPLE_GAP_NANOS = Duration.ofMillis(1_100).toNanos();
-
     /**
-     * How long a baseline is trusted without a new sample when a visitor is already known to get a
-     * different page.
+     * How long an observed page that is known to be personalized is judged without a new sample.
      */
     private static final long TRUSTED_NANOS = Duration.ofSeconds(10).toNanos();
 
     /**
-     * How long volatile parts are remembered. An edit between two samples looks volatile too, and
-     * must not hide later edits forever.
+     * How long a baseline is used. An edit between two samples looks volatile, and must not hide
+     * later differences forever.
      */
-    private static final long VOLATILE_NANOS = Duration.ofMinutes(10).toNanos();
+    private static final long BASELINE_NANOS = Duration.ofMinutes(10).toNanos();
 
-    private static final int REPETITIONS = 2;
-    private static final int SAMPLES_WITH_REPETITIONS = 4;
-    private static final int SAMPLES_WITHOUT_REPETITIONS = 8;
+    /**
+     * The samples of each request that rule out random content, if both requests can be repeated.
+     */
+    private static final int SAMPLES = 4;
+
+    /** The samples that rule out random content in a response that cannot be requested again. */
+    private static final int SAMPLES_FOR_CREDENTIALS = 8;
+
+    private static final int MAX_UNCONFIRMED = 4;
 
     /** The memory limit, which applies separately to idle pages and to waiting comparisons. */
     private static final int MAX_BYTES = 8 << 20;
@@ -97,8 +94,14 @@ public final class Comparisons {
         /** Returns whether this visitor already bypasses the cache because of earlier results. */
         boolean isExcluded();
 
-        /** Returns whether the visitor has sent credentials. */
-        boolean isMember();
+        /** Returns whether the origin received credentials, which must not be sent again. */
+        boolean hasCredentials();
+
+        /**
+         * Returns whether the cached page may have been fetched with credentials like this
+         * visitor's. If so, it may be personalized even though the visitor got the same response.
+         */
+        boolean mayOwnCopy();
 
         /** Returns the approximate heap usage of the request in bytes. */
         int bytes();
@@ -108,26 +111,35 @@ public final class Comparisons {
          */
         boolean isStorable(RecordedResponse response);
 
-        /** Returns whether {@link #repeat} may be called. */
-        boolean isRepeatable();
-
         /**
-         * Sends the visitor's request again. The callback runs later, and receives an empty result
-         * if the request failed or was over budget.
+         * Sends the visitor's request again, without any credentials. The callback runs later, and
+         * receives an empty result if the request failed or was over budget.
          */
         void repeat(Consumer<Optional<RecordedResponse>> callback);
 
         /** Works like {@link #repeat}, but sends an anonymous request for the same variant. */
         void sample(Consumer<Optional<RecordedResponse>> callback);
 
-        /** Works like {@link #repeat}, but leaves out the credentials, and may always be called. */
-        void repeatAsGuest(Consumer<Optional<RecordedResponse>> callback);
+        /** Reports that the page is personalized for this visitor. */
+        void differed();
+
+        /**
+         * Returns an action that works like {@link #differed} if the visitor still bypasses the
+         * cache when it runs. The action does not keep the visitor's headers.
+         */
+        Runnable differedLater();
+
+        /** Returns the visitor's network. */
+        Network network();
+
+        /** Reports that the page is not personalized for this visitor. */
+        void agreed();
 
         /**
          * Receives the result. This method is not called if the comparison was inconclusive.
          *
-         * @param isCopyWrong whether the cached response is wrong for anonymous visitors too. Even
-         *     if it merely looks outdated, it may be another visitor's personal version.
+         * @param isCopyWrong whether the cached response should be purged. Even if it merely looks
+         *     outdated, it may be another visitor's personal version.
          */
         void concluded(AuditLog.Result result, boolean isCopyWrong);
     }
@@ -138,8 +150,16 @@ public final class Comparisons {
             Words own,
             boolean isStorable,
             @Nullable Words cached,
-            long receivedNanos,
-            List<Words> repetitions) {
+            long receivedNanos) {
+        boolean isIdentical() {
+            return cached != null && cached.checksum() == own.checksum();
+        }
+
+        /** Returns whether the cached response clearly differs from a baseline. */
+        boolean isCopyWrong(Baseline baseline) {
+            return cached != null && !baseline.clearDeviationsOf(cached).isEmpty();
+        }
+
         int bytes() {
             return OVERHEAD_BYTES
                     + subject.bytes()
@@ -147,6 +167,9 @@ public final class Comparisons {
                     + (cached == null ? 0 : cached.bytes());
         }
     }
+
+    /** A cached response that a comparison found to be outdated, and the time of that finding. */
+    private record OutdatedCopy(long checksum, long nanos) {}
 
     /** Creates an instance that is confined to the given worker. */
     public Comparisons(SteadyClock clock, Worker worker) {
@@ -163,7 +186,11 @@ public final class Comparisons {
     public void compare(Subject subject, RecordedResponse own, @Nullable RecordedResponse cached) {
         String variant = subject.variant();
         Page known = busy.getOrDefault(variant, idle.get(variant));
-        if (known == null && cached != null && own.isSameAs(cached)) {
+        if (cached != null
+                && own.isSameAs(cached)
+                && !subject.mayOwnCopy()
+                && !subject.isExcluded()
+                && (known == null || known.outdated == null)) {
             subject.concluded(AuditLog.Result.SAME, false);
             return;
         }
@@ -177,8 +204,7 @@ public final class Comparisons {
                             ownWords,
                             subject.isStorable(own),
                             cachedWords,
-                            clock.nanoTime(),
-                            new ArrayList<>()));
+                            clock.nanoTime()));
         }
     }
 
@@ -203,25 +229,29 @@ public final class Comparisons {
     private final class Page {
         private final String variant;
         private final Queue<Case> cases = new ArrayDeque<>();
-        private @Nullable Baseline baseline;
 
-        /**
-         * A response to a visitor that serves as a second point of comparison, in case the cached
-         * response is absent or is itself personalized.
-         */
-        private @Nullable Words ordinary;
+        /** The responses to the anonymous request. */
+        private @Nullable Baseline anonymous;
 
-        /** The time from which requests may be compared with the {@link #ordinary} response. */
-        private long ordinarySinceNanos;
+        /** The responses to the current visitor's request without its credentials. */
+        private @Nullable Baseline repeated;
 
-        /** Whether the {@link #ordinary} response is known to have been sent to a guest. */
-        private boolean isOrdinaryPublic;
-
-        /** Whether the cache could have stored the response that last renewed the baseline. */
+        /** Whether the cache could have stored the latest anonymous response. */
         private boolean isStorable = true;
 
-        /** The checksum of the last cached response that was found to be wrong, or -1. */
-        private long disputed = -1;
+        /**
+         * Whether the previous comparison for a visitor with credentials found nothing personal.
+         */
+        private boolean wereCredentialsIgnored;
+
+        private @Nullable OutdatedCopy outdated;
+
+        /**
+         * The differences that could not be told from an edit, because no sample could be taken.
+         * They count once another visitor gets the unedited page. Otherwise, an exhausted budget
+         * would favor sharing, since agreeing with the baseline takes no request.
+         */
+        private final Map<Network, Runnable> unconfirmed = new HashMap<>();
 
         Page(String variant) {
             this.variant = variant;
@@ -237,185 +267,207 @@ public final class Comparisons {
         }
 
         private void startNext() {
+            if (anonymous != null && clock.nanoTime() - anonymous.createdNanos() > BASELINE_NANOS) {
+                anonymous = null;
+            }
             Case current = cases.peek();
             if (current == null) {
                 busy.remove(variant);
-                if (baseline != null) {
-                    idle.put(
-                            variant,
-                            this,
-                            OVERHEAD_BYTES
-                                    + baseline.first().bytes()
-                                    + (ordinary == null ? 0 : ordinary.bytes()));
+                if (anonymous != null) {
+                    idle.put(variant, this, OVERHEAD_BYTES + anonymous.bytes());
                 }
-            } else if (isIdentical(current) && current.own().checksum() != disputed) {
+            } else if (current.isIdentical() && mayTrustCopy(current) && !wasOutdated(current)) {
                 conclude(current, AuditLog.Result.SAME, false);
             } else {
-                if (baseline != null
-                        && baseline.hasVolatileParts()
-                        && clock.nanoTime() - baseline.createdNanos() > VOLATILE_NANOS) {
-                    baseline = null;
-                }
                 advance(current);
             }
         }
 
-        private static boolean isIdentical(Case current) {
+        /**
+         * Returns whether matching the cached response shows that nothing is wrong for a visitor.
+         */
+        private static boolean mayTrustCopy(Case current) {
+            return !current.subject().mayOwnCopy() && !current.subject().isExcluded();
+        }
+
+        /**
+         * Returns whether the cached response was found to be outdated before this request began.
+         */
+        private boolean wasOutdated(Case current) {
             Words cached = current.cached();
-            return cached != null && cached.checksum() == current.own().checksum();
+            return outdated != null
+                    && cached != null
+                    && outdated.checksum() == cached.checksum()
+                    && current.subject().requestedNanos() - outdated.nanos() >= 0;
         }
 
         /** Either concludes a comparison or requests the next response that it needs. */
         private void advance(Case current) {
-            Baseline known = baseline;
-            Words cached = current.cached();
+            Baseline known = anonymous;
             if (known == null) {
-                renewBaseline(current);
-            } else if (known.samples() == 1) {
-                var _ = worker.schedule(() -> extend(known, current), SAMPLE_GAP_NANOS);
-            } else if (cached != null
-                    && known.first().status() != cached.status()
-                    && known.first().status() != current.own().status()) {
-                // The baseline is obsolete, or the origin does not show this page to the edge at
-                // all.
-                if (isTrusted(known, current)) {
-                    explainRefusal(known, current);
-                } else {
-                    renewBaseline(current);
-                }
-            } else if (cached == null
-                    && !current.isStorable()
-                    && !isStorable
-                    && isTrusted(known, current)) {
-                // The origin now keeps the page out of the cache, so its differences are harmless.
-                conclude(current, AuditLog.Result.VOLATILE, false);
-            } else {
-                judge(known, current);
-            }
-        }
-
-        /** Finds out whether the visitor would be refused as well without their credentials. */
-        private void explainRefusal(Baseline known, Case current) {
-            Subject subject = current.subject();
-            if (!subject.isMember()) {
-                finish();
+                renew(current);
                 return;
             }
-            int refusal = known.first().status();
-            subject.repeatAsGuest(response -> {
-                if (response.isPresent() && response.get().head().status() == refusal) {
-                    conclude(current, AuditLog.Result.PERSONALIZED, true);
-                } else {
-                    finish();
-                }
-            });
+            boolean isOrdinary = known.matches(current.own());
+            boolean isCopyWrong = current.isCopyWrong(known);
+            if (isOrdinary && (!isCopyWrong || known.isSettled())) {
+                unconfirmed.values().forEach(Runnable::run);
+                unconfirmed.clear();
+                current.subject().agreed();
+                concludeShareable(current, isCopyWrong);
+            } else if (known.isSettled() && isDifferenceCached(known, current)) {
+                concludeShareable(current, hasCopyOtherDifferences(known, current));
+            } else if (!isCurrent(known, current)) {
+                renew(current);
+            } else if (!known.isSettled()) {
+                extend(known, current, current.subject()::sample);
+            } else {
+                investigate(known, current);
+            }
         }
 
-        private boolean isTrusted(Baseline known, Case current) {
-            return current.receivedNanos() - known.sampledNanos() < TRUSTED_NANOS;
-        }
-
-        private void judge(Baseline known, Case current) {
+        /**
+         * Returns whether the cached response explains all that sets the visitor's response apart.
+         */
+        private boolean isDifferenceCached(Baseline known, Case current) {
             Words cached = current.cached();
-            Baseline.Deviations own = known.deviationsOf(current.own());
-            Baseline.Deviations ofCache = cached == null ? own : known.deviationsOf(cached);
-            Baseline.Deviations personal =
-                    cached == null
-                            ? personalWithoutCopy(known, current, own)
-                            : own.minus(usual(known, current, ofCache));
-            if (!personal.isEmpty()) {
-                confirm(known, current, personal, cached != null && !ofCache.isEmpty());
-            } else if (cached != null && !ofCache.minus(own).isEmpty()) {
-                if (disputed != cached.checksum()) {
-                    disputed = cached.checksum();
-                    setOrdinary(
-                            current.own(), current.receivedNanos(), !current.subject().isMember());
-                }
-                conclude(current, AuditLog.Result.OUTDATED, true);
-            } else {
-                if (cached == null && !current.subject().isMember()) {
-                    setOrdinary(current.own(), current.subject().requestedNanos(), true);
-                }
-                conclude(
-                        current,
-                        isIdentical(current) ? AuditLog.Result.SAME : AuditLog.Result.VOLATILE,
-                        false);
-            }
+            return cached != null
+                    && mayTrustCopy(current)
+                    && known.deviationsOf(current.own()).minus(known.deviationsOf(cached)).isEmpty()
+                    && (!wasOutdated(current) || hasCopyOtherDifferences(known, current));
         }
 
-        /** Returns the deviations of the cached response that all visitors seem to get. */
-        private Baseline.Deviations usual(
-                Baseline known, Case current, Baseline.Deviations ofCache) {
-            // A request that overlapped with an edit must not be compared with the newer page.
-            return ordinary != null && current.subject().requestedNanos() - ordinarySinceNanos >= 0
-                    ? ofCache.sharedWith(known.deviationsOf(ordinary))
-                    : ofCache;
+        private static boolean hasCopyOtherDifferences(Baseline known, Case current) {
+            Words cached = current.cached();
+            return cached != null
+                    && !known.clearDeviationsOf(cached)
+                            .minus(known.deviationsOf(current.own()))
+                            .isEmpty();
+        }
+
+        /** Returns whether a baseline is recent enough to include any edit that the visitor saw. */
+        private static boolean isCurrent(Baseline known, Case current) {
+            boolean isExpected =
+                    current.cached() != null && known.isSettled() && current.subject().isExcluded();
+            return current.receivedNanos() - known.sampledNanos()
+                    <= (isExpected ? TRUSTED_NANOS : 0);
+        }
+
+        /** Returns whether the origin refuses the anonymous client, which it may take for a bot. */
+        private static boolean isRefused(Baseline known, Case current) {
+            return known.latest().status() >= 400 && current.own().status() < 400;
         }
 
         /**
-         * Returns the personal deviations of a visitor who bypassed the cache. A signed-in
-         * visitor's deviations are ignored only if an anonymous visitor's response has them too,
-         * because all signed-in visitors may get the same restricted content.
+         * Continues a comparison in which the visitor's response differs from the anonymous one.
          */
-        private Baseline.Deviations personalWithoutCopy(
-                Baseline known, Case current, Baseline.Deviations own) {
-            if (current.subject().isMember() && !isOrdinaryPublic) {
-                return own;
-            }
-            return own.minus(ordinary == null ? own : known.deviationsOf(ordinary));
-        }
-
-        private void setOrdinary(Words response, long sinceNanos, boolean isPublic) {
-            isOrdinaryPublic = isPublic;
-            ordinary = response;
-            ordinarySinceNanos = sinceNanos;
-        }
-
-        /**
-         * Rules out an edit and random content before concluding that a response is personalized.
-         */
-        private void confirm(
-                Baseline known, Case current, Baseline.Deviations personal, boolean isCopyWrong) {
+        private void investigate(Baseline known, Case current) {
             Subject subject = current.subject();
-            boolean isExpected = subject.isExcluded();
-            int samples =
-                    subject.isRepeatable() ? SAMPLES_WITH_REPETITIONS : SAMPLES_WITHOUT_REPETITIONS;
-            if (current.repetitions().stream()
-                    .map(known::deviationsOf)
-                    .reduce(personal, Baseline.Deviations::sharedWith)
-                    .isEmpty()) {
-                conclude(current, AuditLog.Result.VOLATILE, false);
-            } else if (known.sampledNanos() - current.receivedNanos() < 0
-                    && !(isExpected && isTrusted(known, current))) {
-                renewBaseline(current);
-            } else if (!isExpected
-                    && subject.isRepeatable()
-                    && current.repetitions().size() < REPETITIONS) {
-                subject.repeat(resume(current, current.repetitions()::add));
-            } else if (!isExpected && known.samples() < samples) {
-                extend(known, current);
+            boolean isRefused = isRefused(known, current);
+            if (current.cached() == null && !current.isStorable() && !isStorable) {
+                // The origin now keeps the page out of the cache, so its differences are harmless.
+                subject.agreed();
+                concludeShareable(current, false);
+            } else if (subject.isExcluded() && !isRefused) {
+                concludePersonalized(known, current);
+            } else if (known.samples()
+                    < (subject.hasCredentials() ? SAMPLES_FOR_CREDENTIALS : SAMPLES)) {
+                extend(known, current, subject::sample);
+            } else if (repeated != null) {
+                compareWithRepeated(known, repeated, current);
+            } else if (!subject.hasCredentials()) {
+                repeated = new Baseline(current.own(), current.receivedNanos());
+                compareWithRepeated(known, repeated, current);
+            } else if (!isRefused && !current.isCopyWrong(known)) {
+                concludePersonalized(known, current);
             } else {
-                Words cached = current.cached();
-                if (ordinary == null && cached != null) {
-                    setOrdinary(cached, subject.requestedNanos(), false);
-                }
-                conclude(current, AuditLog.Result.PERSONALIZED, isCopyWrong);
+                long now = clock.nanoTime();
+                subject.repeat(
+                        resume(
+                                current,
+                                sample -> {
+                                    repeated =
+                                            known.matches(sample)
+                                                    ? known
+                                                    : new Baseline(sample, now);
+                                    advance(current);
+                                }));
             }
         }
 
-        /** Takes a sample, and starts a new baseline if the page has changed. */
-        private void renewBaseline(Case current) {
+        /**
+         * Judges a difference by repeating the visitor's request. The anonymous responses are not
+         * enough, because they cannot reveal a nonce in a passage that they lack, such as a
+         * translation.
+         */
+        private void compareWithRepeated(Baseline known, Baseline visitor, Case current) {
+            Subject subject = current.subject();
+            Words cached = current.cached();
+            boolean dependsOnCredentials =
+                    !visitor.matches(current.own())
+                            && !haveSameDeviations(known, current.own(), visitor.latest());
+            boolean isSuspect =
+                    dependsOnCredentials
+                            || wasOutdated(current)
+                            || (cached != null && !visitor.matches(cached));
+            int samples = dependsOnCredentials ? SAMPLES_FOR_CREDENTIALS : SAMPLES;
+            if (isSuspect && (!visitor.isSettled() || visitor.samples() < samples)) {
+                extend(visitor, current, subject::repeat);
+            } else if (dependsOnCredentials) {
+                concludePersonalized(known, current);
+            } else {
+                judgeCopy(known, visitor, current);
+            }
+        }
+
+        /**
+         * Concludes a comparison in which the visitor's credentials, if any, make no difference.
+         */
+        private void judgeCopy(Baseline known, Baseline visitor, Case current) {
+            Subject subject = current.subject();
+            Words cached = current.cached();
+            boolean isCopyWrong = current.isCopyWrong(visitor);
+            Baseline.Deviations special = visitor.deviationsOf(known.latest());
+            if (cached == null || isRefused(known, current)) {
+                if (subject.hasCredentials()) {
+                    subject.agreed();
+                }
+                concludeShareable(current, isCopyWrong);
+            } else if (!special.sharedWith(visitor.deviationsOf(cached)).isEmpty()) {
+                concludePersonalized(known, current);
+            } else if (wasOutdated(current) && !isCopyWrong && !special.isEmpty()) {
+                // The origin still sends the version that seemed outdated, so the page has several
+                // versions. This is only reported, because the cached one is right for this
+                // visitor.
+                outdated = null;
+                conclude(current, AuditLog.Result.PERSONALIZED, false);
+            } else {
+                concludeShareable(current, isCopyWrong);
+            }
+        }
+
+        private static boolean haveSameDeviations(Baseline known, Words one, Words other) {
+            Baseline.Deviations first = known.deviationsOf(one);
+            Baseline.Deviations second = known.deviationsOf(other);
+            return first.minus(second).isEmpty() && second.minus(first).isEmpty();
+        }
+
+        /** Takes an anonymous sample, and starts a new baseline if the page has changed. */
+        private void renew(Case current) {
             long now = clock.nanoTime();
             Subject subject = current.subject();
             var next =
                     resume(
                             current,
                             sample -> {
-                                if (baseline != null && baseline.deviationsOf(sample).isEmpty()) {
-                                    baseline.add(sample, now);
+                                if (anonymous != null
+                                        && anonymous.clearDeviationsOf(sample).isEmpty()) {
+                                    anonymous.add(sample, now);
                                 } else {
-                                    baseline = new Baseline(sample, now);
+                                    anonymous = new Baseline(sample, now);
+                                    unconfirmed.clear();
                                 }
+                                advance(current);
                             });
             subject.sample(response -> {
                 isStorable = response.map(subject::isStorable).orElse(true);
@@ -423,31 +475,87 @@ public final class Comparisons {
             });
         }
 
-        /** Takes a sample to learn more about the volatile parts. */
-        private void extend(Baseline known, Case current) {
+        /** Adds a sample to a baseline, once a timestamp in the page has had time to change. */
+        private void extend(
+                Baseline baseline,
+                Case current,
+                Consumer<Consumer<Optional<RecordedResponse>>> request) {
             long now = clock.nanoTime();
-            current.subject().sample(resume(current, sample -> known.add(sample, now)));
+            long delay = Math.max(0, baseline.createdNanos() + Baseline.SETTLING_NANOS - now);
+            var next =
+                    resume(
+                            current,
+                            sample -> {
+                                // An error page among the samples would make the whole page look
+                                // volatile.
+                                if (sample.status() == baseline.latest().status()) {
+                                    baseline.add(sample, now + delay);
+                                    advance(current);
+                                } else {
+                                    abandon(current);
+                                }
+                            });
+            var _ = worker.schedule(() -> request.accept(next), delay);
         }
 
         /**
-         * Returns a callback that uses a response and continues the comparison, or abandons it if
-         * there is no usable response.
+         * Returns a callback that passes on a usable response, and otherwise ends the comparison.
          */
-        private Consumer<Optional<RecordedResponse>> resume(Case current, Consumer<Words> use) {
-            return response -> {
-                Words words = response.isPresent() ? wordsOf(response.get()) : null;
-                if (words != null) {
-                    use.accept(words);
-                    advance(current);
-                    return;
+        private Consumer<Optional<RecordedResponse>> resume(Case current, Consumer<Words> next) {
+            return response ->
+                    response.map(Comparisons::wordsOf)
+                            .ifPresentOrElse(next, () -> abandon(current));
+        }
+
+        /** Ends a comparison for which a request has failed or was over budget. */
+        private void abandon(Case current) {
+            if (current.isIdentical()) {
+                conclude(current, AuditLog.Result.SAME, false);
+                return;
+            }
+            finish();
+            if (current.cached() == null
+                    && anonymous != null
+                    && anonymous.isSettled()
+                    && !isRefused(anonymous, current)
+                    && unconfirmed.size() < MAX_UNCONFIRMED) {
+                unconfirmed.put(current.subject().network(), current.subject().differedLater());
+            }
+        }
+
+        private void concludePersonalized(Baseline known, Case current) {
+            Subject subject = current.subject();
+            boolean isCopyWrong = current.isCopyWrong(known);
+            // If all samples are newer than a response that cannot be requested again, the page may
+            // have been edited in between. That cannot overturn an earlier result on its own.
+            boolean mayBeEdit =
+                    subject.hasCredentials()
+                            && wereCredentialsIgnored
+                            && isCopyWrong
+                            && known.createdNanos() - subject.requestedNanos() >= 0;
+            wereCredentialsIgnored = false;
+            if (mayBeEdit) {
+                conclude(current, AuditLog.Result.OUTDATED, true);
+            } else {
+                subject.differed();
+                conclude(current, AuditLog.Result.PERSONALIZED, isCopyWrong);
+            }
+        }
+
+        private void concludeShareable(Case current, boolean isCopyWrong) {
+            Words cached = current.cached();
+            wereCredentialsIgnored |= current.subject().hasCredentials();
+            if (cached != null && isCopyWrong) {
+                if (outdated == null || outdated.checksum() != cached.checksum()) {
+                    outdated = new OutdatedCopy(cached.checksum(), current.receivedNanos());
                 }
-                // Discard an incomplete baseline, because a much later sample would make edits look
-                // volatile.
-                if (baseline != null && baseline.samples() == 1) {
-                    baseline = null;
-                }
-                finish();
-            };
+                conclude(current, AuditLog.Result.OUTDATED, true);
+            } else {
+                conclude(
+                        current,
+                        current.isIdentical() ? AuditLog.Result.SAME : AuditLog.Result.VOLATILE,
+                        false);
+            }
         }
 
         private void conclude(Case current, AuditLog.Result result, boolean isCopyWrong) {
@@ -456,6 +564,7 @@ public final class Comparisons {
         }
 
         private void finish() {
+            repeated = null;
             waitingBytes -= cases.remove().bytes();
             worker.execute(this::startNext);
         }

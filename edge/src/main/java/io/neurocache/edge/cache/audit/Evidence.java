@@ -2,9 +2,12 @@ package io.neurocache.edge.cache.audit;
 
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashSet;
+import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * The evidence that one page differs between visitors, which determines who must bypass the cache.
@@ -15,28 +18,40 @@ import java.util.Set;
  *
  * <ul>
  *   <li>A witness always bypasses the cache.
- *   <li>If three witnesses at one address send the same cookie names, all requests from that
- *       address with those cookie names bypass the cache.
+ *   <li>If three witnesses in one {@link Network} are of the same {@linkplain Witness#kind kind},
+ *       all visitors of that kind in that network bypass the cache.
  *   <li>If there are witnesses in three networks, the page is no longer shared at all. Sharing
- *       resumes when fewer than two networks remain.
+ *       resumes when fewer than two networks remain. A single network can therefore neither stop
+ *       sharing, nor keep it stopped, nor resume it by withdrawing its witnesses.
  * </ul>
  *
- * <p>A check <i>agrees</i> if it finds no personalization. A witness is dismissed when a later
- * check of the same visitor agrees, or when many checks of other visitors have agreed. This class
- * is thread-safe.
+ * <p>A check <i>agrees</i> if the visitor got the same page as an anonymous client. A witness is
+ * dismissed when a later check of that visitor agrees, or when many checks of the same kind of
+ * visitor in several networks have agreed. This class is thread-safe.
  */
 final class Evidence {
     private static final int QUORUM = 3;
     private static final int MAX_WITNESSES = 32;
-    private static final int MAX_PER_NETWORK = 6;
+    private static final int MAX_PER_NETWORK = 4;
 
     /**
      * The number of other visitors whose hits are checked right away after a new witness has
-     * appeared.
+     * appeared. Visitors with and without credentials are counted separately.
      */
     private static final int FOLLOW_UPS = 16;
 
     private static final int AGREEMENTS_TO_DISMISS = 20;
+
+    /**
+     * The most agreements that count from one network, so that a dismissal takes three networks.
+     */
+    private static final int MAX_AGREEMENTS_PER_NETWORK = 7;
+
+    /**
+     * The age at which any kind of visitor can dismiss a witness, whose own kind may never return.
+     */
+    private static final long OLD_NANOS = Duration.ofDays(1).toNanos();
+
     private static final long RECENT_NANOS = Duration.ofHours(1).toNanos();
 
     private final String site;
@@ -49,8 +64,9 @@ final class Evidence {
     private static final class Testimony {
         final Witness witness;
         final long nanos;
-        final Set<Long> agreeingNetworks = new HashSet<>();
-        int agreements;
+
+        /** The network of each check that has agreed. */
+        final List<Network> agreements = new ArrayList<>();
 
         Testimony(Witness witness, long nanos) {
             this.witness = witness;
@@ -58,25 +74,16 @@ final class Evidence {
         }
 
         void agreedBy(Witness other, long nowNanos) {
-            // An anonymous visitor's response says little about what signed-in visitors receive,
-            // and vice versa.
-            if (other.isMember() == witness.isMember() || nowNanos - nanos > RECENT_NANOS) {
-                agreements++;
-                if (agreeingNetworks.size() < QUORUM) {
-                    agreeingNetworks.add(other.network());
-                }
+            if (!isOutweighed()
+                    && (other.kind() == witness.kind() || nowNanos - nanos > OLD_NANOS)
+                    && Collections.frequency(agreements, other.network())
+                            < MAX_AGREEMENTS_PER_NETWORK) {
+                agreements.add(other.network());
             }
         }
 
-        /**
-         * Returns whether enough checks have agreed to dismiss this witness. The checks must come
-         * from several networks or include the witness's own, so that a single attacker cannot
-         * restore sharing, which could expose other visitors' pages.
-         */
         boolean isOutweighed() {
-            return agreements >= AGREEMENTS_TO_DISMISS
-                    && (agreeingNetworks.size() == QUORUM
-                            || agreeingNetworks.contains(witness.network()));
+            return agreements.size() == AGREEMENTS_TO_DISMISS;
         }
     }
 
@@ -95,7 +102,7 @@ final class Evidence {
         boolean isKnown = testimonies.removeIf(each -> each.witness.equals(witness));
         List<Testimony> neighbors =
                 testimonies.stream()
-                        .filter(each -> each.witness.network() == witness.network())
+                        .filter(each -> each.witness.network().equals(witness.network()))
                         .toList();
         if (neighbors.size() == MAX_PER_NETWORK) {
             testimonies.remove(neighbors.getFirst());
@@ -106,30 +113,52 @@ final class Evidence {
             followedUp.clear();
         }
         testimonies.add(new Testimony(witness, nowNanos));
-        isShared &= networks() < QUORUM;
+        isShared &= independentWitnesses().size() < QUORUM;
     }
 
     /**
      * Stops sharing the page because another node, or this node before a restart, found it to be
-     * personalized. Placeholders stand in for the original witnesses.
+     * personalized. Placeholders of the given kinds stand in for the original witnesses.
      */
-    synchronized void adopt(boolean areMembers, long nowNanos) {
+    synchronized void adopt(List<Integer> kinds, long nowNanos) {
         for (int i = 0; i < QUORUM; i++) {
-            differed(new Witness(i, 0, 0, areMembers), nowNanos);
+            differed(
+                    new Witness(new Network(-1L - i, false), 0, kinds.get(i % kinds.size()), false),
+                    nowNanos);
         }
     }
 
-    /** Records that a visitor received the same page as everyone else. */
+    /** Records that a visitor received the same page as an anonymous client. */
     synchronized void agreed(Witness witness, long nowNanos) {
         testimonies.forEach(each -> each.agreedBy(witness, nowNanos));
         testimonies.removeIf(each ->
                 each.witness.equals(witness)
                         || (each.isOutweighed() && nowNanos - each.nanos >= holdNanos));
-        isShared |= networks() < QUORUM - 1;
+        isShared |= independentWitnesses().size() < QUORUM - 1;
     }
 
-    private long networks() {
-        return testimonies.stream().mapToLong(each -> each.witness.network()).distinct().count();
+    /**
+     * Returns one witness for each network. Only the IP version with more networks counts, because
+     * one client often has an address of each version.
+     */
+    private List<Witness> independentWitnesses() {
+        Map<Network, Witness> ipv4 = new LinkedHashMap<>();
+        Map<Network, Witness> ipv6 = new LinkedHashMap<>();
+        for (Testimony each : testimonies) {
+            Network network = each.witness.network();
+            (network.isIpv6() ? ipv6 : ipv4).putIfAbsent(network, each.witness);
+        }
+        return List.copyOf((ipv6.size() > ipv4.size() ? ipv6 : ipv4).values());
+    }
+
+    /** Returns the kinds of witnesses to pass to {@link #adopt} on another node. */
+    synchronized List<Integer> kinds() {
+        return independentWitnesses().stream().limit(QUORUM).map(Witness::kind).toList();
+    }
+
+    /** Returns the networks that have a witness. */
+    synchronized Set<Network> networks() {
+        return testimonies.stream().map(each -> each.witness.network()).collect(Collectors.toSet());
     }
 
     /** Returns whether a visitor must bypass the cache. */
@@ -139,8 +168,8 @@ final class Evidence {
             if (each.witness.equals(visitor)) {
                 return true;
             }
-            if (each.witness.network() == visitor.network()
-                    && each.witness.names() == visitor.names()) {
+            if (each.witness.network().equals(visitor.network())
+                    && each.witness.kind() == visitor.kind()) {
                 similar++;
             }
         }
@@ -153,11 +182,12 @@ final class Evidence {
      */
     synchronized boolean takeFollowUp(Witness visitor) {
         boolean isWanted =
-                followedUp.size() < FOLLOW_UPS
+                followedUp.stream().filter(each -> each.isMember() == visitor.isMember()).count()
+                                < FOLLOW_UPS
                         && (visitor.isMember() || !concernsOnlyMembers())
                         && !followedUp.contains(visitor)
                         && followedUp.stream()
-                                        .filter(each -> each.network() == visitor.network())
+                                        .filter(each -> each.network().equals(visitor.network()))
                                         .count()
                                 < MAX_PER_NETWORK;
         if (isWanted) {
@@ -166,7 +196,7 @@ final class Evidence {
         return isWanted;
     }
 
-    synchronized boolean concernsOnlyMembers() {
+    private boolean concernsOnlyMembers() {
         return testimonies.stream().allMatch(each -> each.witness.isMember());
     }
 

@@ -16,15 +16,19 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -33,9 +37,9 @@ import org.slf4j.LoggerFactory;
  * Holds the {@link Evidence} for the pages that differ between visitors.
  *
  * <p>When an edge stops sharing a page, it purges the page together with a <i>notice</i>, a
- * reserved key that names the page. The notice thereby reaches every edge, with the same guarantees
- * as any purge. Each edge saves its notices in a file, and uses its own checks to decide when to
- * resume sharing.
+ * reserved key that names the page and the kinds of visitors who got their own version. The notice
+ * thereby reaches every edge, with the same guarantees as any purge. Each edge saves its notices in
+ * a file, and uses its own checks to decide when to resume sharing.
  *
  * <p>This class is thread-safe.
  */
@@ -43,7 +47,9 @@ public final class PersonalizedPages {
     private static final Logger LOG = LoggerFactory.getLogger(PersonalizedPages.class);
     private static final String NOTICE_PREFIX = "neurocache/unshared/";
     private static final Pattern NOTICE =
-            Pattern.compile(NOTICE_PREFIX + "(members|all)/([^/]+)/(https?://[!-~]+)");
+            Pattern.compile(
+                    NOTICE_PREFIX
+                            + "([0-9a-f]{1,8}(?:-[0-9a-f]{1,8}){0,2})/([^/]+)/(https?://[!-~]+)");
     private static final int MAX_PAGES = 1_024;
 
     /**
@@ -130,7 +136,7 @@ public final class PersonalizedPages {
         return Optional.of(notice(url, evidence));
     }
 
-    /** Records that a visitor received the same page as everyone else. */
+    /** Records that a visitor received the same page as an anonymous client. */
     public synchronized void agreed(String key, Witness witness) {
         String url = CacheKey.unconditional(key);
         Evidence evidence = pages.get(url);
@@ -168,33 +174,47 @@ public final class PersonalizedPages {
         if (parts.matches()) {
             Evidence evidence = open(parts.group(2), parts.group(3));
             if (evidence.isShared()) {
-                evidence.adopt(parts.group(1).equals("members"), clock.nanoTime());
+                evidence.adopt(
+                        Stream.of(parts.group(1).split("-")).map(HexFormat::fromHexDigits).toList(),
+                        clock.nanoTime());
             }
         }
     }
 
     private static String notice(String url, Evidence evidence) {
         return NOTICE_PREFIX
-                + (evidence.concernsOnlyMembers() ? "members/" : "all/")
+                + evidence.kinds().stream()
+                        .map(Integer::toHexString)
+                        .collect(Collectors.joining("-"))
+                + "/"
                 + evidence.site()
                 + "/"
                 + url;
     }
 
-    /**
-     * Finds or creates the evidence for a page. If the table is full, it drops the weakest entry.
-     */
+    /** Finds or creates the evidence for a page. */
     private Evidence open(String site, String url) {
         if (pages.size() >= MAX_PAGES && !pages.containsKey(url)) {
-            long now = clock.nanoTime();
-            Comparator<Evidence> strength =
-                    Comparator.<Evidence, Boolean>comparing(each -> !each.isShared())
-                            .thenComparing(each -> each.isRecent(now));
-            pages.remove(
-                    Collections.min(pages.entrySet(), Map.Entry.comparingByValue(strength))
-                            .getKey());
+            pages.remove(leastImportantUrl());
         }
         return pages.computeIfAbsent(url, _ -> new Evidence(site, HOLDS.get(resumptionsOf(url))));
+    }
+
+    /**
+     * Chooses the page to drop from a full table. Pages that are still shared go first, starting
+     * with those of the networks that have the most entries. A client that floods the table
+     * therefore displaces its own entries.
+     */
+    private String leastImportantUrl() {
+        long now = clock.nanoTime();
+        Map<Set<Network>, Long> entries =
+                pages.values().stream()
+                        .collect(Collectors.groupingBy(Evidence::networks, Collectors.counting()));
+        Comparator<Evidence> importance =
+                Comparator.<Evidence, Boolean>comparing(each -> !each.isShared())
+                        .thenComparing(each -> each.isRecent(now))
+                        .thenComparingLong(each -> -entries.getOrDefault(each.networks(), 0L));
+        return Collections.min(pages.entrySet(), Map.Entry.comparingByValue(importance)).getKey();
     }
 
     private int resumptionsOf(String url) {

@@ -5,29 +5,22 @@ import io.neurocache.edge.http.Credentials;
 import io.neurocache.edge.http.Field;
 import io.neurocache.edge.http.Fields;
 import java.net.InetAddress;
-import java.util.Arrays;
 import java.util.Set;
 
 /**
- * Identifies the visitor whose request was checked, using only hashes.
+ * Identifies the visitor whose request was checked, without keeping any header values.
  *
- * @param network a hash of the IPv4 address or the IPv6 /48 prefix. Unlike headers, a client cannot
- *     vary it at will.
  * @param id a hash of the address and of the headers that tell visitors apart
- * @param names a hash of the names of the cookies and other credentials
+ * @param kind a hash that is equal for visitors whom the origin probably treats alike. It covers
+ *     the names of the credentials or, if there are none, the language and the names of the
+ *     harmless cookies.
  * @param isMember whether the request has credentials other than harmless cookies
  */
-public record Witness(long network, long id, long names, boolean isMember) {
-    private static final int NETWORK_BYTES = 6;
-
+public record Witness(Network network, long id, int kind, boolean isMember) {
     /** Identifies the sender of a request, given the headers as the client sent them. */
     public static Witness of(InetAddress address, Fields sent) {
         // Analytics cookies change with every page view, so they cannot identify a visitor.
         Fields request = Credentials.withoutHarmlessCookies(sent);
-        long network = 0;
-        for (byte each : Arrays.copyOf(address.getAddress(), NETWORK_BYTES)) {
-            network = Hashes.mix(network + each);
-        }
         long id = address.hashCode();
         for (int i = 0; i < request.count(); i++) {
             Field line = request.line(i);
@@ -37,7 +30,11 @@ public record Witness(long network, long id, long names, boolean isMember) {
                 id += Hashes.mix(line.value().hashCode());
             }
         }
-        long names = Set.copyOf(Credentials.names(sent, Credentials.Scope.POSSIBLE)).hashCode();
-        return new Witness(network, id, names, Credentials.find(request) != null);
+        boolean isMember = Credentials.find(request) != null;
+        int names =
+                Set.copyOf(Credentials.names(isMember ? request : sent, Credentials.Scope.POSSIBLE))
+                        .hashCode();
+        int kind = isMember ? names : names + sent.all("Accept-Language").hashCode();
+        return new Witness(Network.of(address), id, kind, isMember);
     }
 }

@@ -74,11 +74,16 @@ public interface CacheObserver {
      */
     default void forwardedForPeer(String key) {}
 
-    /**
-     * Returns whether the origins have a budget for extra requests, which is required for checking
-     * hits.
-     */
+    /** Returns whether this edge may send extra requests to check its hits. */
     default boolean allowsChecks() {
+        return false;
+    }
+
+    /**
+     * Returns whether a route's origin has budget left for extra requests. Any thread may call
+     * this.
+     */
+    default boolean hasBudget(Route route) {
         return false;
     }
 

@@ -20,8 +20,8 @@ class TrafficCheckTest {
         Files.writeString(
                 folder.resolve("slab.unshared"),
                 """
-                neurocache/unshared/all/example.com/https://example.com/account?token=hunter2
-                neurocache/unshared/members/example.com/https://example.com/cart
+                neurocache/unshared/1-1-1/example.com/https://example.com/account?token=hunter2
+                neurocache/unshared/1-2f-c0ffee00/example.com/https://example.com/cart
                 """);
         List<Finding> findings = new ArrayList<>();
         try (EdgeRig rig = EdgeRig.start(folder, Routes.NONE)) {

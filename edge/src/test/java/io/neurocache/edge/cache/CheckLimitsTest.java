@@ -1,0 +1,99 @@
+package io.neurocache.edge.cache;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.netty.channel.embedded.EmbeddedChannel;
+import io.neurocache.edge.cache.audit.Network;
+import io.neurocache.edge.cache.audit.PersonalizedPages;
+import io.neurocache.edge.cache.audit.Witness;
+import io.neurocache.edge.http.address.OriginAddress;
+import io.neurocache.edge.model.config.Route;
+import io.neurocache.edge.model.environment.SteadyClock;
+import io.neurocache.edge.testing.EdgeRig;
+import io.neurocache.edge.testing.LoopEnvironment;
+import io.neurocache.edge.testing.Unobserved;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
+import java.util.Random;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Tests the limits on the requests and memory that checks use, and one client's share of them. */
+class CheckLimitsTest {
+    private static final Route ROUTE =
+            EdgeRig.routes(OriginAddress.parse("http://localhost:1")).all().getFirst().route();
+    private static final Network ATTACKER = new Network(1, true);
+
+    private final EmbeddedChannel time = new EmbeddedChannel();
+    private final LoopEnvironment environment =
+            new LoopEnvironment(time.eventLoop(), Instant.EPOCH, new Random(0));
+    private final SteadyClock clock = new SteadyClock(environment, List.of());
+
+    @BeforeEach
+    void freezeTime() {
+        time.freezeTime();
+    }
+
+    private CheckBudget budget(boolean hasBudget) {
+        return new CheckBudget(clock, Unobserved.checking(() -> {}, () -> hasBudget).cache());
+    }
+
+    /** Runs a check if the budget allows it, and returns the number of requests that it sent. */
+    private static int check(CheckBudget budget, Network network, int requests) {
+        budget.earnHits(2_000);
+        int sent = 0;
+        if (budget.tryStartCheck(network)) {
+            while (sent < requests && budget.tryPay(ROUTE, network)) {
+                sent++;
+            }
+        }
+        return sent;
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, 1, 390", "true, 3, 390", "false, 1, 65", "false, 3, 65"})
+    void theRateCountsRequestsAndOneNetworkGetsAQuarter(
+            boolean hasBudget, int requestsPerCheck, int inFirstHour) {
+        CheckBudget budget = budget(hasBudget);
+        int ofAttacker = 0;
+        int ofOthers = 0;
+        for (int second = 0; second < 3_600; second++) {
+            ofAttacker += check(budget, ATTACKER, requestsPerCheck);
+            ofOthers += check(budget, new Network(second, false), requestsPerCheck);
+            time.advanceTimeBy(1, TimeUnit.SECONDS);
+        }
+        assertThat(ofAttacker + ofOthers).isBetween(inFirstHour, inFirstHour + requestsPerCheck);
+        assertThat(ofAttacker).isBetween(1, inFirstHour / 4 + requestsPerCheck);
+    }
+
+    @Test
+    void aNetworkThatWasJustCheckedLeavesTheNextCheckToOthers() {
+        CheckBudget budget = budget(true);
+        budget.earnHits(1_000);
+        assertThat(budget.tryStartCheck(ATTACKER)).isTrue();
+        budget.earnHits(1_000);
+        assertThat(budget.tryStartCheck(ATTACKER)).isFalse();
+        assertThat(budget.tryStartCheck(new Network(2, false))).isTrue();
+    }
+
+    @Test
+    void aClientThatFloodsTheTableDisplacesItsOwnEntries(@TempDir Path folder) {
+        var pages =
+                new PersonalizedPages(clock, environment.worker("audit"), folder.resolve("pages"));
+        var honest = new Witness(new Network(2, false), 0, 0, true);
+        var attacker = new Witness(ATTACKER, 0, 0, true);
+        for (int i = 0; i < 1_050; i++) {
+            assertThat(pages.differed("*", "https://example.com/" + i, i < 500 ? honest : attacker))
+                    .isEmpty();
+        }
+        assertThat(pages.list()).hasSize(1_024);
+        for (int i = 0; i < 500; i++) {
+            assertThat(pages.excludes("https://example.com/" + i, honest)).isTrue();
+        }
+    }
+}
