@@ -158,7 +158,7 @@ final class Auditor {
     }
 
     private static Witness witness(Exchange exchange) {
-        return Witness.of(exchange.visitor().address(), exchange.request().fields());
+        return Witness.of(exchange.visitor(), exchange.request().fields());
     }
 
     /**
@@ -206,7 +206,7 @@ final class Auditor {
     }
 
     private static Network network(Exchange exchange) {
-        return Network.of(exchange.visitor().address());
+        return Network.of(exchange.visitor());
     }
 
     /** Returns whether to check a hit because an earlier check has cast doubt on its page. */

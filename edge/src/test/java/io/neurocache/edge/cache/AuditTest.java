@@ -12,6 +12,7 @@ import io.neurocache.edge.model.coherence.Purge;
 import io.neurocache.edge.model.config.RouteKey;
 import io.neurocache.edge.model.config.Routes;
 import io.neurocache.edge.model.config.Rule;
+import io.neurocache.edge.model.exchange.Visitor;
 import io.neurocache.edge.model.insight.AuditLog;
 import io.neurocache.edge.testing.Conversation;
 import io.neurocache.edge.testing.EdgeRig;
@@ -21,7 +22,6 @@ import io.neurocache.edge.testing.Unobserved;
 import io.neurocache.edge.testing.VirtualEdge;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.net.InetAddress;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -458,8 +458,7 @@ class AuditTest {
 
     private void startUnshared(UnaryOperator<Rule> settings) throws IOException {
         start(settings);
-        int kind =
-                Witness.of(InetAddress.getLoopbackAddress(), Fields.of("Cookie", "user=a")).kind();
+        int kind = Witness.of(Visitor.none("http"), Fields.of("Cookie", "user=a")).kind();
         String notice =
                 "neurocache/unshared/%x/*/http://127.0.0.1:%d/".formatted(kind, edge.port());
         edge.cluster().purge(new Purge(Purge.Target.KEYS, List.of(notice), false), _ -> {});

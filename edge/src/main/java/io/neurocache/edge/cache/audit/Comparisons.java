@@ -327,7 +327,8 @@ public final class Comparisons {
         }
 
         /**
-         * Returns whether the cached response explains all that sets the visitor's response apart.
+         * Returns whether the cached response also has everything that sets the visitor's response
+         * apart.
          */
         private boolean isDifferenceCached(Baseline known, Case current) {
             Words cached = current.cached();
@@ -527,7 +528,8 @@ public final class Comparisons {
             Subject subject = current.subject();
             boolean isCopyWrong = current.isCopyWrong(known);
             // If all samples are newer than a response that cannot be requested again, the page may
-            // have been edited in between. That cannot overturn an earlier result on its own.
+            // have been edited in between. One such result cannot overturn an earlier one on its
+            // own.
             boolean mayBeEdit =
                     subject.hasCredentials()
                             && wereCredentialsIgnored

@@ -123,7 +123,11 @@ final class Evidence {
     synchronized void adopt(List<Integer> kinds, long nowNanos) {
         for (int i = 0; i < QUORUM; i++) {
             differed(
-                    new Witness(new Network(-1L - i, false), 0, kinds.get(i % kinds.size()), false),
+                    new Witness(
+                            new Network(Long.MIN_VALUE + i, false),
+                            0,
+                            kinds.get(i % kinds.size()),
+                            false),
                     nowNanos);
         }
     }

@@ -4,7 +4,7 @@ import io.neurocache.base.Hashes;
 import io.neurocache.edge.http.Credentials;
 import io.neurocache.edge.http.Field;
 import io.neurocache.edge.http.Fields;
-import java.net.InetAddress;
+import io.neurocache.edge.model.exchange.Visitor;
 import java.util.Set;
 
 /**
@@ -18,10 +18,10 @@ import java.util.Set;
  */
 public record Witness(Network network, long id, int kind, boolean isMember) {
     /** Identifies the sender of a request, given the headers as the client sent them. */
-    public static Witness of(InetAddress address, Fields sent) {
+    public static Witness of(Visitor visitor, Fields sent) {
         // Analytics cookies change with every page view, so they cannot identify a visitor.
         Fields request = Credentials.withoutHarmlessCookies(sent);
-        long id = address.hashCode();
+        long id = visitor.address().hashCode();
         for (int i = 0; i < request.count(); i++) {
             Field line = request.line(i);
             if (Credentials.isCredential(line, Credentials.Scope.POSSIBLE)
@@ -35,6 +35,6 @@ public record Witness(Network network, long id, int kind, boolean isMember) {
                 Set.copyOf(Credentials.names(isMember ? request : sent, Credentials.Scope.POSSIBLE))
                         .hashCode();
         int kind = isMember ? names : names + sent.all("Accept-Language").hashCode();
-        return new Witness(Network.of(address), id, kind, isMember);
+        return new Witness(Network.of(visitor), id, kind, isMember);
     }
 }
