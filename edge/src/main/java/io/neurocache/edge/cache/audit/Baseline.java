@@ -138,6 +138,10 @@ final class Baseline {
         return sampledNanos - createdNanos >= SETTLING_NANOS;
     }
 
+    Words first() {
+        return first;
+    }
+
     Words latest() {
         return latest;
     }

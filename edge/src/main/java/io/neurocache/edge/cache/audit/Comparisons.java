@@ -404,8 +404,12 @@ public final class Comparisons {
         private void compareWithRepeated(Baseline known, Baseline visitor, Case current) {
             Subject subject = current.subject();
             Words cached = current.cached();
+            // Words that an anonymous client also got are not personal, even if an edit has since
+            // removed them.
             boolean dependsOnCredentials =
-                    !visitor.matches(current.own())
+                    !visitor.deviationsOf(current.own())
+                                    .minus(visitor.deviationsOf(known.first()))
+                                    .isEmpty()
                             && !haveSameDeviations(known, current.own(), visitor.latest());
             boolean isSuspect =
                     dependsOnCredentials
@@ -428,7 +432,9 @@ public final class Comparisons {
             Subject subject = current.subject();
             Words cached = current.cached();
             boolean isCopyWrong = current.isCopyWrong(visitor);
-            Baseline.Deviations special = visitor.deviationsOf(known.latest());
+            // The visitor's first response rules out an edit that only the repetitions have seen.
+            Baseline.Deviations special =
+                    visitor.deviationsOf(known.latest()).minus(visitor.deviationsOf(current.own()));
             if (cached == null || isRefused(known, current)) {
                 if (subject.hasCredentials()) {
                     subject.agreed();
@@ -535,7 +541,8 @@ public final class Comparisons {
                             && wereCredentialsIgnored
                             && isCopyWrong
                             && known.createdNanos() - subject.requestedNanos() >= 0;
-            wereCredentialsIgnored = false;
+            // The comparisons that are still waiting may have been overtaken by the same edit.
+            wereCredentialsIgnored = mayBeEdit && cases.size() > 1;
             if (mayBeEdit) {
                 conclude(current, AuditLog.Result.OUTDATED, true);
             } else {
@@ -549,7 +556,7 @@ public final class Comparisons {
             wereCredentialsIgnored |= current.subject().hasCredentials();
             if (cached != null && isCopyWrong) {
                 if (outdated == null || outdated.checksum() != cached.checksum()) {
-                    outdated = new OutdatedCopy(cached.checksum(), current.receivedNanos());
+                    outdated = new OutdatedCopy(cached.checksum(), clock.nanoTime());
                 }
                 conclude(current, AuditLog.Result.OUTDATED, true);
             } else {
