@@ -43,6 +43,7 @@ class Application(ExitStack, ABC):
         self.port = port
         self.url = url
         self.access_log = logs / "origin-access.log"
+        self.access_log.touch()
 
     @classmethod
     def install(cls):
@@ -51,7 +52,10 @@ class Application(ExitStack, ABC):
 
     @abstractmethod
     def start(self):
-        """Creates the site and starts its server, which must write one line per request to `access_log`."""
+        """Creates the site and starts its server.
+
+        The server must write one line per request to `access_log`, ending with the size of the response body.
+        """
 
     @abstractmethod
     def sign_in(self, browser, password):

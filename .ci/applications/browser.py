@@ -64,12 +64,13 @@ class Response:
 
 
 class Browser:
-    """One visitor of a site."""
+    """One visitor of a site. Each request names the previous page in its Referer header."""
 
     def __init__(self, site, cookies=(), address=None):
         self.site = site
         self.address = address
         self.cookies = dict(cookies)
+        self.current_page = None
 
     def get(self, url, headers=None):
         return self._follow(self.send("GET", url, headers=headers))
@@ -93,6 +94,8 @@ class Browser:
         """Sends a single request, without following redirects."""
         parts = urlsplit(urljoin(self.site, url))
         headers = NAVIGATION_HEADERS | {"Host": parts.netloc} | (headers or {})
+        if self.current_page:
+            headers.setdefault("Referer", self.current_page)
         if method != "GET":
             headers["Origin"] = f"{parts.scheme}://{parts.netloc}"
         if self.cookies:
@@ -109,6 +112,8 @@ class Browser:
                 del self.cookies[name]
         if reply.headers["Content-Encoding"] == "gzip":
             content = gzip.decompress(content)
+        if reply.status == 200 and reply.headers.get_content_type() == "text/html":
+            self.current_page = parts.geturl()
         return Response(parts.geturl(), reply.status, reply.headers, content)
 
     def _follow(self, response):

@@ -1,10 +1,11 @@
 """The checks for `neurod --observe`: what it reports, and whether its prediction comes true."""
 
 import time
+from urllib.parse import urlsplit
 
 from application import PASSWORD
 from browser import Browser
-from node import SITE
+from node import ORIGIN_PORT, SITE
 from system import eventually, expect
 
 VISITORS = 40
@@ -22,6 +23,10 @@ def visitor(number):
 class Observation:
     def __init__(self, application):
         self.application = application
+        # The same visits without a node are the baseline for the saving. They also warm up the application.
+        before = len(self._response_sizes())
+        self._browse(f"http://localhost:{ORIGIN_PORT}")
+        self.uncached_bytes = sum(self._response_sizes()[before:])
 
     def raises_no_alarm(self, node):
         responses, self.observed_seconds = self._browse()
@@ -66,25 +71,30 @@ class Observation:
 
     def prediction_comes_true(self):
         """Repeats the visits with caching enabled. The times depend on the machine's load, so they are only shown."""
-        before = self._origin_requests()
+        before = len(self._response_sizes())
         responses, seconds = self._browse()
-        requests = len(responses) - (self._origin_requests() - before)
-        predicted = self.predicted["requests"]
-        expect(abs(predicted - requests) <= TOLERANCE * requests, f"predicted {predicted} requests, saved {requests}")
-        times = f"{self.predicted['wait_ms'] / 1000:.1f} / {self.observed_seconds - seconds:.1f} s"
-        return f"{predicted} / {requests} requests, {times}"
+        sizes = self._response_sizes()[before:]
+        results = []
+        for unit, saved in (("requests", len(responses) - len(sizes)), ("bytes", self.uncached_bytes - sum(sizes))):
+            predicted = self.predicted[unit]
+            expect(abs(predicted - saved) <= TOLERANCE * saved, f"predicted {predicted} {unit}, but saved {saved}")
+            results.append(f"{predicted} / {saved} {unit}")
+        results.append(f"{self.predicted['wait_ms'] / 1000:.2f} / {self.observed_seconds - seconds:.2f} s")
+        return ", ".join(results)
 
-    def _browse(self):
+    def _browse(self, server=SITE):
         """Lets guests read the public pages, and some open the login page. Returns the responses and the time taken."""
         start = time.monotonic()
+        host = {"Host": urlsplit(SITE).netloc}
         responses = []
         for number in range(VISITORS):
             pages = self.application.public_pages + ([self.application.login_page] if number % 10 == 0 else [])
-            responses += [visitor(number).send("GET", page).expect() for page in pages]
+            browser = visitor(number)
+            responses += [browser.send("GET", server + page, headers=host).expect() for page in pages]
         return responses, time.monotonic() - start
 
-    def _origin_requests(self):
-        return len(self.application.access_log.read_text().splitlines())
+    def _response_sizes(self):
+        return [int(line.split()[-1]) for line in self.application.access_log.read_text().splitlines()]
 
 
 def _report(node):

@@ -49,7 +49,7 @@ def check_readme(logs, record):
             record("neuroctl explain", lambda: explains(node))
             record("purge with curl", lambda: purges(node))
         with Node(logs / "file.log") as node:
-            Path(node.home, "origins.yaml").write_text(quote(r"^```yaml\n([^`]+)"))
+            Path(node.home, "origins.yaml").write_text(quote(r"^```yaml\n(sites:[^`]+)"))
             record("origins.yaml", lambda: starts(node, "neurod --origins origins.yaml", PUBLIC_SITE))
         origin.shutdown()
     record("keys and files", stores_keys_and_files)

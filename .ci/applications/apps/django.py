@@ -23,6 +23,7 @@ class Django(Application):
         run("/usr/bin/python3", "-m", "blog.install", USER, PASSWORD, env=variables)
         self.serve(
             "/usr/bin/gunicorn", f"--bind=127.0.0.1:{self.port}", f"--access-logfile={self.access_log}", "--preload",
+            "--access-logformat=%(t)s %(r)s %(s)s %(B)s",
             "django.core.wsgi:get_wsgi_application()", env=variables)
 
     def sign_in(self, browser, password):

@@ -2,6 +2,15 @@
 const { subscribe } = require("node:diagnostics_channel");
 const { appendFileSync } = require("node:fs");
 
-subscribe("http.server.request.start", ({ request }) => {
-  appendFileSync(process.env.ACCESS_LOG, `${request.method} ${request.url}\n`);
+subscribe("http.server.request.start", ({ request, response }) => {
+  const line = `${request.method} ${request.url}`;
+  let bytes = 0;
+  for (const name of ["write", "end"]) {
+    const send = response[name].bind(response);
+    response[name] = (chunk, ...rest) => {
+      if (chunk && typeof chunk !== "function") bytes += Buffer.byteLength(chunk);
+      return send(chunk, ...rest);
+    };
+  }
+  response.on("close", () => appendFileSync(process.env.ACCESS_LOG, `${line} ${bytes}\n`));
 });
