@@ -114,7 +114,8 @@ class Experiment:
 
     async def serve_origin(self, reader, writer):
         """Responds without validators, as most applications do."""
-        with contextlib.closing(writer):
+        # A prefetch may still be in progress when the run ends.
+        with contextlib.closing(writer), contextlib.suppress(asyncio.CancelledError):
             request = (await reader.readuntil(b"\r\n\r\n")).decode()
             path = request.split()[1]
             contender = self.contenders[re.search(r"(?im)^host: ([^:\r]+)", request)[1]]
@@ -158,23 +159,30 @@ class Experiment:
                     for each in self.rng.sample(list(self.contenders.values()), len(self.contenders)):
                         views.create_task(self.view(each, page, client, self.is_measuring()))
             await asyncio.sleep(5 * ORIGIN_SECONDS)  # Let the last revalidations finish.
-            _, metrics = await get(ADMIN_PORT, f"localhost:{ADMIN_PORT}", "/metrics.json")
-        return json.loads(metrics)["cache"]
+            return await cache_metrics()
+
+
+async def cache_metrics():
+    _, metrics = await get(ADMIN_PORT, f"localhost:{ADMIN_PORT}", "/metrics.json")
+    return json.loads(metrics)["cache"]
+
+
+def run_node(server, scheme, sites):
+    listen = [{scheme: f"127.0.0.1:{server.port}"}]
+    origins = server.file("origins.yaml", json.dumps({"listen": listen, "sites": sites}))
+    nodes = server.file("nodes.yaml", f"""
+        nodes: [{{ id: 1, raft: "127.0.0.1:{ADMIN_PORT + 1}", edge: "127.0.0.1:{ADMIN_PORT}" }}]""")
+    server.run(ROOT / "bin/neurod", "--id", 1, "--config", nodes, "--origins", origins,
+               "--data-dir", server.home / "data", "--slab-size", "64m", port=server.port)
 
 
 def neurocache(server):
     contenders = [Contender("NeuroCache", setting, server.port) for setting in ("off", "auto")]
     # The sites use different origin addresses so that they do not share a prefetch budget.
-    sites = server.file("origins.yaml", json.dumps({
-        "listen": [{"http": f"127.0.0.1:{server.port}"}],
-        "sites": {
-            each.host: {"origin": f"http://127.0.0.{number}:{ORIGIN_PORT}", "preset": "none", "http": "serve",
-                        "stale-while-revalidate": each.setting}
-            for number, each in enumerate(contenders, 1)}}))
-    nodes = server.file("nodes.yaml", f"""
-        nodes: [{{ id: 1, raft: "127.0.0.1:{ADMIN_PORT + 1}", edge: "127.0.0.1:{ADMIN_PORT}" }}]""")
-    server.run(ROOT / "bin/neurod", "--id", 1, "--config", nodes, "--origins", sites,
-               "--data-dir", server.home / "data", "--slab-size", "64m", port=server.port)
+    run_node(server, "http", {
+        each.host: {"origin": f"http://127.0.0.{number}:{ORIGIN_PORT}", "preset": "none", "http": "serve",
+                    "stale-while-revalidate": each.setting}
+        for number, each in enumerate(contenders, 1)})
     return contenders
 
 
@@ -202,7 +210,6 @@ def varnish(server):
 
 
 def run(options, cleanup):
-    subprocess.run(["ip", "link", "set", "lo", "up"], check=True)
     work = Path(cleanup.enter_context(tempfile.TemporaryDirectory()))
     cores = ",".join(map(str, os.sched_getaffinity(0)))
     contenders = []
@@ -224,17 +231,23 @@ def run(options, cleanup):
         print(f"\nThe waiting times are unreliable because the machine was busy (load average {load:.1f}).")
 
 
-def main():
-    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawTextHelpFormatter)
-    parser.add_argument("--seconds", type=int, default=480, help="the length of the run (default: 480)")
-    parser.add_argument("--seed", type=int, default=1, help="the seed for the visits and changes (default: 1)")
-    options = parser.parse_args()
+def enter_namespace():
+    """Restarts the script in its own network namespace, and makes SIGTERM run the cleanup code."""
     os.environ["PATH"] += ":/usr/sbin"
     if "NEURO_BENCH_NAMESPACE" not in os.environ:
         as_user = ["--map-current-user", "--keep-caps"] if os.geteuid() != 0 else []
         os.execvpe("unshare", ["unshare", "--net", *as_user, sys.executable, *sys.argv],
                    os.environ | {"NEURO_BENCH_NAMESPACE": "1"})
+    subprocess.run(["ip", "link", "set", "lo", "up"], check=True)
     signal.signal(signal.SIGTERM, lambda *_: sys.exit(143))
+
+
+def main():
+    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawTextHelpFormatter)
+    parser.add_argument("--seconds", type=int, default=480, help="the length of the run (default: 480)")
+    parser.add_argument("--seed", type=int, default=1, help="the seed for the visits and changes (default: 1)")
+    options = parser.parse_args()
+    enter_namespace()
     with contextlib.ExitStack() as cleanup:
         run(options, cleanup)
 
