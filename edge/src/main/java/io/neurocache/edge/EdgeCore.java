@@ -354,6 +354,7 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
                         ? next
                         : keyRules.remember(
                                 traffic.register(observesAll ? next.observed() : next)));
+        accessControl.setAwaitingConfiguration(next.equals(Routes.PENDING));
         cache.routesReplaced();
         refusedPurges.clear();
         upstreams.origins().configure(next.originGroups());

@@ -53,13 +53,14 @@ public final class AccessControl {
     private final SignInCodes codes;
     private final boolean isLoopbackOnly;
     private volatile DashboardHosts hosts = new DashboardHosts(Routes.NONE);
+    private volatile boolean isAwaitingConfiguration;
 
     /**
      * The error response for a request that is not allowed.
      *
      * @param status 401 if there is no valid token, 403 if the request is forbidden (for example,
-     *     because the token's scope is insufficient or another site triggered it), or 421 if the
-     *     browser must use a different host
+     *     because the token's scope is insufficient or another site triggered it), 421 if the
+     *     browser must use a different host, or 503 if the node cannot check the token yet
      */
     public record Denial(int status, String message, Fields fields) {
         private static final Denial UNAUTHORIZED =
@@ -77,6 +78,13 @@ public final class AccessControl {
                         "This token was sent over the network in clear text. Revoke it, create a"
                                 + " new token, and use HTTPS.",
                         Fields.EMPTY);
+
+        private static final Denial NOT_CONFIGURED =
+                new Denial(
+                        503,
+                        "This node cannot check the token because it has not received the cluster's"
+                                + " configuration yet. Try again, or use another node.",
+                        Fields.of("Retry-After", "1"));
 
         private static final Denial SHARED_HOST =
                 new Denial(
@@ -122,6 +130,15 @@ public final class AccessControl {
         hosts = new DashboardHosts(routes);
     }
 
+    /**
+     * Sets whether the node is still waiting for the cluster's configuration. Such a node knows
+     * neither the cluster's tokens nor its trusted proxies, so it responds with 503 instead of
+     * claiming that a token is invalid or has been exposed.
+     */
+    public void setAwaitingConfiguration(boolean isAwaiting) {
+        isAwaitingConfiguration = isAwaiting;
+    }
+
     public DashboardHosts hosts() {
         return hosts;
     }
@@ -164,6 +181,9 @@ public final class AccessControl {
         }
         @Nullable Scope granted = scopeOf(request);
         if (granted == null) {
+            if (isAwaitingConfiguration && hasToken(request)) {
+                return Denial.NOT_CONFIGURED;
+            }
             boolean isMisdirected =
                     (isFromBrowser(request) || isForDashboard(request))
                             && !hasForeignOrigin(request)
@@ -180,9 +200,12 @@ public final class AccessControl {
      * @return null if the request has no exposed token, or else the reason for the denial
      */
     public @Nullable Denial checkTransport(RequestHead request, Visitor visitor) {
-        return visitor.scheme().equals("https") || !hasToken(request) || isHere(visitor.address())
-                ? null
-                : Denial.CLEAR_TEXT;
+        // Read the flag first, because the configuration may arrive during the slow address lookup.
+        boolean areProxiesUnknown = isAwaitingConfiguration;
+        if (visitor.scheme().equals("https") || !hasToken(request) || isHere(visitor.address())) {
+            return null;
+        }
+        return areProxiesUnknown && !isDirect(request) ? Denial.NOT_CONFIGURED : Denial.CLEAR_TEXT;
     }
 
     private static boolean isHere(InetAddress address) {

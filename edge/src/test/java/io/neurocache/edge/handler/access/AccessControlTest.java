@@ -343,6 +343,35 @@ class AccessControlTest {
     }
 
     @Test
+    void aNewNodeDoesNotReportAProxiedTokenAsExposed() throws Exception {
+        Visitor remote = new Visitor(address("192.0.2.1"), List.of(), "http", HttpVersion.HTTP_1_1);
+        RequestHead direct = request("a", "Authorization", "Bearer " + TOKEN);
+        RequestHead proxied =
+                request("a", "Authorization", "Bearer " + TOKEN, "X-Forwarded-Proto", "https");
+
+        accessControl.setAwaitingConfiguration(true);
+        assertEquals(503, accessControl.checkTransport(proxied, remote).status());
+        assertEquals(403, accessControl.checkTransport(direct, remote).status());
+
+        accessControl.setAwaitingConfiguration(false);
+        assertEquals(403, accessControl.checkTransport(proxied, remote).status());
+    }
+
+    @Test
+    void aNewNodeDoesNotReportAnUnknownTokenAsInvalid() {
+        RequestHead unknown = request("a", "Authorization", "Bearer " + AccessTokens.generate());
+
+        accessControl.setAwaitingConfiguration(true);
+        assertEquals(503, accessControl.check(Scope.PURGE, unknown).status());
+        assertEquals(401, accessControl.check(Scope.PURGE, request("a")).status());
+        assertNull(
+                accessControl.check(Scope.PURGE, request("a", "Authorization", "Bearer " + TOKEN)));
+
+        accessControl.setAwaitingConfiguration(false);
+        assertEquals(401, accessControl.check(Scope.PURGE, unknown).status());
+    }
+
+    @Test
     void aDenialNamesTheMissingScope() throws Exception {
         tokens.replaceShared(Map.of(SHA256_OF_SHARED, Scope.READ));
         RequestHead bearer = request("cache.example.com", "Authorization", "Bearer " + SHARED);
