@@ -61,6 +61,21 @@ jobs:
             target/explore.log
             target/fuzz/*.log
 
+  # This test needs root to create network namespaces and to mount disks.
+  purge-faults:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 60
+    steps:
+      - uses: actions/checkout@v4
+      - uses: actions/setup-java@v4
+        with:
+          distribution: temurin
+          java-version: "25"
+      - run: sudo apt-get update -qq && sudo apt-get install -y -qq libfaketime xfsprogs
+      - run: >
+          sudo env "JAVA_HOME=$JAVA_HOME" ./mvnw -B -Dquick -DskipWeb -pl neurod -am verify -Dtest=None
+          -Dit.test=PurgeTortureSlowIT -Dpurge.faults='.*' -Dpurge.seed=${{ github.run_number }}
+
   applications:
     runs-on: ubuntu-24.04
     timeout-minutes: 45

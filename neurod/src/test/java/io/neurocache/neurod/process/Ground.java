@@ -23,4 +23,9 @@ interface Ground {
 
     /** Returns the command that the start command of a node is appended to. */
     List<String> command(int node);
+
+    /** Returns additional lines for the cluster's nodes.yaml. */
+    default String settings() {
+        return "";
+    }
 }

@@ -93,8 +93,9 @@ final class NeurodCluster implements AutoCloseable {
         return start(folder, Ground.LOOPBACK, roles, options);
     }
 
-    private static NeurodCluster start(
-            Path folder, Ground ground, List<String> roles, String... options) throws IOException {
+    /** Starts a cluster whose nodes have these roles on another ground. */
+    static NeurodCluster start(Path folder, Ground ground, List<String> roles, String... options)
+            throws IOException {
         NeurodCluster cluster = new NeurodCluster(folder, ground, List.of(options));
         boolean started = false;
         try {
@@ -125,7 +126,7 @@ final class NeurodCluster implements AutoCloseable {
             yaml.append(", raft: \"").append(endpoint);
             yaml.append("\", role: ").append(roles.get(id - 1)).append(" }\n");
         }
-        Files.writeString(folder.resolve("nodes.yaml"), yaml);
+        Files.writeString(folder.resolve("nodes.yaml"), yaml.append(ground.settings()));
     }
 
     private NeurodProcess launched(int index) throws IOException {
@@ -165,11 +166,6 @@ final class NeurodCluster implements AutoCloseable {
 
     NeurodProcess node(int index) {
         return nodes.get(index);
-    }
-
-    /** Returns the access token of a node. */
-    String token(int index) throws IOException {
-        return Files.readString(folder.resolve("node-" + (index + 1)).resolve("token")).strip();
     }
 
     /** Returns every process that was ever started, for its log. */

@@ -1,6 +1,8 @@
 package io.neurocache.neurod.process;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assumptions.abort;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
@@ -16,9 +18,12 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * Publishers update objects at an origin and purge them, or replace them with PUT, while readers
  * use every edge and nodes are killed, paused or disconnected. Once a purge or PUT is confirmed, no
- * edge may serve an older version.
+ * edge may serve an older version. While it is pending, only the nodes that the 202 response listed
+ * may do so.
  *
  * <p>{@code -Dpurge.seconds=600} runs longer, {@code -Dpurge.seed=N} repeats the faults of a run.
+ * {@code -Dpurge.faults=REGEX} selects the {@link SimulatedFaults} by name, so {@code .*} runs all
+ * of them.
  */
 class PurgeTortureSlowIT {
     private static final int NODES = 3;
@@ -47,10 +52,10 @@ class PurgeTortureSlowIT {
                                 NODES,
                                 NeurodProcess.ALL_COMPILERS,
                                 "--origins",
-                                routes(origin),
+                                routes(origin, "1h"),
                                 "--prefetch-budget",
                                 PREFETCH)) {
-            PurgeTraffic traffic = new PurgeTraffic(cluster, origin);
+            PurgeTraffic traffic = new PurgeTraffic(cluster, origin, false);
             judge(cluster, traffic, random -> killAndPause(cluster, traffic, random));
         }
     }
@@ -68,21 +73,62 @@ class PurgeTortureSlowIT {
                                 NODES,
                                 NeurodProcess.ALL_COMPILERS,
                                 "--origins",
-                                routes(origin),
+                                routes(origin, "1h"),
                                 "--prefetch-budget",
                                 PREFETCH,
                                 "--raft-secret-file",
                                 secret.toString())) {
-            PurgeTraffic traffic = new PurgeTraffic(cluster, origin);
+            PurgeTraffic traffic = new PurgeTraffic(cluster, origin, false);
             judge(cluster, traffic, random -> cutOff(network, traffic, random));
         }
     }
 
-    private String routes(VersionedOrigin origin) throws IOException {
+    @Test
+    void servesNoPurgedVersionUnderTheFaultsOfTheSimulation() throws Exception {
+        String selected = System.getProperty("purge.faults");
+        if (!FaultyHosts.areAvailable()) {
+            // A run that was requested explicitly must not pass by being skipped.
+            assertNull(selected, FaultyHosts.REQUIREMENTS);
+            abort(FaultyHosts.REQUIREMENTS);
+        }
+        String names = selected == null ? "ISOLATE_WITH_LEADER|LOST_DISK" : selected;
+        Path secret = Files.writeString(folder.resolve("secret"), SECRET);
+        int size = SimulatedFaults.ROLES.size();
+        try (NetworkNamespaces network = NetworkNamespaces.make(size);
+                FaultyHosts hosts = new FaultyHosts(folder, network, size);
+                VersionedOrigin origin = new VersionedOrigin(network.outside())) {
+            hosts.createDisks();
+            try (NeurodCluster cluster =
+                    NeurodCluster.start(
+                            folder,
+                            hosts,
+                            SimulatedFaults.ROLES,
+                            "--origins",
+                            routes(origin, FaultyHosts.LEASE_MILLIS + "ms"),
+                            "--prefetch-budget",
+                            PREFETCH,
+                            "--drain-delay",
+                            "0s",
+                            "--raft-secret-file",
+                            secret.toString())) {
+                PurgeTraffic traffic = new PurgeTraffic(cluster, origin, true);
+                judge(
+                        cluster,
+                        traffic,
+                        random ->
+                                new SimulatedFaults(cluster, hosts, origin, traffic, random)
+                                        .inject(names));
+            }
+        }
+    }
+
+    private String routes(VersionedOrigin origin, String staleWhenPartitioned) throws IOException {
         String route =
                 "trusted-proxies: [0.0.0.0/0]\norigins:\n  - { pattern: \"g*/**\", origin: \""
                         + origin.address()
-                        + "\" }\n";
+                        + "\", stale-when-partitioned: "
+                        + staleWhenPartitioned
+                        + " }\n";
         return Files.writeString(folder.resolve("origins.yaml"), route).toString();
     }
 

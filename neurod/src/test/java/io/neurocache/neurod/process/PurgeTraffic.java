@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.neurocache.neurod.sim.PendingNodes;
 import java.io.IOException;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -14,7 +15,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
+import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -28,7 +31,8 @@ import java.util.concurrent.locks.LockSupport;
 
 /**
  * Publishers that update objects at an origin and purge them, or replace them with PUT, and readers
- * that check every response against the purges acknowledged before the request.
+ * that check every response against the purges acknowledged before the request. A 202 acknowledges
+ * a purge for every node that it does not list as pending.
  *
  * <p>{@link #run} is for one thread, which injects faults into the nodes and reports them with
  * {@link #replace} and {@link #troubleBegins}.
@@ -40,7 +44,7 @@ final class PurgeTraffic {
     private static final int FETCHED = 16;
 
     private static final int PUBLISHERS = 4;
-    private static final int READERS_PER_EDGE = 2;
+    private static final int READERS_PER_EDGE = 3;
     private static final int MAX_TOLD = 10;
     private static final int MIN_READS = 1_000;
     private static final Duration MAX_LATE = Duration.ofMinutes(1);
@@ -49,11 +53,26 @@ final class PurgeTraffic {
     private final VersionedOrigin origin;
     private final int nodes;
     private final AtomicReferenceArray<NeurodProcess> edges;
-    private final List<String> tokens;
+
+    /** A token that all nodes accept, even after losing their disks. */
+    private final String token;
+
     private final AtomicBoolean isStopped = new AtomicBoolean();
 
-    /** By key: the oldest version that may be served. */
-    private final AtomicIntegerArray settled = new AtomicIntegerArray(KEYS);
+    /** For each edge and key, the oldest version that the edge may serve. */
+    private final List<AtomicIntegerArray> settled = new ArrayList<>();
+
+    /** For each key, the newest version that a response has acknowledged for any edge. */
+    private final AtomicIntegerArray committed = new AtomicIntegerArray(KEYS);
+
+    /** The edges that have confirmed a change since the last call to {@link #expectRecovery}. */
+    private final Set<Integer> confirming = ConcurrentHashMap.newKeySet();
+
+    /** The edges that have served a hit since the last call to {@link #expectRecovery}. */
+    private final Set<Integer> hitting = ConcurrentHashMap.newKeySet();
+
+    private final List<Future<?>> running = new ArrayList<>();
+    private final boolean hasOutages;
 
     private final Queue<String> stale = new ConcurrentLinkedQueue<>();
     private final Queue<Long> calmNanos = new ConcurrentLinkedQueue<>();
@@ -61,6 +80,7 @@ final class PurgeTraffic {
     private final AtomicLong reads = new AtomicLong();
     private final AtomicLong hits = new AtomicLong();
     private final AtomicLong pending = new AtomicLong();
+    private final AtomicLong oldWhilePending = new AtomicLong();
     private final AtomicLong refusals = new AtomicLong();
     private final AtomicLong unanswered = new AtomicLong();
 
@@ -73,16 +93,24 @@ final class PurgeTraffic {
         void happen(SplittableRandom random) throws Exception;
     }
 
-    PurgeTraffic(NeurodCluster cluster, VersionedOrigin origin) throws IOException {
+    /**
+     * Prepares the traffic.
+     *
+     * @param hasOutages whether faults may take down a majority. In that case, purges may fail for
+     *     as long as a fault lasts, and the clients pause between requests to leave CPU time for
+     *     restarts.
+     */
+    PurgeTraffic(NeurodCluster cluster, VersionedOrigin origin, boolean hasOutages)
+            throws IOException {
+        this.hasOutages = hasOutages;
         this.origin = origin;
         this.nodes = cluster.size();
         this.edges = new AtomicReferenceArray<>(nodes);
-        List<String> read = new ArrayList<>();
         for (int node = 0; node < nodes; node++) {
             edges.set(node, cluster.node(node));
-            read.add(cluster.token(node));
+            settled.add(new AtomicIntegerArray(KEYS));
         }
-        this.tokens = List.copyOf(read);
+        this.token = cluster.secret().adminTokens().getFirst();
     }
 
     /** Sets the new process of a restarted node. */
@@ -100,11 +128,29 @@ final class PurgeTraffic {
         troubles.incrementAndGet();
     }
 
+    /** Starts the period that {@link #hasRecovered} looks at. */
+    void expectRecovery() {
+        confirming.clear();
+        hitting.clear();
+    }
+
+    /**
+     * Returns whether every edge has confirmed a change and served a hit. Fails if a client has
+     * failed.
+     */
+    boolean hasRecovered() {
+        for (Future<?> client : running) {
+            if (client.state() == Future.State.FAILED) {
+                throw new AssertionError("a client failed", client.exceptionNow());
+            }
+        }
+        return confirming.size() == nodes && hitting.size() == nodes;
+    }
+
     /** Runs the traffic while faults are injected. Fails if any thread fails. */
     void run(long seed, Faults faults) throws Exception {
         SplittableRandom random = new SplittableRandom(seed);
         try (ExecutorService threads = Executors.newCachedThreadPool()) {
-            List<Future<?>> running = new ArrayList<>();
             for (int i = 0; i < PUBLISHERS; i++) {
                 int first = i;
                 SplittableRandom own = random.split();
@@ -113,7 +159,10 @@ final class PurgeTraffic {
             for (int i = 0; i < READERS_PER_EDGE * nodes; i++) {
                 int edge = i % nodes;
                 SplittableRandom own = random.split();
-                running.add(threads.submit(() -> read(edge, own)));
+                // Reads of an upload wait while its PUT is pending, so one reader per edge skips
+                // the uploads.
+                int keys = i < nodes ? FETCHED : KEYS;
+                running.add(threads.submit(() -> read(edge, keys, own)));
             }
             try {
                 faults.happen(random);
@@ -160,16 +209,34 @@ final class PurgeTraffic {
                     origin.publish(name(key), version);
                 }
                 if (settle(client, key, version, random)) {
-                    settled.set(key, version);
+                    acknowledge(key, version, Set.of());
                 }
+                pass(hasOutages ? 200 : 0);
             }
         }
     }
 
-    /** Purges or puts until an edge confirms it. Returns false if the time is up before. */
+    /** Records that only the pending nodes may still serve a version older than the given one. */
+    private void acknowledge(int key, int version, Set<Integer> pendingIds) {
+        for (int edge = 0; edge < nodes; edge++) {
+            if (!pendingIds.contains(edge + 1)) {
+                settled.get(edge).set(key, version);
+            }
+        }
+        committed.set(key, version);
+    }
+
+    /**
+     * Purges or puts until an edge confirms it. Returns false if the time is up first, or if the
+     * publisher leaves a purge pending. It does so for half of the purges, so that new purges also
+     * start in the middle of a fault.
+     */
     private boolean settle(HttpClient client, int key, int version, SplittableRandom random) {
         int edge = random.nextInt(nodes);
-        for (int tries = 0; tries < 60; tries++) {
+        boolean polls = key >= FETCHED || random.nextBoolean();
+        for (int tries = 0;
+                tries < 60;
+                tries = hasOutages && troubles.get() % 2 == 1 ? 0 : tries + 1) {
             long before = troubles.get();
             long begun = System.nanoTime();
             HttpRequest.Builder request = change(edge, key, version, random);
@@ -178,6 +245,10 @@ final class PurgeTraffic {
                         client.send(request.timeout(TIMEOUT).build(), BodyHandlers.ofString(UTF_8));
                 while (response.statusCode() == 202 && !isStopped.get()) {
                     pending.incrementAndGet();
+                    acknowledge(key, version, PendingNodes.in(response.body()));
+                    if (!polls) {
+                        return false;
+                    }
                     pass(20);
                     String location = response.headers().firstValue("Location").orElseThrow();
                     response =
@@ -188,7 +259,10 @@ final class PurgeTraffic {
                 if (response.statusCode() == 202) {
                     return false;
                 }
-                if (response.statusCode() / 100 == 2 || response.statusCode() == 404) {
+                if (response.statusCode() / 100 == 2
+                        || (response.statusCode() == 404
+                                && response.request().method().equals("DELETE"))) {
+                    confirming.add(edge);
                     boolean isCalm = before % 2 == 0 && troubles.get() == before;
                     (isCalm ? calmNanos : troubledNanos).add(System.nanoTime() - begun);
                     return true;
@@ -198,6 +272,7 @@ final class PurgeTraffic {
                 pass(20);
             } catch (IOException e) {
                 unanswered.incrementAndGet();
+                pass(hasOutages ? 20 : 0);
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
                 return false;
@@ -235,7 +310,7 @@ final class PurgeTraffic {
     private HttpRequest.Builder requestAt(int edge, String path) {
         return HttpRequest.newBuilder(edges.get(edge).uri(path))
                 .header("X-Forwarded-Proto", "https")
-                .header("Authorization", "Bearer " + tokens.get(edge));
+                .header("Authorization", "Bearer " + token);
     }
 
     /** Objects that one purge can cover belong to the same publisher. */
@@ -252,10 +327,10 @@ final class PurgeTraffic {
 
     // ---- Readers.
 
-    private void read(int edge, SplittableRandom random) {
+    private void read(int edge, int keys, SplittableRandom random) {
         while (!isStopped.get()) {
             try (HttpClient client = client()) {
-                readAll(client, edge, random);
+                readAll(client, edge, keys, random);
             } catch (IOException e) {
                 unanswered.incrementAndGet();
                 pass(20);
@@ -266,11 +341,13 @@ final class PurgeTraffic {
         }
     }
 
-    private void readAll(HttpClient client, int edge, SplittableRandom random)
+    private void readAll(HttpClient client, int edge, int keys, SplittableRandom random)
             throws IOException, InterruptedException {
         while (!isStopped.get()) {
-            int key = random.nextInt(KEYS);
-            int floor = settled.get(key);
+            int key = random.nextInt(keys);
+            pass(hasOutages ? 40 : 0);
+            int newest = committed.get(key);
+            int floor = settled.get(edge).get(key);
             HttpRequest request =
                     HttpRequest.newBuilder(edges.get(edge).uri("/cache/" + name(key)))
                             .timeout(TIMEOUT)
@@ -278,17 +355,21 @@ final class PurgeTraffic {
             HttpResponse<String> response = client.send(request, BodyHandlers.ofString(UTF_8));
             reads.incrementAndGet();
             if (response.statusCode() == 200) {
-                judge(edge, key, floor, response);
+                judge(edge, key, floor, newest, response);
             }
         }
     }
 
-    private void judge(int edge, int key, int floor, HttpResponse<String> response) {
+    private void judge(int edge, int key, int floor, int newest, HttpResponse<String> response) {
         String status = response.headers().firstValue("Cache-Status").orElse("");
         if (status.contains("hit")) {
             hits.incrementAndGet();
+            hitting.add(edge);
         }
         int version = Integer.parseInt(response.body());
+        if (version >= floor && version < newest) {
+            oldWhilePending.incrementAndGet();
+        }
         if (version < floor && stale.size() < MAX_TOLD) {
             stale.add(
                     "edge "
@@ -308,13 +389,15 @@ final class PurgeTraffic {
     void report() {
         System.out.printf(
                 "purges: %d reads, %d hits, %d origin requests; %d times pending, %d purges"
-                        + " rejected, %d requests without a response; %d stale%n",
+                        + " rejected, %d requests without a response; %d old responses from pending"
+                        + " nodes, %d stale%n",
                 reads.get(),
                 hits.get(),
                 origin.requests(),
                 pending.get(),
                 refusals.get(),
                 unanswered.get(),
+                oldWhilePending.get(),
                 stale.size());
         System.out.println("purges: without faults: " + percentiles(calmNanos));
         System.out.println("purges: during faults: " + percentiles(troubledNanos));

@@ -20,9 +20,15 @@ import java.util.concurrent.atomic.AtomicLong;
  * the version, and every validation gets a 304. Safe from any thread.
  */
 final class VersionedOrigin implements AutoCloseable {
+    /** The prefix of the keys whose bodies are padding, for filling a cache. */
+    static final String LARGE = "giant/";
+
+    private static final int LARGE_BYTES = 256 << 10;
+
     private final HttpServer server;
     private final Map<String, Integer> versions = new ConcurrentHashMap<>();
     private final AtomicLong requests = new AtomicLong();
+    private volatile boolean isDown;
 
     /** Starts an origin on the loopback interface. */
     VersionedOrigin() throws IOException {
@@ -50,14 +56,26 @@ final class VersionedOrigin implements AutoCloseable {
         versions.put(key, version);
     }
 
+    /** Sets whether the origin closes connections without responding. */
+    void setDown(boolean down) {
+        isDown = down;
+    }
+
     long requests() {
         return requests.get();
     }
 
     private void respond(HttpExchange exchange) throws IOException {
         requests.incrementAndGet();
+        if (isDown) {
+            exchange.close();
+            return;
+        }
         String key = exchange.getRequestURI().getPath().substring(1);
-        byte[] body = String.valueOf(versions.getOrDefault(key, 0)).getBytes(UTF_8);
+        byte[] body =
+                key.startsWith(LARGE)
+                        ? new byte[LARGE_BYTES]
+                        : String.valueOf(versions.getOrDefault(key, 0)).getBytes(UTF_8);
         String tag = "tag-" + key.replace('/', '-');
         exchange.getResponseHeaders().add("Cache-Control", "max-age=3600");
         exchange.getResponseHeaders()

@@ -180,6 +180,12 @@ enum NodeBug implements SimulatedBug {
             "cluster/server/LeaseTable.java",
             "nowNanos, [each.logged.staleMillis()]);",
             "0"),
+    PENDING_NODE_IS_NOT_LISTED(
+            965,
+            NodePlan::servesCutOffForever,
+            "edge/handler/write/WriteReplies.java",
+            "var nodes = [pending.stream()].map(",
+            "pending.stream().skip(1)"),
     PURGE_IS_CONFIRMED_AT_COMMIT(
             22907,
             NodeBug::hasLongLeases,

@@ -268,6 +268,11 @@ final class NodeSimulation implements Edges {
         return edge != null && edge.appliedIndex() < index && edge.mayServe();
     }
 
+    /** Returns the ID under which the cluster knows the node on a host. */
+    int memberId(int host) {
+        return simulation.host(host).member();
+    }
+
     /** Records that a purge was confirmed. */
     void confirmed(long index) {
         confirmedIndex = Math.max(confirmedIndex, index);

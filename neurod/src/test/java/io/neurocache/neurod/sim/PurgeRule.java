@@ -4,15 +4,18 @@ import io.neurocache.cluster.sim.World;
 import io.neurocache.edge.http.ResponseHead;
 import io.neurocache.edge.model.coherence.Purge;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.IntSummaryStatistics;
 import java.util.List;
+import java.util.Map;
 
 /**
  * Checks the responses to reads of pages. Single-threaded.
  *
  * <ul>
  *   <li>A read that starts after a hard purge was confirmed gets nothing that the origin sent
- *       before the purge began.
+ *       before the purge began. After a 202, the same holds on every node that the response did not
+ *       list as pending.
  *   <li>After a soft purge, it gets that only as stale, or after a validation. It never gets that
  *       through {@code stale-while-revalidate: auto}.
  *   <li>A node that has applied a hard purge does not replace an error by what the purge covers.
@@ -30,8 +33,8 @@ final class PurgeRule {
     static final class Order {
         final Purge purge;
 
-        /** When it was confirmed. */
-        long confirmedNanos = Long.MAX_VALUE;
+        /** For each node, the time of the first 200 or 202 that did not list it as pending. */
+        final Map<Integer, Long> confirmedNanos = new HashMap<>();
 
         /** Of its log entry, if a response has reported it. */
         long index = Long.MAX_VALUE;
@@ -127,7 +130,8 @@ final class PurgeRule {
                             && (!isOfPassingTag(purge)
                                     || purge.names().contains(Origin.passingTag(headVersion)));
             if (isMatchedByPurge
-                    && ban.order().confirmedNanos < read.startNanos()
+                    && ban.order().confirmedNanos.getOrDefault(read.node(), Long.MAX_VALUE)
+                            < read.startNanos()
                     && !(purge.isSoft() && isStale)) {
                 violated("PurgeRule", read, bodyVersion, ban);
             } else if (isMatchedByPurge

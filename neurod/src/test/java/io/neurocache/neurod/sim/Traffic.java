@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.IntConsumer;
 import java.util.regex.Matcher;
@@ -22,7 +23,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The clients: readers at every edge, publishers that change the origin and purge, and writers that
  * PUT and DELETE. Each confirmed change is followed by reads at every edge. Only 200, 201, 204 and
- * the 404 of a DELETE confirm something. Single-threaded.
+ * the 404 of a DELETE confirm a change for all nodes, while a 202 confirms a purge for the nodes
+ * that it does not list. Single-threaded.
  */
 final class Traffic {
     private static final int STREAM = 1_005;
@@ -321,16 +323,23 @@ final class Traffic {
                     } else if (head.status() != 503) {
                         world.violated("ValidPurges", json(purge) + " gets " + body);
                     }
-                    follow(head.status(), order, removals);
+                    follow(head.status(), body, order, removals);
                     then.accept(head.status());
                 });
     }
 
     /** Records a confirmation, or asks any node for it later. */
-    private void follow(int status, PurgeRule.Order order, List<Integer> removals) {
+    private void follow(int status, String body, PurgeRule.Order order, List<Integer> removals) {
         Purge purge = order.purge;
+        if (status == 200 || status == 202) {
+            Set<Integer> pending = PendingNodes.in(body);
+            for (int node = 1; node <= simulation.maxId(); node++) {
+                if (!pending.contains(simulation.memberId(node))) {
+                    order.confirmedNanos.putIfAbsent(node, world.nowNanos());
+                }
+            }
+        }
         if (status == 200) {
-            order.confirmedNanos = world.nowNanos();
             removals.forEach(puts::done);
             simulation.count("confirmed purges");
             simulation.confirmed(order.index);
@@ -346,7 +355,8 @@ final class Traffic {
                                     anyNode(),
                                     authorized("GET", "/purge/" + order.index),
                                     "",
-                                    (head, _, _) -> follow(head.status(), order, removals)));
+                                    (head, next, _) ->
+                                            follow(head.status(), next, order, removals)));
         }
     }
 

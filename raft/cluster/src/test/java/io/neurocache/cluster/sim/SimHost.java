@@ -93,7 +93,7 @@ public final class SimHost implements ClusterListener {
      * Returns the id of its server, which differs from that of the host only in {@link
      * JoiningNodes}.
      */
-    int member() {
+    public int member() {
         return member;
     }
 

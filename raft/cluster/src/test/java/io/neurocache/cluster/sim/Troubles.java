@@ -10,7 +10,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** Breaks servers, disks and the network at random times until it is stopped. Single-threaded. */
-final class Troubles {
+public final class Troubles {
     private static final int MAX_CHANGES = 60;
 
     private final ServerSimulation simulation;
@@ -23,30 +23,85 @@ final class Troubles {
     private boolean isOver;
 
     /** The only server whose disk is damaged, if there is one. */
-    private final @Nullable SimHost damaged;
+    private @Nullable SimHost damaged;
+
+    /** The kinds of fault that last for a whole run, if the run's plan includes them. */
+    public enum Scenario {
+        UNRELIABLE_MESSAGES,
+        STEERED_ELECTIONS,
+        RANDOM_STRIKES,
+        LOST_DISK,
+        RESTORED_BACKUP,
+        DAMAGED_DISK
+    }
+
+    /** The faults that strike at random times, with their probabilities in percent. */
+    public enum Strike {
+        CRASH(20),
+        POWER_FAILURE(10),
+        GRACEFUL_RESTART(5),
+        CRASH_DURING_A_WRITE(20),
+        SHUTDOWN(7),
+        LONG_PAUSE(10),
+        PARTITION(12),
+        ONE_WAY_CUT(8),
+        SLOW_DISK(3),
+        FULL_DISK(3),
+        BLACKOUT(2);
+
+        private final int percent;
+
+        Strike(int percent) {
+            this.percent = percent;
+        }
+
+        private static Strike draw(SimRandom random) {
+            int left = random.nextInt(100);
+            for (Strike strike : values()) {
+                left -= strike.percent;
+                if (left < 0) {
+                    return strike;
+                }
+            }
+            throw new AssertionError("the probabilities add up to less than 100");
+        }
+    }
 
     Troubles(ServerSimulation simulation, SimRandom random) {
         this.simulation = simulation;
         this.world = simulation.world();
         this.random = random;
         simulation.hosts().forEach(SimHost::harass);
-        simulation.messageFaults().setRate(simulation.plan().messageFaultPermille());
-        if (simulation.plan().hasFigureEight() || simulation.plan().hidesElections()) {
-            steerElections();
+        for (Scenario scenario : Scenario.values()) {
+            if (isPlanned(scenario)) {
+                begin(scenario);
+            }
         }
-        next();
-        if (simulation.plan().losesDisk()) {
-            world.after(random.between(0, 2_000) * World.MILLI, this::loseDisk);
-        }
-        if (simulation.plan().restoresBackup()) {
-            later(500, this::backUp);
-        }
-        damaged =
-                simulation.plan().damagesDisk()
-                        ? simulation.host(random.between(1, simulation.plan().voters()))
-                        : null;
-        if (damaged != null) {
-            world.after(World.SECOND, this::damageOnceFounded);
+    }
+
+    private boolean isPlanned(Scenario scenario) {
+        return switch (scenario) {
+            case UNRELIABLE_MESSAGES, RANDOM_STRIKES -> true;
+            case STEERED_ELECTIONS ->
+                    simulation.plan().hasFigureEight() || simulation.plan().hidesElections();
+            case LOST_DISK -> simulation.plan().losesDisk();
+            case RESTORED_BACKUP -> simulation.plan().restoresBackup();
+            case DAMAGED_DISK -> simulation.plan().damagesDisk();
+        };
+    }
+
+    private void begin(Scenario scenario) {
+        switch (scenario) {
+            case UNRELIABLE_MESSAGES ->
+                    simulation.messageFaults().setRate(simulation.plan().messageFaultPermille());
+            case STEERED_ELECTIONS -> steerElections();
+            case RANDOM_STRIKES -> next();
+            case LOST_DISK -> world.after(random.between(0, 2_000) * World.MILLI, this::loseDisk);
+            case RESTORED_BACKUP -> later(500, this::backUp);
+            case DAMAGED_DISK -> {
+                damaged = simulation.host(random.between(1, simulation.plan().voters()));
+                world.after(World.SECOND, this::damageOnceFounded);
+            }
         }
     }
 
@@ -141,48 +196,56 @@ final class Troubles {
     }
 
     private void strike(SimHost host) {
-        int draw = random.nextInt(100);
-        if (draw < 20) {
-            host.kill();
-            later(2_000, host::start);
-        } else if (draw < 30) {
-            host.losePower();
-            later(4_000, host::start);
-        } else if (draw < 35) {
-            host.restartGracefully();
-        } else if (draw < 55) {
-            // Any of its next writes is the last one.
-            host.disk().endAfter(1 + random.nextInt(MAX_CHANGES));
-        } else if (draw < 62) {
-            host.stop();
-            later(1_000, host::start);
-        } else if (draw < 72) {
-            host.pause(random.between(10, 3_000) * World.MILLI);
-        } else if (draw < 84) {
-            simulation.network().isolate(host.id());
-            later(5_000, () -> simulation.network().heal());
-        } else if (draw < 92) {
-            int other = simulation.anyServer();
-            simulation.network().cut(host.id(), other, host.id() != other);
-            later(5_000, () -> simulation.network().heal());
-        } else if (draw < 95) {
-            host.slowDown(random.between(10_000, 2_000_000));
-            later(3_000, host::calm);
-        } else if (draw < 98 && !isDiskFull) {
-            isDiskFull = true;
-            host.disk().setFull(true);
-            // In any case, as the writer of a full disk waits.
-            world.after(
-                    random.between(1, 4_000) * World.MILLI,
-                    () -> {
-                        isDiskFull = false;
-                        host.disk().setFull(false);
-                    });
-        } else {
-            // All at once, as when a rack loses power.
-            for (SimHost each : simulation.hosts()) {
-                each.losePower();
-                later(2_000, each::start);
+        Strike strike = Strike.draw(random);
+        switch (strike == Strike.FULL_DISK && isDiskFull ? Strike.BLACKOUT : strike) {
+            case CRASH -> {
+                host.kill();
+                later(2_000, host::start);
+            }
+            case POWER_FAILURE -> {
+                host.losePower();
+                later(4_000, host::start);
+            }
+            case GRACEFUL_RESTART -> host.restartGracefully();
+            case CRASH_DURING_A_WRITE -> {
+                // Any of its next writes is the last one.
+                host.disk().endAfter(1 + random.nextInt(MAX_CHANGES));
+            }
+            case SHUTDOWN -> {
+                host.stop();
+                later(1_000, host::start);
+            }
+            case LONG_PAUSE -> host.pause(random.between(10, 3_000) * World.MILLI);
+            case PARTITION -> {
+                simulation.network().isolate(host.id());
+                later(5_000, () -> simulation.network().heal());
+            }
+            case ONE_WAY_CUT -> {
+                int other = simulation.anyServer();
+                simulation.network().cut(host.id(), other, host.id() != other);
+                later(5_000, () -> simulation.network().heal());
+            }
+            case SLOW_DISK -> {
+                host.slowDown(random.between(10_000, 2_000_000));
+                later(3_000, host::calm);
+            }
+            case FULL_DISK -> {
+                isDiskFull = true;
+                host.disk().setFull(true);
+                // In any case, as the writer of a full disk waits.
+                world.after(
+                        random.between(1, 4_000) * World.MILLI,
+                        () -> {
+                            isDiskFull = false;
+                            host.disk().setFull(false);
+                        });
+            }
+            case BLACKOUT -> {
+                // All at once, as when a rack loses power.
+                for (SimHost each : simulation.hosts()) {
+                    each.losePower();
+                    later(2_000, each::start);
+                }
             }
         }
     }
