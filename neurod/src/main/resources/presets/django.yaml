@@ -17,7 +17,7 @@ recognize:
 
 # The lifetime is short, because Django views often show live data without any caching headers.
 default-ttl: 10s
-# Changes outside the admin site purge nothing, so they must appear as soon as the lifetime ends.
+# Changes made outside the admin site do not purge the site, so expired pages must not be served.
 stale-while-revalidate: off
 # The usual list of tracking parameters includes pk_*, which in Django often means a primary key.
 ignore-query: [utm_*, gclid, gbraid, wbraid, gad_*, fbclid, msclkid, srsltid]

@@ -12,8 +12,8 @@ package io.neurocache.base;
  */
 public record FetchCost(double perGb, double perMillionRequests) {
     /**
-     * The cost for an origin without configured prices. Traffic has a typical cloud price in US
-     * dollars, and a request costs as much as 25 KB of traffic.
+     * The cost for an origin without configured prices. The price per gigabyte is typical of cloud
+     * providers, in US dollars, and a request costs as much as 25 KB of traffic.
      */
     public static final FetchCost DEFAULT = new FetchCost(0.09, 2.25);
 

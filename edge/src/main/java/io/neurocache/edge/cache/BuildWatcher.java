@@ -219,9 +219,9 @@ public final class BuildWatcher {
     }
 
     /**
-     * Returns whether the checks can be postponed until the application's first response. They can
-     * if none of its pages can be in the cache yet, and its ordinary pages are likely to identify
-     * the build.
+     * Returns whether the checks can be postponed until the application's first response. This is
+     * safe if none of the application's pages can be in the cache yet, and its ordinary pages are
+     * likely to identify the build.
      */
     private boolean canWaitForFirstResponse(Application application) {
         return application.marker.path().equals("/")

@@ -4,8 +4,9 @@ import java.time.Duration;
 
 /**
  * Spaces out repeated purges of the same content. After a burst of ten purges, the gap between two
- * purges starts at a minimum and doubles until it reaches a maximum. The backoff forgets one purge
- * per maximum gap, so no pattern of requests can sustain a higher rate than that.
+ * purges starts at a minimum and doubles until it reaches a maximum. The count of recent purges
+ * drops by one each time the maximum gap elapses, so the sustained rate cannot exceed one purge per
+ * maximum gap.
  *
  * <p>This class is not thread-safe.
  */

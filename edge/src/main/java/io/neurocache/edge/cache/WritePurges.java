@@ -44,10 +44,10 @@ import org.slf4j.LoggerFactory;
  * change on any node. An announcement affects only the site that received the request.
  *
  * <p>An origin may announce changes that anyone can make, such as comments. Repeated purges of the
- * same name are therefore merged and delayed, but never skipped. Guests (clients without
- * credentials) have a separate {@link PurgeBackoff} that grows to minutes, so that they can neither
- * keep the cache empty nor delay an editor's purge. Anyone can make up a cookie, so a client that
- * makes changes too often counts as a guest too.
+ * same key, prefix or tag are therefore merged and delayed, but never skipped. Guests (clients
+ * without credentials) have a separate {@link PurgeBackoff} that grows to minutes, so that they can
+ * neither keep the cache empty nor delay an editor's purge. Anyone can make up a cookie, so a
+ * client that makes changes too often counts as a guest too.
  *
  * <p>This class is thread-safe.
  */

@@ -17,19 +17,19 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * Tells operators what the cache has learned about changes. It offers {@code
+ * Tells operators how often their content changes. This class suggests {@code
  * stale-while-revalidate: auto} for sites that would benefit, and explains how that setting treats
  * a URL.
  */
 final class StaleAdvice {
-    /** The number of avoidable waits that a site must have before the setting is offered. */
+    /** The number of avoidable waits that a site must have before the setting is suggested. */
     private static final int MIN_WAITS = 50;
 
     private static final String SETTING = "stale-while-revalidate=auto";
 
     private StaleAdvice() {}
 
-    /** Returns the offers for all sites, starting with the site that would benefit most. */
+    /** Returns the suggestions for all sites, starting with the site that would benefit most. */
     static List<Finding> offers(Routes routes, List<RouteChanges> changes) {
         var bySite = changes.stream().collect(Collectors.groupingBy(RouteChanges::site));
         List<Finding> offers = new ArrayList<>();
@@ -42,7 +42,7 @@ final class StaleAdvice {
     }
 
     /**
-     * Offers {@code auto} if it would have saved many requests from waiting without exceeding the
+     * Suggests {@code auto} if it would have saved many requests from waiting without exceeding the
      * default tolerance, and the operator has not already made a choice.
      *
      * @param changes the counts of all nodes for the site's routes
@@ -67,7 +67,7 @@ final class StaleAdvice {
         String argument = name.contains("*") ? "'" + name + "'" : name;
         Fix fix =
                 new Fix(
-                        "Serve it while revalidating",
+                        "Serve stale content while revalidating",
                         "This change would have saved %d requests from waiting, without any extra origin requests."
                                 .formatted(waits),
                         "If you change or delete a page without purging it, the next visitor may"
@@ -148,7 +148,8 @@ final class StaleAdvice {
             case UNCONFIRMED ->
                     " Visitors wait for the origin, because the last revalidation failed or its"
                             + " response could not be stored.";
-            case UNCERTAIN -> " It may well change, so visitors wait while it is revalidated.";
+            case UNCERTAIN ->
+                    " Visitors wait while it is revalidated, because it may have changed.";
             case STOPPED ->
                     " Visitors wait while it is revalidated, because too many of the route's stale"
                             + " responses were outdated.";

@@ -46,7 +46,8 @@ final class CircuitBreaker {
 
     /** Records the outcome of a stale response that looked safe but was not served. */
     void withheld(boolean wasOutdated, double tolerance) {
-        // A mistake that no client saw keeps the breaker open, but does not add to the overshoot.
+        // No client received this response, so it may open the breaker or keep it open, but it is
+        // ignored if it was outdated and the excess has already reached the limit.
         if (!wasOutdated || excess < limit(tolerance)) {
             add(1, wasOutdated, tolerance);
         }
@@ -60,7 +61,7 @@ final class CircuitBreaker {
 
     /**
      * Returns the excess at which the breaker opens. The limit grows with the tolerance, because
-     * more frequent changes also coincide by chance more often.
+     * content that changes more often also produces longer runs of changes by chance.
      */
     private static double limit(double tolerance) {
         return 6 + 100 * tolerance;

@@ -14,16 +14,16 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Each client has a leaky bucket, which fills when the client contributes to the shared evidence
  * and drains when other clients do. A client whose bucket is full gets a private copy of the
- * evidence. The copy receives both the shared results and all of that client's own, and is used for
- * that client's requests. The tolerance therefore also holds for a proxy or a crawler that sends
- * most of the traffic.
+ * evidence. That copy is updated with the shared results and with all of the client's own results,
+ * and it determines what the client is served. The tolerance therefore also holds for a proxy or a
+ * crawler that sends most of the traffic.
  *
  * <p>The limit takes effect once a second client has been seen. This class is not thread-safe.
  */
 final class EvidencePool {
     static final int BYTES = 1 + ChangeEvidence.BYTES;
 
-    /** The number of unchanged results that fill an empty bucket. */
+    /** The capacity of a bucket, measured in revalidations that found no change. */
     private static final double BURST = 32;
 
     /** The amount by which one client's contribution drains every other client's bucket. */
@@ -32,7 +32,10 @@ final class EvidencePool {
     /** The maximum number of buckets. If another one is needed, the emptiest is discarded. */
     private static final int MAX_BUCKETS = 8;
 
-    /** The most that a change adds to a bucket, which keeps the cost finite at zero tolerance. */
+    /**
+     * The maximum amount that one changed object adds to a bucket. Without this cap, the amount
+     * would be infinite if the tolerance were zero.
+     */
     private static final double MAX_CHANGE_COST = 1_000;
 
     private final ChangeEvidence shared = new ChangeEvidence();
@@ -56,13 +59,16 @@ final class EvidencePool {
         return bucket == null || bucket.own == null ? shared : bucket.own;
     }
 
-    /** Returns the number of clients that are being tracked, each of which may hold a copy. */
+    /**
+     * Returns the number of clients that are being tracked, each of which may have a private copy
+     * of the evidence.
+     */
     int trackedClients() {
         return buckets.size();
     }
 
     void record(Revalidation result, double tolerance) {
-        // A change costs more, because it takes 1 / tolerance results to make up for one.
+        // A change costs more, because it takes about 1 / tolerance unchanged objects to offset it.
         double cost = result.isChanged() ? Math.min(1 / tolerance, MAX_CHANGE_COST) : 1;
         List<Bucket> full = new ArrayList<>();
         for (long client : result.clients()) {
@@ -117,7 +123,10 @@ final class EvidencePool {
         return null;
     }
 
-    /** Writes the shared evidence. The buckets are left out, so that no client IDs reach a disk. */
+    /**
+     * Writes the shared evidence. The buckets are left out, so that client IDs are not saved to
+     * disk.
+     */
     void writeTo(ByteBuffer out) {
         shared.writeTo(out.put((byte) (hasSeveralClients ? 1 : 0)));
     }

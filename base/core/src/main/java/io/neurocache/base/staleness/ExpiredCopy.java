@@ -12,7 +12,10 @@ import java.time.Duration;
 public record ExpiredCopy(
         ContentKind kind, ChangeHistory history, long ageMillis, long lifetimeMillis) {
 
-    /** The maximum age at which an application's pages and data are served stale. */
+    /**
+     * The maximum age at which pages and data may be served stale on a site that uses an
+     * application preset. See {@link #mayHaveExpiredTokens}.
+     */
     public static final Duration MAX_APPLICATION_AGE = Duration.ofHours(10);
 
     /**

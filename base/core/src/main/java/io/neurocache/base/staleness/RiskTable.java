@@ -8,9 +8,10 @@ import java.time.Duration;
  * Two copies are similar if their objects have recently changed about equally often, and if they
  * are about equally stale relative to how long their content had remained unchanged.
  *
- * <p>A copy has <i>earned</i> its staleness if the time since it expired is at most a quarter of
- * that unchanged period, and at most a day. The estimate starts out optimistic for such copies and
- * pessimistic for all others.
+ * <p>Until enough refetches have been counted, the estimate relies on a prior. An object
+ * <i>earns</i> a grace period of a quarter of the time that it has remained unchanged, up to a day.
+ * The prior is optimistic for a copy that is within this grace period, and pessimistic for all
+ * others.
  *
  * <p>The constants were tuned on the access logs listed in docs/benchmarks/staleness.md. This class
  * is not thread-safe.
@@ -32,11 +33,11 @@ final class RiskTable {
     private static final long MAX_EARNED_MILLIS = Duration.ofDays(1).toMillis();
 
     /**
-     * The number of unchanged refetches to assume as a prior if a copy has earned its staleness.
+     * The number of unchanged refetches to assume as a prior for a copy within its grace period.
      */
     private static final double ASSUMED_UNCHANGED = 20;
 
-    /** The number of changes to assume as a prior if a copy has not earned its staleness. */
+    /** The number of changes to assume as a prior for a copy that is past its grace period. */
     private static final double ASSUMED_CHANGES = 0.5;
 
     /**

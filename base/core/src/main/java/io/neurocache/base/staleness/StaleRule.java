@@ -26,7 +26,8 @@ import java.util.Optional;
  * </ol>
  *
  * <p>Clients choose which objects are refetched, so the rule limits each client's influence on the
- * others (see {@link EvidencePool}). A client's ID can be any number that it cannot easily change.
+ * others (see {@link EvidencePool}). The caller identifies each client by a number that the client
+ * cannot easily change, such as its IP address.
  *
  * <p>The caller remains responsible for purges and for directives that forbid stale responses. This
  * class is thread-safe.
@@ -87,7 +88,8 @@ public final class StaleRule {
 
     /**
      * Records the result of refetching an expired copy. Call this method even if the copy was not
-     * served stale, because a stopped rule has no other way to resume.
+     * served stale, because these results are what allows stale responses to resume after they have
+     * been suspended.
      *
      * @param hasWaited whether a client waited for the refetch
      * @param tolerance the share of stale responses that may be outdated, from 0 to 1
@@ -109,7 +111,10 @@ public final class StaleRule {
         return of(kind).counts();
     }
 
-    /** Returns a generous estimate of the rule's heap size, which each refetch may change. */
+    /**
+     * Returns a conservative estimate of the rule's heap usage in bytes. The value can change with
+     * each call to {@link #refetched}.
+     */
     public synchronized int heapBytes() {
         int copies = 0;
         for (KindStatistics statistics : kinds.values()) {

@@ -80,7 +80,7 @@ public final class ChangeTracker {
                 == Decision.SERVE;
     }
 
-    /** Describes what is known about the changes of a stored response. */
+    /** Describes how often a stored response changes, and whether it would be served stale. */
     public CopyChanges describe(@Nullable Route route, String key, ObjectRef object) {
         long unchangedMillis = object.history().unchangedMillis();
         if (route == null) {
@@ -132,9 +132,9 @@ public final class ChangeTracker {
     }
 
     /**
-     * Returns whether a response could be served stale if the route asked for it. Sliced responses
-     * are excluded because a download would fail if its missing slices had changed. URLs that
-     * contain a secret are excluded because such links often expire.
+     * Returns whether a response is eligible for {@code auto}, whether or not its route enables
+     * that setting. Sliced responses are excluded because a download would fail if its missing
+     * slices had changed. URLs that contain a secret are excluded because such links often expire.
      */
     private boolean isEligible(String key, StoredHead head) {
         return head.status() == 200

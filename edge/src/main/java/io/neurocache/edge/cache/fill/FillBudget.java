@@ -6,8 +6,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Counts the running {@linkplain Fill fills} and limits the number of background fills, which have
- * no client to charge. Every other fill is limited by the memory budget of the exchange that
+ * Counts the running {@linkplain Fill fills} and limits the number of background fills, for which
+ * no client is waiting. Every other fill is limited by the memory budget of the exchange that
  * started it.
  *
  * <p>This class is thread-safe.

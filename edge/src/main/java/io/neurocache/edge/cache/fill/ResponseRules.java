@@ -172,8 +172,9 @@ final class ResponseRules {
     }
 
     /**
-     * Returns whether a response needs an address check. A peer's stored copy has already passed
-     * that check, and so has the object to which a slice belongs.
+     * Returns whether the edge must check that the origin also serves this response to an unknown
+     * address. A peer's stored copy has already passed that check, and so has the object to which a
+     * slice belongs.
      */
     private static boolean mayDependOnAddress(
             FillRequest request, Received received, Storability.Store storable) {

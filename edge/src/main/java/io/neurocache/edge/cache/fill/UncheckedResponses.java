@@ -77,8 +77,8 @@ final class UncheckedResponses {
     /**
      * Stops serving a copy that has been served stale, but keeps its count for a later check.
      *
-     * @param isInDoubt whether the origin failed to confirm the copy, which rules the copy out even
-     *     if it has not been served stale yet
+     * @param isInDoubt whether the origin failed to confirm the copy, in which case it must not be
+     *     served stale from now on, even if it has not been served stale before
      */
     synchronized void close(ObjectRef copy, boolean isInDoubt) {
         Tally tally = isInDoubt && copy.isCurrent() ? tallyOf(copy) : tallies.get(keyOf(copy));

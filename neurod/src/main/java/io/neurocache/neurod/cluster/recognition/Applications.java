@@ -149,7 +149,7 @@ public final class Applications implements AutoCloseable {
         return !applyTo(active).equals(active);
     }
 
-    /** Takes note of a newly activated configuration, and logs the presets that have changed. */
+    /** Records a newly activated configuration, and logs the presets that have changed. */
     public void activated(Origins origins) {
         recognizer.configure(origins);
         Map<String, Preset> presets = new HashMap<>();

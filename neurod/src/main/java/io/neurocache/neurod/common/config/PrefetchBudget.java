@@ -6,7 +6,8 @@ import io.neurocache.base.Check;
  * The limit on the extra requests that prefetching may send to each origin.
  *
  * @param percent the limit as a percentage of the requests that the origin would receive without
- *     prefetching. A value of 0 disables prefetching.
+ *     prefetching. The same percentage limits the extra fetch cost. A value of 0 disables
+ *     prefetching.
  */
 public record PrefetchBudget(int percent) {
     static final PrefetchBudget DEFAULT = new PrefetchBudget(25);

@@ -37,8 +37,8 @@ import java.util.zip.GZIPInputStream;
  *   <li>{@code recognize}: a list of {@link Signature}s, any of which identifies the application
  * </ul>
  *
- * <p>A preset applies in full only if the operator names it. If the node has merely recognized the
- * application, {@link RecognizedRules} decides which parts apply.
+ * <p>A preset applies in full only if the operator selects it explicitly. If the node has merely
+ * recognized the application, {@link RecognizedRules} decides which parts apply.
  */
 public enum Preset {
     WORDPRESS,
@@ -52,7 +52,7 @@ public enum Preset {
     /** The value of the {@code preset} key that enables recognition. It is the default. */
     static final String AUTO = "auto";
 
-    /** The YAML that is added to every preset that the operator names. */
+    /** The YAML that is added to a preset if the operator selects it explicitly. */
     private static final String COMMON =
             "routes: [{ header: Authorization, cache: off }]\nignore-query: "
                     + TrackingParameters.PATTERNS;
@@ -91,7 +91,10 @@ public enum Preset {
         return Stream.of(values()).filter(each -> each.name().equalsIgnoreCase(name)).findFirst();
     }
 
-    /** Returns the preset that any of the rules come from, whether it was named or recognized. */
+    /**
+     * Returns the preset that contributed to the given rules, whether the operator selected it or
+     * the node chose it automatically.
+     */
     public static Optional<Preset> of(List<Rule> rules) {
         return rules.stream().flatMap(rule -> named(rule.source().preset()).stream()).findFirst();
     }

@@ -53,7 +53,10 @@ public record Recognitions(String text) {
                 Stream.concat(added, others).limit(MAX_LINES).collect(Collectors.joining("\n")));
     }
 
-    /** Returns a site with the rules for its application, in place of any earlier such rules. */
+    /**
+     * Returns the site with the rules for its recognized application, which replace any rules from
+     * an earlier recognition.
+     */
     Site applyTo(Site site) {
         List<Rule> own =
                 site.rules().stream().filter(rule -> !rule.source().isRecognized()).toList();

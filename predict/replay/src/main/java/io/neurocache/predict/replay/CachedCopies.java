@@ -44,7 +44,7 @@ final class CachedCopies {
         return fetchedAt[key] + lifetime.seconds();
     }
 
-    /** Returns whether a copy may be served to a client at a time after its expiry. */
+    /** Returns whether an expired copy may be served to a client at the given time. */
     boolean allowsStale(int key, long client, double time) {
         return switch (lifetime.staleness()) {
             case Staleness.Fixed(long seconds) -> time < expiresAt(key) + seconds;
@@ -64,7 +64,8 @@ final class CachedCopies {
 
     /**
      * Revalidates a cached copy and returns the number of bytes transferred. The origin is assumed
-     * to support conditional requests for files, and for other objects only if the log proves it.
+     * to support conditional requests for files, and for other objects only if the log contains a
+     * 304 response for them.
      *
      * @param staleResponses the number of times that the copy was served after its expiry
      * @param clients the client that requested the copy, or an empty list for a prefetch

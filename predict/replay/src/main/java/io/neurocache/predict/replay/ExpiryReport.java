@@ -65,8 +65,8 @@ final class ExpiryReport {
                                 + " waited for the origin.",
                         duration((long) given.seconds()), rows.getFirst().originRequests()));
         out.println(
-                "The table shows how each choice changes those waits and the origin's requests and"
-                        + " bytes.");
+                "The table shows how each setting would change that number and the load on the"
+                        + " origin.");
         out.println();
         ReplayOutput.TABLE.write(HEADER, lines, out);
         out.println();
@@ -74,11 +74,11 @@ final class ExpiryReport {
                 hasChanges
                         ? """
                         A response is outdated if the origin had already replaced its content. The last two columns
-                        give the outdated share of all responses and of the stale ones. Changes are inferred from
-                        response sizes, and purges are not simulated.\
+                        show how many responses were outdated, as a percentage of all responses and of the stale ones.
+                        Changes are inferred from response sizes, and purges are not simulated.\
                         """
                         : "The risk of outdated responses is unknown, because no object in the log"
-                                + " changes its size.");
+                                + " changed in size.");
         if (!options.lifetime().expires()) {
             out.println("To use another lifetime, or to compare prefetching as well, add --ttl.");
         }

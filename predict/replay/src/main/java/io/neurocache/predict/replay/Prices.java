@@ -15,7 +15,10 @@ import java.util.regex.Pattern;
  * @param fetch the cost of fetching from the origins
  */
 record Prices(double cache, FetchCost fetch) {
-    /** A typical cloud price for memory in US dollars, and a node's default cost of a fetch. */
+    /**
+     * The default prices, which combine a typical cloud price for memory, in US dollars, with
+     * {@link FetchCost#DEFAULT}.
+     */
     static final Prices DEFAULT = new Prices(3, FetchCost.DEFAULT);
 
     private static final double FREE_GIB = 1;
