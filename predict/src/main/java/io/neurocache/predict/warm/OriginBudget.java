@@ -165,9 +165,9 @@ final class OriginBudget {
     }
 
     /**
-     * Charges the balance for a request that checked a cached response against the origin. Checks
-     * continue at a low rate without a budget, so this charge never overdraws the balance, which
-     * could otherwise suspend prefetching indefinitely.
+     * Charges the balance for a request that checked a cached response against the origin. The
+     * charge cannot overdraw the balance, because checks continue at a low rate after the budget is
+     * exhausted and could otherwise suspend prefetching indefinitely.
      */
     void spendOnCheck(long bytes) {
         balance -= Math.clamp(balance, 0, 1);

@@ -51,7 +51,10 @@ final class ActorCritic {
     private final Network critic;
     private final RandomGenerator random;
 
-    /** A series of decisions about whether to pay a price. */
+    /**
+     * A training episode, in which the agent repeatedly decides whether an action, such as
+     * refreshing an object, is worth its price.
+     */
     interface Task {
         /**
          * Returns whether the task has ended, either because no decisions remain or because the log

@@ -46,8 +46,8 @@ final class CircuitBreaker {
 
     /** Records the outcome of a stale response that looked safe but was not served. */
     void withheld(boolean wasOutdated, double tolerance) {
-        // No client received this response, so it may open the breaker or keep it open, but it is
-        // ignored if it was outdated and the excess has already reached the limit.
+        // Once the excess has reached the limit, an outdated copy that no client received does not
+        // increase it further, so that the breaker can close soon after the changes end.
         if (!wasOutdated || excess < limit(tolerance)) {
             add(1, wasOutdated, tolerance);
         }

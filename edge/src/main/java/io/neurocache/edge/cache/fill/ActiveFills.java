@@ -297,8 +297,8 @@ public final class ActiveFills {
                 end -> {
                     Route route = request.client().route();
                     if (route != null && route.isObserved() && end.outcome() == Outcome.MISS) {
-                        // The origin would also get this extra request with caching on, so it
-                        // reduces the saving.
+                        // The origin would also get this extra request with caching on, so it is
+                        // subtracted from the predicted savings.
                         counters.audit.observed(
                                 route.site(),
                                 AuditLog.Load.NONE,

@@ -62,7 +62,7 @@ final class GuestChecks {
     private final UncacheableKeys openToStrangers = new UncacheableKeys();
 
     /**
-     * The sizes with which pages have passed an address check. Each page has one entry under its
+     * The sizes that pages had when they passed an address check. Each page has one entry under its
      * own name and one for each size class. The entries outlive those in {@link #openToStrangers},
      * so that they are still available for the next check.
      */
@@ -232,9 +232,9 @@ final class GuestChecks {
     }
 
     /**
-     * Returns whether a page has passed an address check, but is not known to have passed it with
-     * about the given length in bytes. A page that is still open to strangers therefore needs
-     * another check if its size has been forgotten.
+     * Returns whether a page has passed an address check, but the given length in bytes is not
+     * close to any size that was recorded for it. This is also true if the recorded sizes have been
+     * dropped, in which case the page has to be checked again.
      */
     boolean mayBeResized(FillRequest request, long length) {
         long now = context.clock().nanoTime();

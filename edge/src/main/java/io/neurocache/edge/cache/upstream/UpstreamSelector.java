@@ -138,8 +138,8 @@ public final class UpstreamSelector {
     }
 
     /**
-     * Returns the listener to pass to {@link #fetch} for a route, which is null if the key has
-     * none.
+     * Returns the listener to pass to {@link #fetch} for a route. The route is null if none matches
+     * the key.
      */
     public OriginListener observed(@Nullable Route route, OriginListener listener) {
         return route == null ? listener : observer.apply(route, listener);
