@@ -144,6 +144,9 @@ final class Http1Connection extends ChannelInboundHandlerAdapter implements Http
             checkIdle(System.nanoTime());
         } else if (exchange != null && exchange.status() == 101 && isEndOfInput(event)) {
             exchange.body.end(Fields.EMPTY);
+        } else if (event == SslCloseCompletionEvent.SUCCESS) {
+            // Outside a tunnel, the end of the TLS session closes the connection, as a FIN does.
+            closeNow();
         }
         ctx.fireUserEventTriggered(event);
     }

@@ -20,6 +20,7 @@ import io.netty.handler.codec.http2.Http2Headers;
 import io.netty.handler.codec.http2.Http2Settings;
 import io.netty.handler.codec.http2.Http2Stream;
 import io.netty.handler.codec.http2.UniformStreamByteDistributor;
+import io.netty.handler.ssl.SslCloseCompletionEvent;
 import io.neurocache.edge.server.limits.RejectReason;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -347,6 +348,10 @@ final class Http2Connection extends Http2ConnectionHandler {
             goAway(connection().remote().lastStreamCreated(), Http2Error.NO_ERROR);
             isDraining = true;
             checkIdle(System.nanoTime());
+        } else if (event == SslCloseCompletionEvent.SUCCESS) {
+            // The client has ended the TLS session, so there is no point in waiting for its
+            // streams.
+            var _ = ctx.close();
         }
         super.userEventTriggered(ctx, event);
     }

@@ -56,8 +56,12 @@ final class Http2RequestStream extends RequestStream {
 
     @Override
     boolean waitsForSocket() {
-        return !ctx.channel().isWritable()
-                && connection.encoder().flowController().windowSize(stream) > 0;
+        // A writable socket does not prove that flow control is blocking the stream. The socket may
+        // have just drained, and is not refilled until the client's next turn.
+        var windows = connection.encoder().flowController();
+        return windows.windowSize(stream) > 0
+                && (!ctx.channel().isWritable()
+                        || windows.windowSize(connection.connection().connectionStream()) > 0);
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.neurocache.edge.server;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
+import io.netty.channel.Channel;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.ResponseHead;
@@ -54,6 +55,11 @@ public final class EchoHandler implements ExchangeHandler {
 
     private final java.util.Queue<Exchange> held =
             new java.util.concurrent.ConcurrentLinkedQueue<>();
+
+    /** Returns the connection of the oldest request that is waiting for {@link #release}. */
+    Channel heldConnection() {
+        return ((BaseExchange) held.element()).connection();
+    }
 
     @Override
     public void handle(Exchange exchange) {

@@ -5,21 +5,26 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.netty.buffer.Unpooled;
+import io.netty.channel.Channel;
 import io.netty.util.concurrent.EventExecutor;
 import io.neurocache.edge.server.limits.RejectReason;
 import io.neurocache.edge.server.limits.ServerTimeouts;
 import io.neurocache.edge.testing.Http2Frames;
 import io.neurocache.testing.TestTimeouts;
 import java.io.IOException;
+import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import javax.net.ssl.SSLSocket;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Clients that are slow or silent, or that disconnect. */
 @ExtendWith(Leaks.class)
@@ -242,6 +247,56 @@ final class TimeoutsIT {
             }
             assertEquals(0, server.server.counters().rejected.of(RejectReason.TOO_SLOW));
             TestServer.await("the end when it stops", () -> server.handler.broken.get() > 0);
+        }
+    }
+
+    @Test
+    void streamsAreNotStalledWhileADrainedSocketAwaitsItsTurn() throws Exception {
+        Duration timeout = LONG.dividedBy(2);
+        start(new ServerTimeouts(LONG, LONG, timeout, LONG, LONG));
+        try (Http2Frames client = Http2Frames.connect(server.server.address())) {
+            get(client, 1, "/held");
+            TestServer.await("the request", () -> server.handler.heldCount() == 1);
+            Channel channel = server.handler.heldConnection();
+            var context = channel.pipeline().get(Http2Connection.class).client.server();
+            var socket = channel.unsafe().outboundBuffer();
+            channel.eventLoop().submit(() -> socket.setUserDefinedWritability(1, false)).sync();
+            server.handler.release();
+            channel.eventLoop()
+                    .submit(() -> {
+                        // The writability event, which lets the stream continue, follows in a later
+                        // task.
+                        socket.setUserDefinedWritability(1, true);
+                        context.sweeper(channel.eventLoop())
+                                .sweep(System.nanoTime() + timeout.toNanos());
+                    })
+                    .sync();
+            assertEquals(0, server.server.counters().rejected.of(RejectReason.TOO_SLOW));
+            assertEquals(1, client.await(Http2Frames.DATA).stream());
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"http/1.1", "h2"})
+    void aTlsCloseNotifyClosesTheSocket(String protocol) throws IOException {
+        var address = start(withLongTimeouts()).server.address();
+        var factory = TestIdentity.shared().trusting().getSocketFactory();
+        try (Socket tcp =
+                new Socket(address.getAddress(), address.getPort()) {
+                    @Override
+                    public void shutdownOutput() {
+                        // Send no FIN, so that the server sees only the TLS alert.
+                    }
+                }) {
+            var tls = (SSLSocket) factory.createSocket(tcp, "localhost", address.getPort(), false);
+            var parameters = tls.getSSLParameters();
+            parameters.setApplicationProtocols(new String[] {protocol});
+            tls.setSSLParameters(parameters);
+            tls.startHandshake();
+            tls.shutdownOutput();
+            TestServer.await(
+                    "the server to close the socket",
+                    () -> server.server.counters().connectionsOpen.sum() == 0);
         }
     }
 
