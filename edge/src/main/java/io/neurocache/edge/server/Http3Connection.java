@@ -7,6 +7,7 @@ import io.netty.handler.codec.http3.DefaultHttp3GoAwayFrame;
 import io.netty.handler.codec.http3.DefaultHttp3SettingsFrame;
 import io.netty.handler.codec.http3.Http3;
 import io.netty.handler.codec.http3.Http3ErrorCode;
+import io.netty.handler.codec.http3.Http3Exception;
 import io.netty.handler.codec.http3.Http3ServerConnectionHandler;
 import io.netty.handler.codec.http3.Http3Settings;
 import io.netty.handler.codec.quic.QuicChannel;
@@ -198,11 +199,23 @@ final class Http3Connection extends ChannelInboundHandlerAdapter {
      */
     @Override
     public void channelRead(ChannelHandlerContext ctx, Object msg) {
+        ctx.fireChannelRead(msg);
         if (msg instanceof QuicStreamChannel stream
                 && stream.type() == QuicStreamType.UNIDIRECTIONAL) {
+            stream.pipeline().addLast(Handlers.onError(this::unidirectionalStreamFailed));
             floodLimit.count();
         }
-        ctx.fireChannelRead(msg);
+    }
+
+    /**
+     * Handles an error on a stream that carries no request. Netty would otherwise log a warning
+     * with a stack trace, which would let any client flood the log.
+     */
+    private void unidirectionalStreamFailed(Throwable cause) {
+        LOG.debug("a unidirectional HTTP/3 stream failed", cause);
+        if (cause instanceof Http3Exception) {
+            client.count(RejectReason.MALFORMED);
+        }
     }
 
     @Override

@@ -5,9 +5,13 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.AppenderBase;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.DefaultChannelPipeline;
 import io.netty.handler.codec.http3.DefaultHttp3DataFrame;
 import io.netty.handler.codec.http3.DefaultHttp3HeadersFrame;
 import io.netty.handler.codec.http3.DefaultHttp3MaxPushIdFrame;
@@ -15,13 +19,16 @@ import io.netty.handler.codec.http3.Http3;
 import io.netty.handler.codec.http3.Http3ClientConnectionHandler;
 import io.netty.handler.codec.http3.Http3HeadersFrame;
 import io.netty.handler.codec.quic.QuicStreamChannel;
+import io.netty.handler.codec.quic.QuicStreamType;
 import io.neurocache.edge.server.limits.RejectReason;
 import io.neurocache.edge.server.limits.ServerLimits;
 import io.neurocache.edge.testing.TestOptions;
 import io.neurocache.testing.TestTimeouts;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Order;
@@ -30,6 +37,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.slf4j.LoggerFactory;
 
 /** Limits on the cost of an HTTP/3 client, and cleanup after it. */
 @ExtendWith(Leaks.class)
@@ -74,6 +82,44 @@ final class Http3LimitsIT {
             assertTrue(handled <= most, handled + " requests reached the handler");
             assertEquals(1, server.server.counters().rejected.of(RejectReason.MALFORMED));
         }
+    }
+
+    @Test
+    void resettingAUnidirectionalStreamLogsNoWarning() throws Exception {
+        var logger = (Logger) LoggerFactory.getLogger(DefaultChannelPipeline.class);
+        List<String> warnings = new CopyOnWriteArrayList<>();
+        try (TestServer server = server();
+                Http3RawClient client = Http3RawClient.connect(server.secure("/"), GROUP)) {
+            var appender =
+                    new AppenderBase<ILoggingEvent>() {
+                        @Override
+                        protected void append(ILoggingEvent event) {
+                            // Other tests run in parallel, so only this server's threads count.
+                            for (var loop : server.threads.group()) {
+                                if (loop.inEventLoop()) {
+                                    warnings.add(event.getFormattedMessage());
+                                }
+                            }
+                        }
+                    };
+            appender.start();
+            logger.addAppender(appender);
+            try {
+                QuicStreamChannel stream =
+                        client.connection
+                                .createStream(
+                                        QuicStreamType.UNIDIRECTIONAL,
+                                        new ChannelInboundHandlerAdapter())
+                                .get();
+                stream.writeAndFlush(Unpooled.wrappedBuffer(new byte[] {0x21})).sync();
+                client.get("/after-the-stream-type");
+                stream.shutdownOutput(H3_REQUEST_CANCELLED).sync();
+                assertThat(client.get("/still")).endsWith("/still");
+            } finally {
+                logger.detachAppender(appender);
+            }
+        }
+        assertThat(warnings).isEmpty();
     }
 
     @Test
