@@ -15,6 +15,7 @@ import io.neurocache.edge.model.coherence.LongUrls;
 import io.neurocache.edge.model.coherence.ObjectCatalog.Held;
 import io.neurocache.edge.model.environment.Worker;
 import io.neurocache.raft.ByteString;
+import io.neurocache.raft.wire.ErrorCode;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -527,9 +528,13 @@ public final class CatalogReporter {
                     } else {
                         lost.forEach(this::copyLost);
                         expired.forEach(each -> uploadExpired(each.key().text(), each.index()));
-                        // Queue the keys again without their hits, because the leader may already
-                        // have counted those hits.
-                        batch.keySet().forEach(key -> markDue(key, 0));
+                        // Queue the keys again. Keep their hits only if no leader received the
+                        // report, because a leader may already have counted them.
+                        boolean isUndelivered =
+                                reply instanceof Reply.NotLeader
+                                        || reply.hasCode(ErrorCode.NO_LEADER);
+                        batch.forEach((key, count) ->
+                                markDue(key, isUndelivered ? Math.max(0, count) : 0));
                     }
                     scheduleTick();
                 });

@@ -243,6 +243,17 @@ class CatalogReporterTest {
     }
 
     @Test
+    void keepsHitsWhileThereIsNoLeader() throws IOException {
+        fill("a");
+        hasLeader = false;
+        reporter.addHits("a", 3);
+        edge.pass(SECOND);
+        hasLeader = true;
+        edge.pass(SECOND);
+        assertEquals(3, hits("a"));
+    }
+
+    @Test
     void uploadsOfAFailedDiskAreReportedImmediately() throws IOException {
         upload("a");
         edge.pass(SECOND);

@@ -23,7 +23,8 @@ public interface ClusterAccess {
 
     /**
      * Sends a request to the current leader, retrying until the request timeout expires. Use this
-     * method only for requests that are safe to execute twice, such as purges.
+     * method only for requests that are safe to execute twice, such as purges. The exception is a
+     * catalog report that contains hit counts, which is sent only once.
      *
      * @param request a function that creates the request from a given request ID
      * @param callback called exactly once with the reply

@@ -137,7 +137,7 @@ final class LeaderRequests {
             callback.accept(TOO_MANY);
             return;
         }
-        Call call = new Call(withId, callback, deadlineNanos, isRetryable);
+        Call call = new Call(withId, callback, deadlineNanos, isRetryable && !addsHits(withId));
         if (call.command.length() > Frames.MAX_COMMAND_BYTES) {
             callback.accept(new Reply.Failed(ErrorCode.TOO_LARGE, "the request is too large"));
             return;
@@ -145,9 +145,18 @@ final class LeaderRequests {
         inFlight.put(withId.id(), call);
         bytesInFlight += call.command.length();
         send(call, nowNanos);
-        if (call.sentTo == HardState.NONE && !isRetryable) {
+        if (call.sentTo == HardState.NONE && !call.isRetryable) {
             end(call, NO_LEADER);
         }
+    }
+
+    /**
+     * Returns whether a request increases hit counts in the catalog. Such a request is sent only
+     * once, because the leader would count the hits of each attempt that reaches it.
+     */
+    private static boolean addsHits(Request request) {
+        return request instanceof EdgeRequest.Place report
+                && report.placed().stream().anyMatch(object -> object.hits() > 0);
     }
 
     /**

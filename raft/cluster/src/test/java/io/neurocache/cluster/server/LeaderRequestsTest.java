@@ -3,8 +3,10 @@ package io.neurocache.cluster.server;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
+import io.neurocache.cluster.protocol.CacheObject;
 import io.neurocache.cluster.protocol.EdgeRequest;
 import io.neurocache.cluster.protocol.LeaseRequest;
+import io.neurocache.cluster.protocol.PlacedObject;
 import io.neurocache.cluster.protocol.Reply;
 import io.neurocache.cluster.protocol.ReplyFrame;
 import io.neurocache.cluster.protocol.Request;
@@ -65,6 +67,22 @@ class LeaderRequestsTest {
         leaderRequests.handleReply(new ReplyFrame(FIRST_ID, done));
         leaderRequests.handleReply(new ReplyFrame(FIRST_ID, done));
         assertEquals(List.of(done), replies);
+    }
+
+    @Test
+    void sendsAReportWithHitsOnlyOnce() {
+        var object = new CacheObject(2, ByteString.wrap(new byte[CacheObject.HASH_BYTES]), 1);
+        var placed = List.of(new PlacedObject(ByteString.utf8("a"), object, 3));
+        leaderRequests.send(
+                id -> new EdgeRequest.Place(id, 1, 0, placed, List.of(), List.of()),
+                true,
+                5 * SECOND,
+                0,
+                replies::add);
+        leaderRequests.tick(2 * SECOND);
+        leader = 2;
+        leaderRequests.leaderChanged(3 * SECOND);
+        assertEquals(List.of(FIRST_ID), sent);
     }
 
     @Test
