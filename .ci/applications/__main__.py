@@ -10,6 +10,7 @@ from contextlib import contextmanager
 from functools import partial
 from pathlib import Path
 
+import soak
 from application import PASSWORD, USER
 from apps.astro import Astro
 from apps.django import Django
@@ -31,27 +32,34 @@ def main():
     parser = argparse.ArgumentParser(prog=".ci/run applications", description=__doc__)
     parser.add_argument("names", nargs="*", default=NAMES, metavar="NAME", help=f"{', '.join(NAMES)} (default: all)")
     parser.add_argument("--serve", choices=APPLICATIONS, help="start one application without a node, until Ctrl+C")
+    parser.add_argument("--soak", type=int, metavar="MINUTES", help="test a cluster under edits, kills and restarts")
     parser.add_argument("--isolated", action="store_true", help=argparse.SUPPRESS)
     options = parser.parse_args()
     for name in options.names:
         expect(name in NAMES, f"unknown name {name}; choose from {', '.join(NAMES)}")
+    expect(options.soak is None or options.soak > 0, "--soak requires at least one minute")
     expect(os.geteuid() == 0, "run this command as root, because it installs packages and creates namespaces")
     signal.signal(signal.SIGTERM, signal.default_int_handler)
 
     if options.serve:
         serve(options.serve)
+    elif options.isolated and options.soak:
+        soak.check(options.soak, new_log_directory("soak"))
     elif options.isolated:
         check(options.names)
     else:
-        prepare(options.names)
+        install_debian_packages(["curl", "iproute2"])
+        if options.soak:
+            soak.prepare()
+        else:
+            prepare(options.names)
         # In the new namespaces, the default ports are free, the internet is unreachable, and no process can
         # outlive the suite.
         unshare = ["unshare", "--net", "--pid", "--mount-proc", "--kill-child"]
-        os.execvp("unshare", [*unshare, sys.executable, "-Bu", SUITE, "--isolated", *options.names])
+        os.execvp("unshare", [*unshare, sys.executable, "-Bu", SUITE, "--isolated", *sys.argv[1:]])
 
 
 def prepare(names):
-    install_debian_packages(["curl", "iproute2"])
     for name in names:
         if name in APPLICATIONS:
             APPLICATIONS[name].install()

@@ -100,7 +100,7 @@ class Browser:
             headers["Origin"] = f"{parts.scheme}://{parts.netloc}"
         if self.cookies:
             headers["Cookie"] = "; ".join(f"{name}={value}" for name, value in self.cookies.items())
-        with closing(_connect(parts)) as connection:
+        with closing(self.connect(parts)) as connection:
             connection.source_address = self.address and (self.address, 0)
             connection.request(method, parts.path + (parts.query and "?" + parts.query), body, headers)
             reply = connection.getresponse()
@@ -115,6 +115,10 @@ class Browser:
         if reply.status == 200 and reply.headers.get_content_type() == "text/html":
             self.current_page = parts.geturl()
         return Response(parts.geturl(), reply.status, reply.headers, content)
+
+    def connect(self, url):
+        """Returns a connection for a request. Subclasses can override this method to choose another server."""
+        return _connect(url)
 
     def _follow(self, response):
         for _ in range(10):

@@ -37,8 +37,8 @@ class Django(Application):
         url = f"/media/{image.name}"
         expect(editor.get(url).body == image.content, f"{url} differs from the uploaded image")
 
-    def edit(self, editor):
-        editor.submit(EDIT_PAGE, {"text": NEW_TEXT}).expect("changed successfully")
+    def edit(self, editor, text=NEW_TEXT):
+        editor.submit(EDIT_PAGE, {"text": text}).expect("changed successfully")
 
     def forge_edit(self, stranger):
         # Anyone can get a valid CSRF token. Django then responds with a redirect, as it does after a real edit.

@@ -50,19 +50,19 @@ class WordPress(PhpApplication):
         url = json.loads(editor.get("/wp-json/wp/v2/media").expect(image.name).text)[0]["source_url"]
         expect(editor.get(url).body == image.content, f"{url} differs from the uploaded image")
 
-    def edit(self, editor):
+    def edit(self, editor, text=NEW_TEXT):
         nonce = editor.get("/wp-admin/admin-ajax.php?action=rest-nonce").expect().text
-        self._save_post(editor, nonce).expect(NEW_TEXT)
+        self._save_post(editor, nonce, text).expect(text)
 
     def forge_edit(self, stranger):
-        self._save_post(stranger, "0123456789")
+        self._save_post(stranger, "0123456789", NEW_TEXT)
         stranger.post("/wp-admin/post.php", {"action": "editpost", "post_ID": "1", "content": NEW_TEXT})
         # WordPress responds to these requests with status 200, no matter who sends them.
         stranger.post("/wp-admin/admin-ajax.php", {"action": "heartbeat"})
         stranger.post("/wp-json/wp/v2/posts/1?_method=GET", {})
         stranger.post("/wp-json/wp/v2/posts/1?_envelope", {"content": NEW_TEXT})
 
-    def _save_post(self, browser, nonce):
+    def _save_post(self, browser, nonce, text):
         """Sends the request with which the block editor saves a post."""
         headers = {"Content-Type": "application/json", "X-WP-Nonce": nonce, "X-HTTP-Method-Override": "PUT"}
-        return browser.send("POST", "/wp-json/wp/v2/posts/1?_locale=user", json.dumps({"content": NEW_TEXT}), headers)
+        return browser.send("POST", "/wp-json/wp/v2/posts/1?_locale=user", json.dumps({"content": text}), headers)
