@@ -2,6 +2,7 @@ package io.neurocache.edge.cache;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
+import io.neurocache.base.staleness.ContentKind;
 import io.neurocache.edge.cache.fill.ActiveFills;
 import io.neurocache.edge.cache.fill.FillRequest;
 import io.neurocache.edge.cache.fill.KeyHints;
@@ -47,6 +48,13 @@ import org.jspecify.annotations.Nullable;
  * <p>This class is thread-safe. Each request is handled on its exchange's event loop.
  */
 final class Observer {
+    /**
+     * How much of an HTML page counts toward the waiting time. Some applications send the headers
+     * before they render the page, so the body must count too. Beyond this size, the time depends
+     * more on the client's connection, which a cache cannot speed up.
+     */
+    private static final int MAX_TIMED_BYTES = 64 << 10;
+
     private final EdgeContext context;
     private final StoredResponses stored;
     private final ActiveFills fills;
@@ -213,6 +221,8 @@ final class Observer {
         private @Nullable ByteArrayOutputStream body;
 
         private long bodyBytes;
+        private boolean isHtml;
+        private long countedUntilNanos = startNanos;
 
         Observation(
                 Exchange exchange,
@@ -231,18 +241,16 @@ final class Observer {
         @Override
         public void head(ResponseHead received, long bodyLength) {
             head = received;
+            isHtml =
+                    ContentKind.ofMediaType(received.fields().first("Content-Type"))
+                            == ContentKind.PAGE;
             if (plan != Plan.BYPASS
                     && request.head().method().equals("GET")
                     && !isPartial(received)
                     && bodyLength <= RecordedResponse.MAX_BYTES) {
                 body = new ByteArrayOutputStream();
             }
-            count(
-                    new AuditLog.Load(
-                            1,
-                            0,
-                            TimeUnit.NANOSECONDS.toMicros(
-                                    context.clock().nanoTime() - startNanos)));
+            count(new AuditLog.Load(1, 0, takeWaitMicros()));
             next.head(
                     plan.isPrivate()
                             ? PrivateResponses.mark(
@@ -258,8 +266,9 @@ final class Observer {
         @Override
         public void data(ByteBuf data) {
             int bytes = data.readableBytes();
+            boolean isTimed = isHtml && bodyBytes < MAX_TIMED_BYTES;
             bodyBytes += bytes;
-            count(new AuditLog.Load(0, bytes, 0));
+            count(new AuditLog.Load(0, bytes, isTimed ? takeWaitMicros() : 0));
             if (body != null) {
                 // The stream doubles its capacity as it grows, so twice the size is reserved.
                 if (bodyBytes <= RecordedResponse.MAX_BYTES
@@ -272,6 +281,13 @@ final class Observer {
                 }
             }
             next.data(data);
+        }
+
+        /** Returns the time since the previous call, or since the request was forwarded. */
+        private long takeWaitMicros() {
+            long previousNanos = countedUntilNanos;
+            countedUntilNanos = context.clock().nanoTime();
+            return TimeUnit.NANOSECONDS.toMicros(countedUntilNanos - previousNanos);
         }
 
         private void count(AuditLog.Load load) {

@@ -64,6 +64,7 @@ class AuditTest {
     private int chargedRequests;
     private final CountDownLatch testEnded = new CountDownLatch(1);
     private boolean isHanging;
+    private Duration renderingTime = Duration.ZERO;
     private boolean hasBudget = true;
 
     private void respond(Conversation.Request request, Conversation with)
@@ -90,6 +91,9 @@ class AuditTest {
                         + "Content-Length: "
                         + body.length
                         + "\r\n\r\n");
+        if (renderingTime.isPositive()) {
+            with.pause(renderingTime);
+        }
         if (!request.method().equals("HEAD")) {
             with.send(body);
         }
@@ -197,6 +201,17 @@ class AuditTest {
             edge.pass(Duration.ofSeconds(2));
         }
         assertThat(origin.requests()).filteredOn(each -> each.field("Cookie") != null).hasSize(6);
+    }
+
+    @Test
+    void observingCountsTheWaitForAPageThatIsRenderedAfterItsHeaders() throws IOException {
+        renderingTime = Duration.ofMillis(300);
+        observe();
+        for (int i = 0; i < 3; i++) {
+            visit(i);
+        }
+        assertThat(report().observed().waitMicros()).isEqualTo(900_000);
+        assertThat(report().saved().waitMicros()).isEqualTo(600_000);
     }
 
     @Test

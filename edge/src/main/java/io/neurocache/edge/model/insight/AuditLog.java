@@ -72,7 +72,8 @@ public final class AuditLog {
      * An amount of origin traffic.
      *
      * @param bytes the size of the response bodies
-     * @param waitMicros the total time that clients waited for response headers
+     * @param waitMicros the total time that clients waited for response headers and for the first
+     *     64 KiB of HTML pages
      */
     public record Load(long requests, long bytes, long waitMicros) {
         public static final Load NONE = new Load(0, 0, 0);
