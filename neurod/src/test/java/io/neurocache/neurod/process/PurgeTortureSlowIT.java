@@ -79,7 +79,13 @@ class PurgeTortureSlowIT {
                                 "--raft-secret-file",
                                 secret.toString())) {
             PurgeTraffic traffic = new PurgeTraffic(cluster, origin, false);
-            judge(cluster, traffic, random -> cutOff(network, traffic, random));
+            judge(
+                    cluster,
+                    traffic,
+                    random -> {
+                        isolateWarmNode(cluster, network, traffic, random.nextInt(NODES));
+                        cutOff(network, traffic, random);
+                    });
         }
     }
 
@@ -161,6 +167,29 @@ class PurgeTortureSlowIT {
             PurgeTraffic.pass(1_000);
             traffic.troubleEnds();
         }
+    }
+
+    /**
+     * Makes a node serve purged content, so that the check of 202 responses has a case to judge.
+     */
+    private static void isolateWarmNode(
+            NeurodCluster cluster, NetworkNamespaces network, PurgeTraffic traffic, int victim)
+            throws Exception {
+        traffic.setPublishing(false);
+        cluster.await(() -> traffic.isWarm(victim), () -> "the cache does not fill");
+        Cut cut = new Cut(victim, NODES - 1, NODES, true, true);
+        traffic.troubleBegins();
+        cut.apply(network);
+        traffic.setPublishing(true);
+        cluster.await(
+                traffic::hasSeenOldVersionOnPendingNode,
+                () ->
+                        "no node served an old version while it was pending; violations: "
+                                + traffic.stale());
+        cut.heal(network);
+        traffic.expectRecovery();
+        cluster.await(traffic::hasRecovered, () -> "the cluster does not recover");
+        traffic.troubleEnds();
     }
 
     private void cutOff(NetworkNamespaces network, PurgeTraffic traffic, SplittableRandom random)

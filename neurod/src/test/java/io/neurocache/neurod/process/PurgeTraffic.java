@@ -58,6 +58,7 @@ final class PurgeTraffic {
     private final String token;
 
     private final AtomicBoolean isStopped = new AtomicBoolean();
+    private volatile boolean isPublishing = true;
 
     /** For each edge and key, the oldest version that the edge may serve. */
     private final List<AtomicIntegerArray> settled = new ArrayList<>();
@@ -70,6 +71,9 @@ final class PurgeTraffic {
 
     /** The edges that have served a hit since the last call to {@link #expectRecovery}. */
     private final Set<Integer> hitting = ConcurrentHashMap.newKeySet();
+
+    /** For each edge, the keys that it served as hits while the changes were paused. */
+    private final List<Set<Integer>> cachedKeys = new ArrayList<>();
 
     private final List<Future<?>> running = new ArrayList<>();
     private final boolean hasOutages;
@@ -108,6 +112,7 @@ final class PurgeTraffic {
         this.edges = new AtomicReferenceArray<>(nodes);
         for (int node = 0; node < nodes; node++) {
             edges.set(node, cluster.node(node));
+            cachedKeys.add(ConcurrentHashMap.newKeySet());
             settled.add(new AtomicIntegerArray(KEYS));
         }
         this.token = cluster.secret().adminTokens().getFirst();
@@ -126,6 +131,21 @@ final class PurgeTraffic {
     /** Marks the end of a fault. */
     void troubleEnds() {
         troubles.incrementAndGet();
+    }
+
+    /** Stops or resumes the changes. Without a pause, purges keep the caches almost empty. */
+    void setPublishing(boolean isPublishing) {
+        this.isPublishing = isPublishing;
+    }
+
+    /** Returns whether an edge has served half of the origin's objects as hits during a pause. */
+    boolean isWarm(int edge) {
+        return cachedKeys.get(edge).size() >= FETCHED / 2;
+    }
+
+    /** Returns whether a node has served an old version while a 202 listed it as pending. */
+    boolean hasSeenOldVersionOnPendingNode() {
+        return oldWhilePending.get() > 0;
     }
 
     /** Starts the period that {@link #hasRecovered} looks at. */
@@ -204,6 +224,10 @@ final class PurgeTraffic {
     private void publish(int first, SplittableRandom random) {
         try (HttpClient client = client()) {
             for (int version = 1; !isStopped.get(); version++) {
+                if (!isPublishing) {
+                    pass(20);
+                    continue;
+                }
                 int key = first + PUBLISHERS * random.nextInt(KEYS / PUBLISHERS);
                 if (key < FETCHED) {
                     origin.publish(name(key), version);
@@ -365,6 +389,9 @@ final class PurgeTraffic {
         if (status.contains("hit")) {
             hits.incrementAndGet();
             hitting.add(edge);
+            if (!isPublishing && key < FETCHED) {
+                cachedKeys.get(edge).add(key);
+            }
         }
         int version = Integer.parseInt(response.body());
         if (version >= floor && version < newest) {
