@@ -41,6 +41,7 @@ import java.nio.ByteBuffer;
 import java.security.GeneralSecurityException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
@@ -137,7 +138,8 @@ final class Attackers implements AutoCloseable {
      * Opens HTTP/3 connections that request acknowledgments and give none, until the node closes
      * one or holds 140 MB. Pings that arrive together on one connection would get one ACK frame.
      */
-    void sendPings() throws InterruptedException, GeneralSecurityException {
+    void sendPings(BooleanSupplier hasClosedOne)
+            throws InterruptedException, GeneralSecurityException {
         List<QuicFragments> senders = new ArrayList<>();
         for (int i = 0; i < 30; i++) {
             var sender = new QuicFragments();
@@ -151,7 +153,8 @@ final class Attackers implements AutoCloseable {
                 sender.ping(server);
             }
             for (QuicFragments sender : senders) {
-                if (!sender.awaitAcknowledgment()) {
+                // A node on a busy machine can be slow to reply without having closed anything.
+                if (!sender.awaitAcknowledgment() && hasClosedOne.getAsBoolean()) {
                     return;
                 }
             }

@@ -71,7 +71,7 @@ final class MemoryAttackSlowIT {
 
     private record Attack(String name, int connections, Connection connection) {}
 
-    private static List<Attack> attacks() {
+    private static List<Attack> attacks(NeurodProcess node) {
         ByteBuf heads = text("GET / HTTP/1.1\r\nHost: a\r\nCookie: " + COOKIE);
         ByteBuf pipeline = text("GET /page/0 HTTP/1.1\r\nHost: a\r\n\r\n".repeat(10_000));
         ByteBuf webSocket =
@@ -93,7 +93,7 @@ final class MemoryAttackSlowIT {
         String download = "GET /large HTTP/1.1\r\nHost: a\r\n\r\n";
         return List.of(
                 new Attack("HTTP/3 fragments of one byte", 6, Attackers::sendFragments),
-                new Attack("HTTP/3 pings without acknowledgments", 1, Attackers::sendPings),
+                new Attack("HTTP/3 pings without acknowledgments", 1, a -> sendPings(a, node)),
                 new Attack(
                         "HTTP/3 heads",
                         30,
@@ -108,6 +108,11 @@ final class MemoryAttackSlowIT {
                 new Attack("HTTP/2 stalled private downloads", 40, a -> a.send(relayed)),
                 new Attack("HTTP/2 uploads", 100, a -> a.send(uploads)),
                 new Attack("HTTP/2 frames of one byte", 20, a -> a.send(tinyFrames)));
+    }
+
+    private static void sendPings(Attackers attackers, NeurodProcess node) throws Exception {
+        long closedBefore = losers(node);
+        attackers.sendPings(() -> losers(node) > closedBefore);
     }
 
     private static ByteBuf text(String text) {
@@ -206,7 +211,7 @@ final class MemoryAttackSlowIT {
                                 SCALE == 1 ? "-Xmx256m" : "-Xmx2g",
                                 NeurodProcess.ALL_COMPILERS,
                                 "-Dio.netty.leakDetection.level=disabled")) {
-            for (Attack attack : attacks()) {
+            for (Attack attack : attacks(node)) {
                 if (attack.name().matches(ONLY)) {
                     run(attack, node, addresses);
                 }
