@@ -29,12 +29,15 @@ record SiteHandler(EdgeHandler pages, int httpsPort, ChallengeSource challenges)
 
     static final int HTTPS_PORT = 443;
 
+    private static final String DEFAULT_HOST = "localhost";
+
     /**
      * Strips the header that identifies a peer, because real peers connect only to the node's own
      * port. Also strips NeuroCache access tokens from requests that may reach an origin.
      */
     @Override
-    public RequestHead received(RequestHead request) {
+    public RequestHead received(RequestHead sent) {
+        RequestHead request = sent.authority().isEmpty() ? withDefaultHost(sent) : sent;
         RequestHead known =
                 request.fields().contains(PeerRequestInfo.NAME)
                         ? request.without(PeerRequestInfo.NAME)
@@ -43,6 +46,24 @@ record SiteHandler(EdgeHandler pages, int httpsPort, ChallengeSource challenges)
                         && !EdgeHandler.isReserved(UrlPath.of(known.target()).literal())
                 ? known.without("Authorization")
                 : known;
+    }
+
+    /**
+     * Directs an HTTP/1.0 request without a Host header to the default site, by giving it a host
+     * (RFC 9112 §3.3). Load balancers send such requests as health checks. A purge is left
+     * unchanged, because its host determines which sites it applies to.
+     */
+    private RequestHead withDefaultHost(RequestHead request) {
+        if (PurgeMethod.matches(request)
+                || pages.routes.get().sites().findNamed(DEFAULT_HOST) != null) {
+            return request;
+        }
+        return new RequestHead(
+                request.method(),
+                request.scheme(),
+                DEFAULT_HOST,
+                request.target(),
+                request.fields());
     }
 
     private boolean hasUnusedToken(RequestHead request) {

@@ -131,6 +131,23 @@ class SiteListenersIT {
         return Integer.parseInt(response.substring(9, 12));
     }
 
+    @ParameterizedTest
+    @CsvSource({"*, 200", "localhost, 421", "example.com, 421"})
+    void onlyTheDefaultSiteServesRequestsWithoutAHost(String host, int expected) throws Exception {
+        Rule route = Rules.of(Glob.of("**"), List.of(origin.address()));
+        Site site = new Site(List.of(host), true, false, List.of(route));
+        rig.edge()
+                .replaceRoutes(new Routes(new HostMap<>(Map.of(host, site)), List.of(), List.of()));
+        try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), httpPort)) {
+            socket.setSoTimeout(TestTimeouts.MILLIS);
+            socket.getOutputStream()
+                    .write("GET / HTTP/1.0\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
+            assertThat(socket.getInputStream())
+                    .asString(StandardCharsets.US_ASCII)
+                    .startsWith("HTTP/1.1 " + expected);
+        }
+    }
+
     @Test
     void theHomePageUsesThePortOfItsScheme() {
         assertThat(rig.edge().homePage(HOST, true))
