@@ -25,6 +25,7 @@ import io.neurocache.edge.server.limits.MemoryBudget;
 import io.neurocache.edge.server.limits.RejectReason;
 import java.io.IOException;
 import java.util.Objects;
+import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -164,6 +165,11 @@ final class Http1Connection extends ChannelInboundHandlerAdapter implements Http
     private void failed(Throwable cause) {
         switch (cause) {
             case IOException _ -> closeNow();
+            // A TLS error is fatal, so an HTTP error response could not be sent.
+            case DecoderException e when e.getCause() instanceof SSLException -> {
+                client.count(RejectReason.TLS);
+                closeNow();
+            }
             case DecoderException _ -> reject(400, "the request is malformed");
             default -> {
                 LOG.error("request handling failed", cause);

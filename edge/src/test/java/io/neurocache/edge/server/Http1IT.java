@@ -5,9 +5,13 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.neurocache.edge.server.limits.RejectReason;
 import java.io.IOException;
+import java.net.Socket;
 import java.nio.charset.StandardCharsets;
+import java.util.HexFormat;
 import java.util.Locale;
+import javax.net.ssl.SSLSocket;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -205,6 +209,28 @@ final class Http1IT {
             client.send("GET /bytes/" + length + " HTTP/1.1\r\nHost: a\r\n\r\n");
             client.readUntil("\r\n\r\n");
             assertArrayEquals(body, client.input().readNBytes(length));
+        }
+    }
+
+    @Test
+    void aTlsErrorIsNotTreatedAsAMalformedRequest() throws IOException {
+        TestIdentity identity = TestIdentity.shared();
+        try (var secure = new TestServer(options -> options.withIdentity(identity.certificate()));
+                var tcp = new Socket("localhost", secure.server.address().getPort())) {
+            var factory = identity.trusting().getSocketFactory();
+            var tls = (SSLSocket) factory.createSocket(tcp, "localhost", tcp.getPort(), false);
+            tls.getOutputStream()
+                    .write("GET / HTTP/1.1\r\nHost: a\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
+            assertEquals('H', tls.getInputStream().read());
+            // Netty answers the first invalid record with an alert, and reports only the second
+            // one.
+            String invalid = "1703030020" + "00".repeat(32);
+            tcp.getOutputStream().write(HexFormat.of().parseHex(invalid.repeat(2)));
+
+            var counters = secure.server.counters();
+            TestServer.await("the connection to close", () -> counters.connectionsOpen.sum() == 0);
+            assertEquals(0, counters.rejected.of(RejectReason.MALFORMED));
+            assertEquals(1, counters.rejected.of(RejectReason.TLS));
         }
     }
 }

@@ -20,7 +20,7 @@ public enum RejectReason {
      * reading the response.
      */
     TOO_SLOW,
-    /** The TLS handshake failed. */
+    /** The TLS handshake failed, or an HTTP/1 client sent an invalid TLS record. */
     TLS,
     /**
      * A listener that uses the PROXY protocol received a connection from an address that is not a
