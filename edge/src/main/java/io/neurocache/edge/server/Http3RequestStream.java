@@ -25,6 +25,7 @@ import io.netty.handler.codec.quic.QuicStreamChannel;
 import io.netty.util.AsciiString;
 import io.neurocache.base.Budget;
 import io.neurocache.edge.model.exchange.MappedCopy;
+import io.neurocache.edge.server.codec.Http3FrameBoundaries;
 import io.neurocache.edge.server.limits.InputMeter;
 import io.neurocache.edge.server.limits.QuicBuffers;
 import java.io.IOException;
@@ -49,6 +50,7 @@ final class Http3RequestStream extends RequestStream {
     private final QuicBuffers buffers;
     private final ReadingTime reading;
     private final Turns turns;
+    private final Http3FrameBoundaries boundaries = new Http3FrameBoundaries();
 
     /** The key of the client whose {@linkplain Turns turn} is used to handle this request. */
     private final Object sender;
@@ -201,7 +203,10 @@ final class Http3RequestStream extends RequestStream {
 
         @Override
         public void channelRead(ChannelHandlerContext ctx, Object message) {
-            buffers.read(message instanceof ByteBuf bytes ? bytes.readableBytes() : 0);
+            if (message instanceof ByteBuf bytes) {
+                buffers.read(bytes.readableBytes());
+                boundaries.advance(bytes);
+            }
             ctx.fireChannelRead(message);
             meter.settle();
             share.measured(meter.bytes());
@@ -272,13 +277,17 @@ final class Http3RequestStream extends RequestStream {
 
         @Override
         public void channelReadComplete(ChannelHandlerContext ctx) {
-            headRead(channel.isInputShutdown());
+            headRead(channel.isInputShutdown() && !boundaries.isInsideFrame());
             ctx.fireChannelReadComplete();
         }
 
         @Override
         protected void channelInputClosed(ChannelHandlerContext ctx) {
-            ended();
+            if (boundaries.isInsideFrame()) {
+                truncated();
+            } else {
+                ended();
+            }
         }
 
         @Override

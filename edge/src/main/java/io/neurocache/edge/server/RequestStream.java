@@ -299,6 +299,14 @@ abstract class RequestStream extends DeadlineCheck {
         }
     }
 
+    /** Called instead of {@link #ended} if the stream ends in the middle of a frame. */
+    void truncated() {
+        inputEnded = true;
+        if (!done) {
+            malformed();
+        }
+    }
+
     private void endBody(StreamExchange current, Fields trailers) {
         if (current.requestBodyLength() > current.body.receivedBytes()) {
             malformed();

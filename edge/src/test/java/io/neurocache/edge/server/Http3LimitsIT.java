@@ -26,6 +26,7 @@ import io.neurocache.edge.testing.TestOptions;
 import io.neurocache.testing.TestTimeouts;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -120,6 +121,19 @@ final class Http3LimitsIT {
             }
         }
         assertThat(warnings).isEmpty();
+    }
+
+    @Test
+    void rejectsARequestThatEndsInsideAFrame() throws Exception {
+        try (TestServer server = server();
+                Http3RawClient client = Http3RawClient.connect(server.secure("/"), GROUP)) {
+            for (String frames : List.of("00", "0040", "0002", "000261", "000161010500")) {
+                assertThat(client.sendRaw("/sum", HexFormat.of().parseHex(frames)))
+                        .as(frames)
+                        .isEqualTo("QuicStreamResetException");
+            }
+            assertThat(client.sendRaw("/sum", HexFormat.of().parseHex("00026162"))).endsWith(" 2");
+        }
     }
 
     @Test

@@ -313,15 +313,20 @@ public final class Http3RawClient implements AutoCloseable {
 
     /** Sends a GET request. Returns whether the server resets the stream before it ends. */
     boolean isReset(String path) throws Exception {
-        Answer response =
-                new Answer() {
-                    @Override
-                    protected void handleQuicException(ChannelHandlerContext ctx, QuicException e) {
-                        text.complete(e.getClass().getSimpleName());
-                    }
-                };
+        Answer response = new AnswerOrReset();
         return response(open(request("GET", path, response)), response)
                 .equals("QuicStreamResetException");
+    }
+
+    /**
+     * Sends the headers of a POST, followed by raw bytes that end the stream. Returns the body of
+     * the response, or the name of the exception if the server resets the stream.
+     */
+    String sendRaw(String path, byte[] bytes) throws Exception {
+        Answer response = new AnswerOrReset();
+        var last = new DefaultQuicStreamFrame(Unpooled.wrappedBuffer(bytes), true);
+        var _ = open(request("POST", path, response)).pipeline().firstContext().writeAndFlush(last);
+        return response.text.get(TestTimeouts.SECONDS, TimeUnit.SECONDS);
     }
 
     /** Sends a GET request, and cancels the response as soon as its head arrives. */
@@ -378,6 +383,13 @@ public final class Http3RawClient implements AutoCloseable {
     public void close() {
         connection.close().awaitUninterruptibly(2, TimeUnit.SECONDS);
         end(socket);
+    }
+
+    private static final class AnswerOrReset extends Answer {
+        @Override
+        protected void handleQuicException(ChannelHandlerContext ctx, QuicException e) {
+            text.complete(e.getClass().getSimpleName());
+        }
     }
 
     private static class Answer extends Http3RequestStreamInboundHandler {

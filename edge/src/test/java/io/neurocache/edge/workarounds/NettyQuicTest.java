@@ -9,7 +9,10 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
+import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.channel.socket.DatagramPacket;
+import io.netty.handler.codec.http3.Http3DataFrame;
+import io.netty.handler.codec.http3.Http3ServerConnectionHandler;
 import io.netty.handler.codec.quic.DefaultQuicStreamFrame;
 import io.netty.handler.codec.quic.InsecureQuicTokenHandler;
 import io.netty.handler.codec.quic.Quic;
@@ -21,10 +24,13 @@ import io.netty.handler.codec.quic.QuicStreamFrame;
 import io.netty.handler.codec.quic.QuicStreamType;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import io.neurocache.edge.workarounds.QuicPair.Ends;
+import io.neurocache.loops.Handlers;
 import java.lang.reflect.Field;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.util.ArrayList;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -61,6 +67,22 @@ class NettyQuicTest {
         pair.exchange();
 
         assertThat(client.peerAllowedStreams(QuicStreamType.BIDIRECTIONAL)).isEqualTo(granted);
+    }
+
+    @Test
+    void aTruncatedHttp3FrameIsNotReported() {
+        List<Object> frames = new ArrayList<>();
+        var codec = new Http3ServerConnectionHandler(Handlers.onRead(frames::add));
+        QuicChannel client = pair.connect(pair.server().handler(codec));
+        // These are the headers of a POST, and a DATA frame that lacks the second of its two bytes.
+        byte[] request = HexFormat.of().parseHex("01080000d4d7c1500161" + "000261");
+        pair.open(client, new DefaultQuicStreamFrame(Unpooled.wrappedBuffer(request), true));
+
+        assertThat(frames).last().isInstanceOf(Http3DataFrame.class);
+        assertThat(pair.serverEvents)
+                .contains(ChannelInputShutdownEvent.INSTANCE)
+                .noneMatch(Throwable.class::isInstance);
+        assertThat(client.isActive()).isTrue();
     }
 
     @Test

@@ -96,6 +96,7 @@ final class QuicPair implements AutoCloseable {
                                 .sslContext(tls)
                                 .initialMaxData(WINDOW_BYTES)
                                 .initialMaxStreamDataBidirectionalLocal(WINDOW_BYTES)
+                                .initialMaxStreamsUnidirectional(1)
                                 .build());
         Future<QuicChannel> connecting =
                 QuicChannel.newBootstrap(clientSocket)
