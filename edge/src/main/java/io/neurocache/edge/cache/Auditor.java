@@ -202,7 +202,7 @@ final class Auditor {
     private static boolean sendsCredentials(Exchange exchange, CacheRequest request, Route route) {
         Fields sent =
                 route.requestFields().without(request.unshared(exchange.request()).head().fields());
-        return Credentials.find(Credentials.withoutHarmlessCookies(sent)) != null;
+        return Credentials.areForwarded(sent);
     }
 
     private static Network network(Exchange exchange) {
@@ -220,9 +220,14 @@ final class Auditor {
                 || !maySample(exchange, request, route, object)) {
             return false;
         }
-        return hasWitness
-                ? pages.takeFollowUp(request.key(), witness(exchange))
-                : Objects.requireNonNull(suspect).checked().add(network(exchange));
+        if (!hasWitness) {
+            return Objects.requireNonNull(suspect).checked().add(network(exchange));
+        }
+        Optional<Network> cause = pages.takeFollowUp(request.key(), witness(exchange));
+        if (cause.isPresent() && !cause.get().equals(network(exchange))) {
+            budgetOf(route, budgets).chargeFollowUp(route, cause.get());
+        }
+        return cause.isPresent();
     }
 
     private static boolean isFile(Fields response) {
@@ -320,7 +325,7 @@ final class Auditor {
         boolean isExcluded = cachedChecksum.isEmpty();
         CheckBudget budget = budgetOf(route, isExcluded ? exclusionBudgets : budgets);
         if (route.isObserved()) {
-            budget.earnObserved();
+            budget.earnObserved(network(exchange));
         }
         int bytes =
                 CHECK_OVERHEAD_BYTES + own.length() + (int) exchange.request().fields().sizeBytes();
@@ -386,7 +391,7 @@ final class Auditor {
         private boolean mayOwnCopy;
 
         /** Whether the budget has allowed this check to start sending requests. */
-        private boolean isAdmitted = true;
+        private boolean isAdmitted;
 
         PendingCheck(
                 Exchange exchange,
@@ -411,6 +416,7 @@ final class Auditor {
                                                     && !line.isNamed("Host")));
             this.requestedNanos = requestedNanos;
             this.isRepeatable = isRepeatable;
+            this.isAdmitted = !route.isObserved();
             this.anonymous =
                     anonymize(request, route.storePolicy().keyFields().addToVary(response));
         }
@@ -455,7 +461,13 @@ final class Auditor {
 
         /** Returns whether {@code Vary} already keeps other visitors from getting this response. */
         private boolean variesByCredentials() {
-            return !isRepeatable && Credentials.find(anonymous.unkeyedFields()) != null;
+            // A header such as HX-Request selects a page fragment, which all visitors share.
+            Fields identifying =
+                    anonymous
+                            .unkeyedFields()
+                            .without(line ->
+                                    line.is(FieldKind.SELECTOR) && !line.is(FieldKind.SECRET));
+            return !isRepeatable && Credentials.find(identifying) != null;
         }
 
         @Override
@@ -541,7 +553,7 @@ final class Auditor {
                             LOG.debug("skipped a check because the edge has been closed");
                         }
                     };
-            isAdmitted |= budget.allowsRoutineRequest(witness.network());
+            isAdmitted |= budget.allowsInvestigation(route, witness.network());
             if (!isAdmitted
                     || variesByCredentials()
                     || upstreams.origins().isFailing(request.group())

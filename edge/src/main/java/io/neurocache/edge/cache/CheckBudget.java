@@ -44,6 +44,18 @@ final class CheckBudget {
     private static final int OBSERVED_REQUESTS = 500;
     private static final double REQUESTS_PER_OBSERVED_RESPONSE = 0.25;
 
+    /**
+     * One network's part of the allowance. It is less than half, because a client may have both an
+     * IPv4 and an IPv6 address.
+     */
+    private static final int OBSERVED_REQUESTS_PER_NETWORK = 200;
+
+    /**
+     * The allowance that must be left for an investigation to start. Otherwise, each newly earned
+     * request would start an investigation that cannot finish.
+     */
+    private static final int OBSERVED_RESERVE = 20;
+
     /** The maximum number of requests in flight. Further requests wait for their turn. */
     private static final int MAX_RUNNING = 4;
 
@@ -59,6 +71,7 @@ final class CheckBudget {
     private final Queue<Runnable> waiting = new ArrayDeque<>();
     private int running;
     private double observedRequests = OBSERVED_REQUESTS;
+    private final double[] spentByNetwork = new double[FairPace.SLOTS];
 
     CheckBudget(SteadyClock clock, CacheObserver origins) {
         this.origins = origins;
@@ -72,7 +85,9 @@ final class CheckBudget {
         }
     }
 
-    synchronized void earnObserved() {
+    synchronized void earnObserved(Network network) {
+        int slot = FairPace.slotOf(network);
+        spentByNetwork[slot] = Math.max(0, spentByNetwork[slot] - REQUESTS_PER_OBSERVED_RESPONSE);
         observedRequests =
                 Math.min(OBSERVED_REQUESTS, observedRequests + REQUESTS_PER_OBSERVED_RESPONSE);
     }
@@ -98,12 +113,37 @@ final class CheckBudget {
                 && allowsRoutineRequest(network);
     }
 
-    boolean allowsRoutineRequest(Network network) {
+    /** Returns whether the check of a forwarded response may send its first request. */
+    boolean allowsInvestigation(Route route, Network network) {
+        return route.isObserved()
+                ? allowanceOf(network) >= OBSERVED_RESERVE
+                : allowsRoutineRequest(network);
+    }
+
+    private synchronized double allowanceOf(Network network) {
+        return Math.min(
+                observedRequests,
+                OBSERVED_REQUESTS_PER_NETWORK - spentByNetwork[FairPace.slotOf(network)]);
+    }
+
+    private boolean allowsRoutineRequest(Network network) {
         return requests.isBelow(ROUTINE_BACKLOG, network);
     }
 
     boolean allowsFollowUp(Network network) {
         return requests.isBelow(FOLLOW_UP_BACKLOG, network);
+    }
+
+    /**
+     * Charges a follow-up check to the network that caused it, so that a client cannot use up the
+     * whole rate by provoking differences.
+     */
+    void chargeFollowUp(Route route, Network cause) {
+        requests.addToShare(intervalOf(route), cause);
+    }
+
+    private Duration intervalOf(Route route) {
+        return origins.hasBudget(route) ? REQUEST_INTERVAL : EXHAUSTED_INTERVAL;
     }
 
     /** Spends the hits for a routine check if one is due. Its requests are paid for separately. */
@@ -135,13 +175,14 @@ final class CheckBudget {
      * Pays for a request that the caller sends itself, or returns false if the budget is exhausted.
      */
     synchronized boolean tryPay(Route route, Network network) {
-        if (route.isObserved() ? observedRequests < 1 : !requests.isBelow(MAX_BACKLOG)) {
+        if (route.isObserved() ? allowanceOf(network) < 1 : !requests.isBelow(MAX_BACKLOG)) {
             return false;
         }
         if (route.isObserved()) {
             observedRequests--;
+            spentByNetwork[FairPace.slotOf(network)]++;
         } else {
-            requests.add(origins.hasBudget(route) ? REQUEST_INTERVAL : EXHAUSTED_INTERVAL, network);
+            requests.add(intervalOf(route), network);
         }
         return true;
     }

@@ -15,8 +15,9 @@ import java.util.concurrent.atomic.AtomicLongArray;
  * one event.
  */
 final class FairPace {
+    static final int SLOTS = 128;
+
     private static final int SHARES = 4;
-    private static final int SLOTS = 128;
     private static final int TOTAL = SLOTS;
 
     private final SteadyClock clock;
@@ -46,6 +47,13 @@ final class FairPace {
         long now = elapsedNanos();
         long nanos = interval.toNanos();
         drainedNanos.updateAndGet(TOTAL, drained -> Math.max(drained, now) + nanos);
+        addToShare(interval, network);
+    }
+
+    /** Charges an event to a network's quarter without adding it to the total. */
+    void addToShare(Duration interval, Network network) {
+        long now = elapsedNanos();
+        long nanos = interval.toNanos();
         drainedNanos.updateAndGet(
                 slotOf(network), drained -> Math.max(drained, now) + SHARES * nanos);
     }
@@ -54,7 +62,7 @@ final class FairPace {
         return clock.nanoTime() - startNanos;
     }
 
-    private static int slotOf(Network network) {
+    static int slotOf(Network network) {
         return Math.floorMod(Hashes.mix(network.prefix()), SLOTS);
     }
 }

@@ -94,6 +94,20 @@ public final class Credentials {
     }
 
     /**
+     * Returns whether the origin receives credentials if a request bypasses the cache. Harmless
+     * cookies do not count. Secret headers such as {@code api_key} do, although the underscore
+     * keeps them out of cacheable requests.
+     */
+    public static boolean areForwarded(Fields request) {
+        return find(withoutHarmlessCookies(request)) != null
+                || request.findName(line ->
+                        line.is(FieldKind.SECRET)
+                                && !line.is(FieldKind.PLAIN)
+                                && UpstreamFields.isEndToEnd(line))
+                        != null;
+    }
+
+    /**
      * Returns whether a header counts as a credential. Only headers that are forwarded to the
      * origin on cacheable requests are considered.
      */

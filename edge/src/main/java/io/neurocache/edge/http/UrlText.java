@@ -11,7 +11,7 @@ import java.util.stream.Stream;
  * <p>The user name and password before the host are always hidden. A parameter's value is hidden if
  * its name suggests a secret, if the value looks random, or if the value contains a nested secret
  * parameter. Parameters are recognized after {@code ?}, {@code ;} and {@code #}. Path segments are
- * not redacted, because a secret there cannot be distinguished from an ordinary name.
+ * normally not redacted, because a secret there cannot be distinguished from an ordinary name.
  */
 public final class UrlText {
     private static final String HIDDEN = "REDACTED";
@@ -111,6 +111,24 @@ public final class UrlText {
         String path = plain.substring(0, Tokens.indexOf(plain, '?', 0, plain.length()));
         return !of(plain).equals(plain)
                 || Stream.of(UrlPath.decoded(path).split("/", -1)).anyMatch(UrlText::looksRandom);
+    }
+
+    /**
+     * Works like {@link #of}, but also hides the path segments that look random, at the risk of
+     * hiding an ordinary name.
+     */
+    public static String withoutTokens(String url) {
+        String text = of(url);
+        int query = Tokens.indexOf(text, '?', 0, text.length());
+        String[] segments = text.substring(0, query).split("/", -1);
+        // In an absolute URL, the path starts at the third slash.
+        int first = segments[0].endsWith(":") ? 3 : 0;
+        for (int i = first; i < segments.length; i++) {
+            if (looksRandom(UrlPath.decoded(segments[i]))) {
+                segments[i] = HIDDEN;
+            }
+        }
+        return String.join("/", segments) + text.substring(query);
     }
 
     private static String withoutUser(String url) {

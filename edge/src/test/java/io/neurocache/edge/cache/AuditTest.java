@@ -308,7 +308,7 @@ class AuditTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"302 Found", "403 Forbidden", "404 Not Found"})
+    @ValueSource(strings = {"302 Found", "400 Bad Request", "403 Forbidden", "404 Not Found"})
     void aLeakIsFoundOnAPageThatRefusesGuests(String refusal) throws IOException {
         status = request -> request.field("Cookie") == null ? refusal : "200 OK";
         page = AuditTest::greeting;
@@ -325,6 +325,144 @@ class AuditTest {
         observe();
         visitAsMembers(4);
         assertThat(report().counts().personalized()).isZero();
+    }
+
+    @Test
+    void bannedClientsNeitherRaiseAnAlarmNorStopSharing() throws IOException {
+        observe();
+        visit(0);
+        status =
+                request ->
+                        "scanner".equals(request.field("User-Agent"))
+                                ? "403 Forbidden\r\nCache-Control: no-store"
+                                : "200 OK";
+        for (int i = 1; i <= 3; i++) {
+            visit(i, "User-Agent", "scanner");
+        }
+        assertThat(report().counts().worst()).isEqualTo(AuditLog.Result.SAME);
+        assertThat(edge.edge().personalizedPages()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"RSC", "HX-Request"})
+    void aLeakIsFoundInAPageFragment(String selector) throws IOException {
+        headers += "Vary: " + selector + "\r\n";
+        page = request -> request.field(selector) == null ? "Welcome" : greeting(request);
+        observe();
+        visit(1, selector, "1", "Cookie", "user=one");
+        visit(2, selector, "1", "Cookie", "user=two");
+        assertThat(report().counts().personalized()).isEqualTo(2);
+        assertThat(origin.requests()).filteredOn(each -> each.field("Cookie") != null).hasSize(2);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"api_key, Accept", "X-API-Key, X-API-Key"})
+    void anApiKeyIsNotSentAgain(String name, String vary) throws IOException {
+        headers += "Vary: " + vary + "\r\n";
+        page = request -> "Hello " + request.field(name) + " " + nonce();
+        observe();
+        visit(1);
+        for (int i = 0; i < 2; i++) {
+            visit(2, name, "secret");
+            edge.pass(Duration.ofSeconds(3));
+        }
+        assertThat(origin.requests()).filteredOn(each -> each.field(name) != null).hasSize(2);
+    }
+
+    @Test
+    void aTokenInThePathIsNotReported() throws IOException {
+        page = _ -> nonce();
+        observe();
+        for (int i = 0; i < 2; i++) {
+            edge.get("/invoice/9f8a7b6c5d4e3f2a1b0c/view");
+        }
+        assertThat(report().pages().keySet())
+                .containsExactly("http://127.0.0.1:" + edge.port() + "/invoice/REDACTED/view");
+    }
+
+    @Test
+    @Tag("long")
+    void oneClientCannotUseUpTheRequestsOfAnObservation() throws IOException {
+        page = request -> greeting(request) + " " + nonce();
+        observe();
+        for (int i = 0; i < 70; i++) {
+            edge.get("/" + i, "X-Forwarded-For", "203.0.113.1", "Cookie", "user=attacker");
+        }
+        long before = report().counts().personalized();
+        visitSignedIn(1);
+        assertThat(report().counts().personalized()).isEqualTo(before + 1);
+    }
+
+    @Test
+    @Tag("long")
+    void observingStillFindsLeaksAfterItsInitialRequestsAreSpent() throws IOException {
+        page = request -> greeting(request) + " " + nonce();
+        observe();
+        long before = 0;
+        for (int i = 0; i < 150; i++) {
+            before = i == 80 ? report().counts().personalized() : before;
+            edge.get("/" + i, "X-Forwarded-For", "203.0.113." + i, "Cookie", "user=" + i);
+            edge.pass(Duration.ofSeconds(2));
+        }
+        assertThat(report().counts().personalized()).isGreaterThan(before);
+    }
+
+    @Test
+    @Tag("long")
+    void followUpChecksAreChargedToTheClientThatProvokedThem() throws IOException {
+        page = request -> "You came from " + request.field("Referer");
+        observe();
+        visit(0);
+        visit(66, "Referer", "elsewhere");
+        assertThat(report().counts().personalized()).isOne();
+        edge.edge().activate(routes(rule -> rule));
+        for (int i = 1; i < 20; i++) {
+            visit(i);
+            visitSignedIn(i);
+        }
+        edge.pass(Duration.ofMinutes(2));
+
+        chargedRequests = 0;
+        for (int i = 0; i < 1_500; i++) {
+            edge.get("/other", "X-Forwarded-For", "198.51.100.66");
+        }
+        assertThat(chargedRequests).isZero();
+        visitAsGuestUntilChecked();
+        assertThat(chargedRequests).isOne();
+    }
+
+    @Test
+    void aGenericPageDoesNotResumeSharingOfPersonalizedDataAtTheSameUrl() throws IOException {
+        String json = "application/json";
+        headers += "Vary: Accept\r\n";
+        page = request -> json.equals(request.field("Accept")) ? greeting(request) : "Welcome";
+        observe();
+        for (String type : List.of(json, "text/html")) {
+            for (int i = 0; i < 3; i++) {
+                visit(i, "Cookie", "user=" + i, "Accept", type);
+                edge.pass(Duration.ofSeconds(2));
+            }
+        }
+        edge.edge().activate(routes(rule -> rule));
+        visit(5, "Cookie", "user=5", "Accept", json);
+        assertThat(visit(6, "Accept", json).body()).contains("guest");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aTemporaryErrorDoesNotResumeSharing(boolean isObserved) throws IOException {
+        page = AuditTest::greeting;
+        observe();
+        visitAsMembers(3);
+        edge.edge().activate(routes(rule -> rule.with(RouteKey.OBSERVE, isObserved)));
+        page = _ -> "Back soon";
+        status = _ -> "404 Not Found";
+        headers = "Cache-Control: no-store\r\n";
+        edge.pass(Duration.ofSeconds(15));
+        visitAsMembers(3);
+        assertThat(edge.edge().personalizedPages())
+                .singleElement()
+                .matches(each -> !each.isShared());
     }
 
     @Test

@@ -72,10 +72,11 @@ public final class Comparisons {
 
     /**
      * The client errors that result from a malformed request, a precondition or a rate limit, and
-     * so say nothing about the page.
+     * so say nothing about the page. Status 400 is not among them, because some applications use it
+     * to ask for credentials.
      */
     private static final Set<Integer> REJECTIONS =
-            Set.of(400, 406, 408, 412, 413, 414, 416, 421, 425, 429, 431);
+            Set.of(406, 408, 412, 413, 414, 416, 421, 425, 429, 431);
 
     private final SteadyClock clock;
     private final Worker worker;
@@ -155,6 +156,14 @@ public final class Comparisons {
             return cached != null && cached.checksum() == own.checksum();
         }
 
+        /**
+         * Returns whether the visitor got an error that the cache would not store, such as a ban.
+         * Such an error does not show what the page would look like for this visitor.
+         */
+        boolean isUncachedError() {
+            return own.status() >= 400 && !isStorable;
+        }
+
         /** Returns whether the cached response clearly differs from a baseline. */
         boolean isCopyWrong(Baseline baseline) {
             return cached != null && !baseline.clearDeviationsOf(cached).isEmpty();
@@ -184,6 +193,10 @@ public final class Comparisons {
      * @param cached the cached response, or null if the visitor bypassed the cache
      */
     public void compare(Subject subject, RecordedResponse own, @Nullable RecordedResponse cached) {
+        if (own.head().status() == 400) {
+            // The visitor's request was malformed.
+            return;
+        }
         String variant = subject.variant();
         Page known = busy.getOrDefault(variant, idle.get(variant));
         if (cached != null
@@ -276,6 +289,8 @@ public final class Comparisons {
                 if (anonymous != null) {
                     idle.put(variant, this, OVERHEAD_BYTES + anonymous.bytes());
                 }
+            } else if (current.cached() == null && current.isUncachedError()) {
+                finish();
             } else if (current.isIdentical() && mayTrustCopy(current) && !wasOutdated(current)) {
                 conclude(current, AuditLog.Result.SAME, false);
             } else {
@@ -313,7 +328,7 @@ public final class Comparisons {
             if (isOrdinary && (!isCopyWrong || known.isSettled())) {
                 unconfirmed.values().forEach(Runnable::run);
                 unconfirmed.clear();
-                current.subject().agreed();
+                agree(current);
                 concludeShareable(current, isCopyWrong);
             } else if (known.isSettled() && isDifferenceCached(known, current)) {
                 concludeShareable(current, hasCopyOtherDifferences(known, current));
@@ -365,9 +380,12 @@ public final class Comparisons {
         private void investigate(Baseline known, Case current) {
             Subject subject = current.subject();
             boolean isRefused = isRefused(known, current);
-            if (current.cached() == null && !current.isStorable() && !isStorable) {
+            if (current.isUncachedError() && !current.isCopyWrong(known)) {
+                // Nothing can leak, because anyone can get the cached response from the origin.
+                finish();
+            } else if (current.cached() == null && !current.isStorable() && !isStorable) {
                 // The origin now keeps the page out of the cache, so its differences are harmless.
-                subject.agreed();
+                agree(current);
                 concludeShareable(current, false);
             } else if (subject.isExcluded() && !isRefused) {
                 concludePersonalized(known, current);
@@ -437,7 +455,7 @@ public final class Comparisons {
                     visitor.deviationsOf(known.latest()).minus(visitor.deviationsOf(current.own()));
             if (cached == null || isRefused(known, current)) {
                 if (subject.hasCredentials()) {
-                    subject.agreed();
+                    agree(current);
                 }
                 concludeShareable(current, isCopyWrong);
             } else if (!special.sharedWith(visitor.deviationsOf(cached)).isEmpty()) {
@@ -527,6 +545,12 @@ public final class Comparisons {
                     && !isRefused(anonymous, current)
                     && unconfirmed.size() < MAX_UNCONFIRMED) {
                 unconfirmed.put(current.subject().network(), current.subject().differedLater());
+            }
+        }
+
+        private static void agree(Case current) {
+            if (!current.isUncachedError()) {
+                current.subject().agreed();
             }
         }
 

@@ -6,6 +6,7 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
@@ -181,10 +182,10 @@ final class Evidence {
     }
 
     /**
-     * Returns whether this visitor's hit should be checked to find more witnesses. If so, the
-     * visitor is not chosen again.
+     * Decides whether this visitor's hit should be checked to find more witnesses. If so, returns
+     * the network of the latest witness, and does not choose the visitor again.
      */
-    synchronized boolean takeFollowUp(Witness visitor) {
+    synchronized Optional<Network> takeFollowUp(Witness visitor) {
         boolean isWanted =
                 followedUp.stream().filter(each -> each.isMember() == visitor.isMember()).count()
                                 < FOLLOW_UPS
@@ -194,10 +195,11 @@ final class Evidence {
                                         .filter(each -> each.network().equals(visitor.network()))
                                         .count()
                                 < MAX_PER_NETWORK;
-        if (isWanted) {
-            followedUp.add(visitor);
+        if (!isWanted || testimonies.isEmpty()) {
+            return Optional.empty();
         }
-        return isWanted;
+        followedUp.add(visitor);
+        return Optional.of(testimonies.getLast().witness.network());
     }
 
     private boolean concernsOnlyMembers() {

@@ -112,12 +112,12 @@ public final class PersonalizedPages {
     }
 
     /**
-     * Returns whether a hit should be checked in addition to the routine samples, because its page
-     * may be personalized.
+     * Decides whether a hit should be checked in addition to the routine samples, because its page
+     * may be personalized. If so, returns the network in which the difference was seen.
      */
-    public boolean takeFollowUp(String key, Witness visitor) {
+    public Optional<Network> takeFollowUp(String key, Witness visitor) {
         Evidence evidence = find(key);
-        return evidence != null && evidence.takeFollowUp(visitor);
+        return evidence == null ? Optional.empty() : evidence.takeFollowUp(visitor);
     }
 
     /**

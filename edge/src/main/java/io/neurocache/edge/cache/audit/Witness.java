@@ -13,7 +13,8 @@ import java.util.Set;
  * @param id a hash of the address and of the headers that tell visitors apart
  * @param kind a hash that is equal for visitors whom the origin probably treats alike. It covers
  *     the names of the credentials or, if there are none, the language and the names of the
- *     harmless cookies.
+ *     harmless cookies. It also covers the preferred media type, because one URL may serve both a
+ *     generic page and personalized data.
  * @param isMember whether the request has credentials other than harmless cookies
  */
 public record Witness(Network network, long id, int kind, boolean isMember) {
@@ -30,11 +31,18 @@ public record Witness(Network network, long id, int kind, boolean isMember) {
                 id += Hashes.mix(line.value().hashCode());
             }
         }
-        boolean isMember = Credentials.find(request) != null;
+        boolean isMember = Credentials.areForwarded(sent);
         int names =
                 Set.copyOf(Credentials.names(isMember ? request : sent, Credentials.Scope.POSSIBLE))
                         .hashCode();
         int kind = isMember ? names : names + sent.all("Accept-Language").hashCode();
-        return new Witness(Network.of(visitor), id, kind, isMember);
+        return new Witness(
+                Network.of(visitor), id, kind + preferredType(sent).hashCode(), isMember);
+    }
+
+    /** Returns the first entry of {@code Accept}. The later entries differ between browsers. */
+    private static String preferredType(Fields request) {
+        String accept = request.first("Accept");
+        return accept == null ? "" : accept.split(",", 2)[0];
     }
 }

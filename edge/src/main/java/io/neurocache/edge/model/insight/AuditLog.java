@@ -135,7 +135,7 @@ public final class AuditLog {
      * truncated.
      */
     public static String urlOf(String key) {
-        String url = UrlText.of(CacheKey.unconditional(key));
+        String url = UrlText.withoutTokens(CacheKey.unconditional(key));
         return url.length() > MAX_URL_CHARS ? url.substring(0, MAX_URL_CHARS) + "..." : url;
     }
 
