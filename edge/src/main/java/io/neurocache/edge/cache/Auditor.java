@@ -111,12 +111,12 @@ final class Auditor {
     /** Limits the responses that are waiting for the worker, with one permit per byte. */
     private final Semaphore queueSpace = new Semaphore(MAX_QUEUED_BYTES);
 
-    /** The page of each site whose cached response was most recently found to be outdated. */
+    /** For each site, the page that was most recently found to be outdated. */
     private final Map<String, Suspect> suspects = new ConcurrentHashMap<>();
 
     /**
-     * A page whose cached response seemed outdated, but may have been made for a signed-in visitor.
-     * Only checking a few such visitors can tell.
+     * A page whose cached response seemed outdated, but may actually have been personalized for a
+     * signed-in visitor. To find out, the auditor checks the next few hits that have credentials.
      *
      * @param checked the networks of the visitors who have been checked since then
      */
@@ -209,7 +209,10 @@ final class Auditor {
         return Network.of(exchange.visitor());
     }
 
-    /** Returns whether to check a hit because an earlier check has cast doubt on its page. */
+    /**
+     * Returns whether to check a hit because an earlier check suggested that its page may be
+     * personalized.
+     */
     private boolean isFollowUp(
             Exchange exchange, CacheRequest request, Route route, ObjectRef object) {
         boolean hasWitness = pages.contains(request.key());
@@ -360,7 +363,8 @@ final class Auditor {
     private Runnable differedIfExcluded(String site, String key, Witness witness) {
         return () -> {
             if (pages.excludes(key, witness)) {
-                // There is no notice to send, because an excluded visitor cannot complete a quorum.
+                // The other edges need not be notified. This visitor already bypasses the cache, so
+                // the result cannot be the one that stops the page from being shared.
                 var _ = pages.differed(site, key, witness);
             }
         };
@@ -572,7 +576,7 @@ final class Auditor {
             }
             if (result == AuditLog.Result.OUTDATED) {
                 // A follow-up check must not start further ones, or a page that changes often would
-                // be checked without end.
+                // be checked indefinitely.
                 suspects.compute(
                         route.site(),
                         (_, old) ->

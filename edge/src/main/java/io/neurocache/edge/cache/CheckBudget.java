@@ -14,10 +14,10 @@ import org.jspecify.annotations.Nullable;
  * Limits the extra requests that the {@link Auditor} sends to one site's origins to check cached
  * responses.
  *
- * <p>A routine check must be earned by hits, so a site with little traffic gets no extra requests.
- * All requests also count toward one rate, which is lower while the origin's prefetch budget is
- * exhausted. Investigating a difference may run ahead of that rate, which postpones the next
- * routine check. Pages that take more requests to check are therefore checked less often.
+ * <p>One routine check is allowed per thousand hits, so a site with little traffic gets no extra
+ * requests. All requests also share a rate limit, which is lower while the origin's prefetch budget
+ * is exhausted. Investigating a difference may exceed that rate in a burst, which postpones the
+ * next routine check. Pages that take more requests to check are therefore checked less often.
  *
  * <p>An observed site has a fixed allowance instead, because its operator is waiting for results.
  * This class is thread-safe.
@@ -27,13 +27,15 @@ final class CheckBudget {
     private static final Duration REQUEST_INTERVAL = Duration.ofSeconds(10);
 
     /**
-     * The interval between requests while the origin's budget is exhausted. Only misses earn that
-     * budget, so a fully cached site would otherwise never be checked.
+     * The interval between requests while the origin's budget is exhausted. Checks slow down
+     * instead of stopping, because only misses replenish that budget, and a fully cached site would
+     * otherwise never be checked.
      */
     private static final Duration EXHAUSTED_INTERVAL = Duration.ofMinutes(1);
 
-    // How far requests may be ahead of their rate for a routine check to start, for a follow-up
-    // check to start, and for a check in progress to continue.
+    // The burst limits, expressed as the time that the requests would take at the normal rate. They
+    // apply to starting a routine check, starting a follow-up check, and continuing a check,
+    // respectively.
     private static final Duration ROUTINE_BACKLOG = Duration.ofMinutes(5);
     private static final Duration FOLLOW_UP_BACKLOG = Duration.ofMinutes(60);
     private static final Duration MAX_BACKLOG = Duration.ofMinutes(75);
@@ -105,8 +107,8 @@ final class CheckBudget {
     }
 
     /**
-     * Returns whether a hit may get a routine check. The network that had the previous check must
-     * leave enough hits for another one, so that it cannot take every check by timing its requests.
+     * Returns whether a hit may get a routine check. The network that was checked last has to wait
+     * for twice as many hits, so that it cannot monopolize the checks by timing its requests.
      */
     boolean isCheckDue(Network network) {
         return hits.get() >= (network.equals(lastChecked) ? 2 : 1) * HITS_PER_CHECK
@@ -146,7 +148,10 @@ final class CheckBudget {
         return origins.hasBudget(route) ? REQUEST_INTERVAL : EXHAUSTED_INTERVAL;
     }
 
-    /** Spends the hits for a routine check if one is due. Its requests are paid for separately. */
+    /**
+     * Returns whether a routine check is due and, if so, deducts it from the hit count. The check's
+     * requests must still be charged with {@link #trySend} or {@link #tryPay}.
+     */
     synchronized boolean tryStartCheck(Network network) {
         if (!isCheckDue(network)) {
             return false;

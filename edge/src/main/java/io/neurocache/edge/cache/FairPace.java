@@ -7,9 +7,9 @@ import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLongArray;
 
 /**
- * A leaky bucket of which one network can use only a quarter. Each event adds a duration to a
- * backlog, which drains as time passes. Networks are hashed into a fixed number of slots, so a few
- * of them share their quarter.
+ * A leaky-bucket rate limiter that allows each network at most a quarter of the total rate. Each
+ * event adds a duration to a backlog, which drains as time passes. Networks are hashed into a fixed
+ * number of slots, and networks in the same slot share one limit.
  *
  * <p>This class is thread-safe and takes no locks. Concurrent callers may each exceed a limit by
  * one event.
@@ -42,7 +42,9 @@ final class FairPace {
                 < limit.toNanos();
     }
 
-    /** Records an event of a kind that may happen once per {@code interval} in the long run. */
+    /**
+     * Records an event. The sustained rate of such events is limited to one per {@code interval}.
+     */
     void add(Duration interval, Network network) {
         long now = elapsedNanos();
         long nanos = interval.toNanos();
@@ -50,7 +52,7 @@ final class FairPace {
         addToShare(interval, network);
     }
 
-    /** Charges an event to a network's quarter without adding it to the total. */
+    /** Charges an event to a network's own limit without adding it to the total. */
     void addToShare(Duration interval, Network network) {
         long now = elapsedNanos();
         long nanos = interval.toNanos();

@@ -354,7 +354,8 @@ final class Observer {
                     filled(Outcome.HIT, own);
                 } else if (own != null && isReusable()) {
                     // A response to a request with credentials is checked as soon as it is stored,
-                    // because its owner may never return.
+                    // because it may be personalized for a visitor who never requests the page
+                    // again.
                     fills.replay(
                             fill,
                             own,

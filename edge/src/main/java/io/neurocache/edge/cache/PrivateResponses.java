@@ -24,7 +24,8 @@ final class PrivateResponses {
     private PrivateResponses() {}
 
     /**
-     * Returns a private copy of a response, and keeps the route's header rules from undoing that.
+     * Returns a copy of the response that is marked as private, and prevents the route's header
+     * rules from making it cacheable again.
      */
     static ResponseHead mark(Exchange exchange, Route route, ResponseHead response) {
         if (route.find(RouteKey.HEADERS) != null) {
@@ -58,7 +59,10 @@ final class PrivateResponses {
                 .build();
     }
 
-    /** Forbids storing in each header that a shared cache may prefer to {@code Cache-Control}. */
+    /**
+     * Puts a directive that forbids caching in each header that a shared cache may prefer to {@code
+     * Cache-Control}.
+     */
     private static Fields withoutCdnLifetimes(Fields fields) {
         return fields.map((name, value) ->
                 switch (Tokens.lower(name)) {

@@ -19,7 +19,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * One node's results of checking cached responses, as sent to the other nodes from {@code
+ * The results of one node's checks of cached responses, which the other nodes fetch from {@code
  * /admin/checks}. This class also combines the results into the report that operators see.
  *
  * @param unshared the pages that the node no longer serves from its cache
@@ -76,7 +76,8 @@ record Audits(
         AuditLog.Load all = report.observed();
         AuditLog.Load saved = report.saved();
         String state =
-                "The site is being observed, so visitors get every response from the origin.";
+                "Observe mode is on. Requests on the observed routes go to the origin instead of"
+                        + " the cache.";
         if (saved.requests() <= 0 && saved.waitMicros() == 0) {
             return List.of(state, "So far, caching would not have saved any requests.");
         }
@@ -84,15 +85,16 @@ record Audits(
                 state,
                 String.format(
                         Locale.ROOT,
-                        "Caching would have saved %,d of %,d requests (%d %%), %s of %s, and %s of"
-                                + " %s of waiting.",
+                        "Caching would have saved %,d of %,d requests (%d %%) and %s of %s.",
                         saved.requests(),
                         all.requests(),
                         100 * saved.requests() / all.requests(),
                         size(saved.bytes()),
-                        size(all.bytes()),
-                        Diagnosis.duration(saved.waitMicros() / 1_000),
-                        Diagnosis.duration(all.waitMicros() / 1_000)));
+                        size(all.bytes())),
+                "Visitors waited %s in total, of which caching would have saved %s."
+                        .formatted(
+                                Diagnosis.duration(all.waitMicros() / 1_000),
+                                Diagnosis.duration(saved.waitMicros() / 1_000)));
     }
 
     private static String size(long bytes) {

@@ -104,7 +104,7 @@ final class Baseline {
         return new Deviations(found.build());
     }
 
-    /** Returns the positions of the stable words in a passage that its replacement lacks. */
+    /** Returns the positions of the stable words that a change has removed. */
     private int[] missingWords(Words.Change change, Words response) {
         int[] replacement =
                 IntStream.range(change.otherStart(), change.otherEnd())

@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
  * anonymous client's, and either
  *
  * <ul>
- *   <li>the cached response lacks that difference, or
+ *   <li>it also differs from the cached response in the same place, or
  *   <li>the difference disappears when the visitor's credentials are left out.
  * </ul>
  *
@@ -35,8 +35,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>It follows that a page is never personalized for a visitor who gets the same page as an
  * anonymous client, whatever other clients have requested or caused to be cached. {@link Evidence}
- * relies on this. The two further conditions avoid a false alarm if the anonymous client is the
- * exception, for example because the origin takes it for a bot.
+ * relies on this. The two conditions in the list prevent a false alarm if it is the anonymous
+ * client that gets a special page, for example because the origin treats it as a bot.
  *
  * <p>The anonymous responses are reused, so most comparisons need no request at all.
  */
@@ -44,22 +44,27 @@ public final class Comparisons {
     private static final Logger LOG = LoggerFactory.getLogger(Comparisons.class);
 
     /**
-     * How long an observed page that is known to be personalized is judged without a new sample.
+     * How long the latest anonymous sample is reused, in observe mode, for a page that is already
+     * known to be personalized.
      */
     private static final long TRUSTED_NANOS = Duration.ofSeconds(10).toNanos();
 
     /**
-     * How long a baseline is used. An edit between two samples looks volatile, and must not hide
-     * later differences forever.
+     * The maximum age of a baseline. If a page is edited between two samples, the edited words look
+     * volatile and are ignored until the baseline is rebuilt.
      */
     private static final long BASELINE_NANOS = Duration.ofMinutes(10).toNanos();
 
     /**
-     * The samples of each request that rule out random content, if both requests can be repeated.
+     * The number of responses to collect for both the anonymous request and the visitor's request,
+     * in order to rule out random content.
      */
     private static final int SAMPLES = 4;
 
-    /** The samples that rule out random content in a response that cannot be requested again. */
+    /**
+     * The number of responses to collect if the visitor sent credentials. More are needed in this
+     * case, because the visitor's own request cannot be repeated.
+     */
     private static final int SAMPLES_FOR_CREDENTIALS = 8;
 
     private static final int MAX_UNCONFIRMED = 4;
@@ -260,9 +265,11 @@ public final class Comparisons {
         private @Nullable OutdatedCopy outdated;
 
         /**
-         * The differences that could not be told from an edit, because no sample could be taken.
-         * They count once another visitor gets the unedited page. Otherwise, an exhausted budget
-         * would favor sharing, since agreeing with the baseline takes no request.
+         * Deferred reports of differences that might be due to an edit, because no new sample could
+         * be fetched to rule that out. The reports are made once another visitor's response shows
+         * that the page has not been edited. Discarding them would bias the results toward sharing
+         * while the budget is exhausted, because a match needs no extra request and would still be
+         * counted.
          */
         private final Map<Network, Runnable> unconfirmed = new HashMap<>();
 
@@ -299,7 +306,8 @@ public final class Comparisons {
         }
 
         /**
-         * Returns whether matching the cached response shows that nothing is wrong for a visitor.
+         * Returns whether the check can pass merely because the visitor's response matches the
+         * cached response.
          */
         private static boolean mayTrustCopy(Case current) {
             return !current.subject().mayOwnCopy() && !current.subject().isExcluded();
@@ -342,8 +350,8 @@ public final class Comparisons {
         }
 
         /**
-         * Returns whether the cached response also has everything that sets the visitor's response
-         * apart.
+         * Returns whether all differences between the visitor's response and the anonymous baseline
+         * also appear in the cached response.
          */
         private boolean isDifferenceCached(Baseline known, Case current) {
             Words cached = current.cached();
@@ -369,7 +377,10 @@ public final class Comparisons {
                     <= (isExpected ? TRUSTED_NANOS : 0);
         }
 
-        /** Returns whether the origin refuses the anonymous client, which it may take for a bot. */
+        /**
+         * Returns whether the origin served the visitor but rejected the anonymous request, perhaps
+         * because it blocks bots.
+         */
         private static boolean isRefused(Baseline known, Case current) {
             return known.latest().status() >= 400 && current.own().status() < 400;
         }
@@ -415,9 +426,9 @@ public final class Comparisons {
         }
 
         /**
-         * Judges a difference by repeating the visitor's request. The anonymous responses are not
-         * enough, because they cannot reveal a nonce in a passage that they lack, such as a
-         * translation.
+         * Classifies a difference by repeating the visitor's request. The anonymous responses are
+         * not enough, because the visitor may get text that they do not contain, such as a
+         * translation, and that text may have its own volatile words.
          */
         private void compareWithRepeated(Baseline known, Baseline visitor, Case current) {
             Subject subject = current.subject();
@@ -450,7 +461,8 @@ public final class Comparisons {
             Subject subject = current.subject();
             Words cached = current.cached();
             boolean isCopyWrong = current.isCopyWrong(visitor);
-            // The visitor's first response rules out an edit that only the repetitions have seen.
+            // Ignore differences that appear only in the repeated responses and not in the
+            // visitor's original response, because they come from a later edit.
             Baseline.Deviations special =
                     visitor.deviationsOf(known.latest()).minus(visitor.deviationsOf(current.own()));
             if (cached == null || isRefused(known, current)) {
@@ -462,8 +474,8 @@ public final class Comparisons {
                 concludePersonalized(known, current);
             } else if (wasOutdated(current) && !isCopyWrong && !special.isEmpty()) {
                 // The origin still sends the version that seemed outdated, so the page has several
-                // versions. This is only reported, because the cached one is right for this
-                // visitor.
+                // versions. Report the page but keep serving it, because the cached version is
+                // correct for this visitor.
                 outdated = null;
                 conclude(current, AuditLog.Result.PERSONALIZED, false);
             } else {
@@ -557,15 +569,15 @@ public final class Comparisons {
         private void concludePersonalized(Baseline known, Case current) {
             Subject subject = current.subject();
             boolean isCopyWrong = current.isCopyWrong(known);
-            // If all samples are newer than a response that cannot be requested again, the page may
-            // have been edited in between. One such result cannot overturn an earlier one on its
-            // own.
+            // A request with credentials cannot be repeated. If all anonymous samples were fetched
+            // after it, the difference may be due to an edit in between. If credentials made no
+            // difference in the previous comparison, assume an edit this time.
             boolean mayBeEdit =
                     subject.hasCredentials()
                             && wereCredentialsIgnored
                             && isCopyWrong
                             && known.createdNanos() - subject.requestedNanos() >= 0;
-            // The comparisons that are still waiting may have been overtaken by the same edit.
+            // The comparisons that are still waiting may be affected by the same edit.
             wereCredentialsIgnored = mayBeEdit && cases.size() > 1;
             if (mayBeEdit) {
                 conclude(current, AuditLog.Result.OUTDATED, true);

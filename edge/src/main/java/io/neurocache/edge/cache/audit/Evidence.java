@@ -13,17 +13,17 @@ import java.util.stream.Collectors;
 /**
  * The evidence that one page differs between visitors, which determines who must bypass the cache.
  *
- * <p>Anyone can provoke a difference, for example with a header that the page displays. The
- * consequences therefore depend on the number of independent <i>witnesses</i>, which are visitors
- * who received a personalized response:
+ * <p>An attacker can deliberately make a page differ, for example by sending a header that the page
+ * displays. The consequences therefore depend on the number of independent <i>witnesses</i>, which
+ * are visitors who received a personalized response:
  *
  * <ul>
  *   <li>A witness always bypasses the cache.
  *   <li>If three witnesses in one {@link Network} are of the same {@linkplain Witness#kind kind},
  *       all visitors of that kind in that network bypass the cache.
  *   <li>If there are witnesses in three networks, the page is no longer shared at all. Sharing
- *       resumes when fewer than two networks remain. A single network can therefore neither stop
- *       sharing, nor keep it stopped, nor resume it by withdrawing its witnesses.
+ *       resumes when fewer than two networks remain. The gap between these thresholds keeps a
+ *       single network from switching sharing off and on.
  * </ul>
  *
  * <p>A check <i>agrees</i> if the visitor got the same page as an anonymous client. A witness is
@@ -44,12 +44,14 @@ final class Evidence {
     private static final int AGREEMENTS_TO_DISMISS = 20;
 
     /**
-     * The most agreements that count from one network, so that a dismissal takes three networks.
+     * The maximum number of agreeing checks that are counted per network. It ensures that checks
+     * from at least three networks are needed to dismiss a witness.
      */
     private static final int MAX_AGREEMENTS_PER_NETWORK = 7;
 
     /**
-     * The age at which any kind of visitor can dismiss a witness, whose own kind may never return.
+     * The time after which checks of any kind of visitor count toward dismissing a witness. Without
+     * this limit, the witness would remain forever if no similar visitor came back.
      */
     private static final long OLD_NANOS = Duration.ofDays(1).toNanos();
 

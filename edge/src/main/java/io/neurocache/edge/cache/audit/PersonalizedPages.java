@@ -202,8 +202,8 @@ public final class PersonalizedPages {
 
     /**
      * Chooses the page to drop from a full table. Pages that are still shared go first, starting
-     * with those of the networks that have the most entries. A client that floods the table
-     * therefore displaces its own entries.
+     * with the pages whose witnesses' networks account for the most entries. A client that floods
+     * the table therefore displaces its own entries.
      */
     private String leastImportantUrl() {
         long now = clock.nanoTime();

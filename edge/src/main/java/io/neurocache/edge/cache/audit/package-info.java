@@ -1,5 +1,5 @@
 /**
- * Compares cached responses with the responses that the origin has for individual visitors, and
+ * Compares cached responses with the responses that the origin sends to individual visitors, and
  * keeps track of the pages that turn out to differ between visitors. Start with {@link
  * io.neurocache.edge.cache.audit.Comparisons}.
  *

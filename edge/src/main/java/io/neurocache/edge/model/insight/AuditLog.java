@@ -31,7 +31,7 @@ public final class AuditLog {
     public AuditLog() {}
 
     /**
-     * How a cached response compares with the response that the origin has for the same visitor.
+     * How a cached response compares with the response that the origin sends to the same visitor.
      */
     public enum Result {
         SAME,

@@ -12,6 +12,6 @@ public record PersonalizedPage(String site, String url, boolean isShared, boolea
     /** Tells an operator what to do about such a page. */
     public static final String ADVICE =
             "Have the origin mark personalized pages as private, or set \"cache: off\" for them. If"
-                    + " a page has only a few versions, list what selects them in key-cookies or"
-                    + " key-headers.";
+                + " a page has only a few versions, list the cookies or headers that select them in"
+                + " key-cookies or key-headers.";
 }
