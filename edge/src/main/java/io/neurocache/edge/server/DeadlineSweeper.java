@@ -1,5 +1,6 @@
 package io.neurocache.edge.server;
 
+import java.util.concurrent.Executor;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
@@ -11,7 +12,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>A sweep costs a few nanoseconds per connection and nothing per request, whereas individual
  * timers would have to be set and canceled for every request. Deadlines normally fire at most one
- * period late.
+ * period late. The sweeps stop while no checks are registered, so that an idle event loop can
+ * sleep.
  *
  * <p>A sweep is skipped if the event loop has just been stalled, for example by a JVM pause. Data
  * that clients sent during the stall is still unread, so those clients would be disconnected for a
@@ -29,17 +31,20 @@ final class DeadlineSweeper implements Runnable {
 
     private final long periodNanos;
     private final LongSupplier nanoTime;
+    private final Executor timer;
+    private boolean isScheduled;
     private long lastRunNanos;
     private boolean hasSkipped;
 
     /**
-     * Creates a sweeper. The caller must schedule it to run on the event loop every {@code
-     * periodNanos}.
+     * Creates a sweeper without any checks.
+     *
+     * @param timer runs a task on the event loop after a delay of {@code periodNanos}
      */
-    DeadlineSweeper(long periodNanos, LongSupplier nanoTime) {
+    DeadlineSweeper(long periodNanos, LongSupplier nanoTime, Executor timer) {
         this.periodNanos = periodNanos;
         this.nanoTime = nanoTime;
-        this.lastRunNanos = nanoTime.getAsLong();
+        this.timer = timer;
     }
 
     void add(DeadlineCheck check) {
@@ -48,6 +53,11 @@ final class DeadlineSweeper implements Runnable {
         check.next = head.next;
         head.next.previous = check;
         head.next = check;
+        if (!isScheduled) {
+            isScheduled = true;
+            lastRunNanos = nanoTime.getAsLong();
+            timer.execute(this);
+        }
     }
 
     void remove(DeadlineCheck check) {
@@ -62,6 +72,11 @@ final class DeadlineSweeper implements Runnable {
 
     @Override
     public void run() {
+        isScheduled = head.next != head;
+        if (!isScheduled) {
+            return;
+        }
+        timer.execute(this);
         long nowNanos = nanoTime.getAsLong();
         boolean wasHeldUp = nowNanos - lastRunNanos > 2 * periodNanos;
         lastRunNanos = nowNanos;
@@ -78,8 +93,7 @@ final class DeadlineSweeper implements Runnable {
             try {
                 check.check(nowNanos);
             } catch (RuntimeException e) {
-                // If the exception escaped, the event loop would silently cancel this periodic
-                // task, which would disable all timeouts.
+                // Remove the faulty check, so that it cannot keep the other checks from running.
                 LOG.error("failed to check a connection's timeouts", e);
                 remove(check);
             }

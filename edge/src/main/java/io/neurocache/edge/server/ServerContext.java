@@ -9,12 +9,10 @@ import io.neurocache.edge.server.limits.MemoryBudget;
 import io.neurocache.edge.server.limits.ServerCounters;
 import io.neurocache.edge.server.limits.ServerLimits;
 import io.neurocache.edge.server.limits.ServerTimeouts;
-import java.util.ArrayList;
 import java.util.IdentityHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.Future;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -41,8 +39,9 @@ final class ServerContext {
     private final IdentityHashMap<EventExecutor, DeadlineSweeper> sweepers =
             new IdentityHashMap<>();
     private final Map<EventExecutor, Turns> turns;
-    private final List<Future<?>> ticks = new ArrayList<>();
+
     private volatile @Nullable String altSvc;
+    private volatile boolean isStopped;
 
     /** Whether clients are being asked to stop reusing their connections. */
     volatile boolean drainAnnounced;
@@ -68,11 +67,13 @@ final class ServerContext {
         this.handler = handler;
         long period = timeouts.sweepPeriod().toNanos();
         for (EventExecutor loop : loops.keySet()) {
-            DeadlineSweeper deadlineSweeper = new DeadlineSweeper(period, System::nanoTime);
-            sweepers.put(loop, deadlineSweeper);
-            ticks.add(
-                    loop.scheduleWithFixedDelay(
-                            deadlineSweeper, period, period, TimeUnit.NANOSECONDS));
+            Executor timer =
+                    sweep -> {
+                        if (!isStopped) {
+                            var _ = loop.schedule(sweep, period, TimeUnit.NANOSECONDS);
+                        }
+                    };
+            sweepers.put(loop, new DeadlineSweeper(period, System::nanoTime, timer));
         }
     }
 
@@ -114,7 +115,8 @@ final class ServerContext {
         draining = true;
     }
 
+    /** Stops scheduling checks of the connections' deadlines. */
     void stopTicks() {
-        ticks.forEach(tick -> tick.cancel(false));
+        isStopped = true;
     }
 }

@@ -10,8 +10,31 @@ import org.junit.jupiter.api.Test;
 
 class DeadlineSweeperTest {
     @Test
+    void sweepsOnlyWhileThereAreChecks() {
+        var clock = new AtomicLong();
+        List<Runnable> scheduled = new ArrayList<>();
+        var sweeper = new DeadlineSweeper(10, clock::get, scheduled::add);
+        List<Long> sweeps = new ArrayList<>();
+        DeadlineCheck check = DeadlineCheck.of(sweeps::add);
+
+        for (long start : List.of(100L, 900L)) {
+            clock.set(start);
+            sweeper.add(check);
+            sweeper.remove(check);
+            sweeper.add(check);
+            clock.addAndGet(10);
+            scheduled.removeFirst().run();
+            sweeper.remove(check);
+            scheduled.removeFirst().run();
+            assertEquals(List.of(), scheduled);
+        }
+
+        assertEquals(List.of(110L, 910L), sweeps);
+    }
+
+    @Test
     void aCheckThatThrowsIsRemovedAndTheOthersContinue() {
-        DeadlineSweeper sweeper = new DeadlineSweeper(1, () -> 0);
+        DeadlineSweeper sweeper = new DeadlineSweeper(1, () -> 0, _ -> {});
         List<String> checked = new ArrayList<>();
         sweeper.add(DeadlineCheck.of(_ -> checked.add("good")));
         sweeper.add(
@@ -29,7 +52,7 @@ class DeadlineSweeperTest {
     @Test
     void skipsAtMostOneSweepAfterALoopStall() {
         var clock = new AtomicLong();
-        var sweeper = new DeadlineSweeper(10, clock::get);
+        var sweeper = new DeadlineSweeper(10, clock::get, _ -> {});
         List<Long> sweeps = new ArrayList<>();
         sweeper.add(DeadlineCheck.of(sweeps::add));
 
