@@ -195,7 +195,12 @@ public final class ClusterServer implements ClusterAccess, AutoCloseable {
     public CompletableFuture<Void> returnLease() {
         CompletableFuture<Void> done = new CompletableFuture<>();
         Runnable finish = () -> done.complete(null);
-        execute(running -> running.caches.returnLease(finish), finish);
+        execute(
+                running -> {
+                    running.caches.returnLease(finish);
+                    running.driver.wake();
+                },
+                finish);
         return done;
     }
 
@@ -301,7 +306,7 @@ public final class ClusterServer implements ClusterAccess, AutoCloseable {
     /**
      * Returns the members whose connection to this server was rejected by either side. Each member
      * is mapped to the reason, such as a lost disk or data from another cluster. The result is at
-     * most one second old. The server must have been started.
+     * most a few seconds old. The server must have been started.
      */
     public Map<Integer, String> rejections() {
         return handler().status.rejections();

@@ -23,7 +23,8 @@ import org.slf4j.LoggerFactory;
  * Obtains and renews the {@link Lease} that allows this node to serve from its cache (see
  * docs/internals/decisions/0009). After each start, the node first registers as a {@link
  * LeaseHolder}. It then renews the lease every second, and also immediately after applying a purge,
- * because a renewal request acknowledges the purge.
+ * because a renewal request acknowledges the purge. An idle node without peers renews less often,
+ * because its event loop runs less often.
  *
  * <p>The node must never serve for longer than the leader assumes, even after a restart. It
  * therefore shortens and saves its lease <em>before</em> it reports the change to the leader.
@@ -32,7 +33,7 @@ final class LeaseRenewer {
     private static final Logger log = LoggerFactory.getLogger(LeaseRenewer.class);
 
     private static final long MAX_INTERVAL_NANOS = 1_000_000_000;
-    private static final int MIN_RENEWALS_PER_LEASE = 4;
+    static final int MIN_RENEWALS_PER_LEASE = 4;
     private static final long REGISTER_TIMEOUT_NANOS = 3_000_000_000L;
 
     /**

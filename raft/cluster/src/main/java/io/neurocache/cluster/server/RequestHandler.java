@@ -43,6 +43,12 @@ final class RequestHandler implements RaftListener {
      */
     static final int SNAPSHOT_PIECE_BYTES = 1 << 20;
 
+    /**
+     * The longest interval between ticks. It is half the time after which the watchdog considers
+     * the event loop stuck.
+     */
+    private static final long MAX_TICK_NANOS = Vitals.LOOP_TIMEOUT_SECONDS * 1_000_000_000L / 2;
+
     private static final Reply INTERNAL_ERROR =
             new Reply.Failed(ErrorCode.INTERNAL, "internal error while serving the request");
 
@@ -60,6 +66,7 @@ final class RequestHandler implements RaftListener {
     private final RecoveryRequests recovery;
     private final RequestReader reader = new RequestReader();
     final long timeoutNanos;
+    private final long idleTickNanos;
     private final int maxRequests;
     private int inFlight;
 
@@ -82,6 +89,10 @@ final class RequestHandler implements RaftListener {
         this.state = state;
         this.listener = listener;
         this.timeoutNanos = config.requestTimeout().toNanos();
+        this.idleTickNanos =
+                Math.min(
+                        MAX_TICK_NANOS,
+                        config.lease().toNanos() / LeaseRenewer.MIN_RENEWALS_PER_LEASE);
         this.maxRequests = config.maxRequests();
         this.version = new ClusterVersion(config.server().versions(), driver, state);
         this.leaderRequests = new LeaderRequests(new LeaderTransport(), driver.nanoTime());
@@ -454,6 +465,11 @@ final class RequestHandler implements RaftListener {
         membership.tick(nowNanos);
         version.tick(nowNanos, this::propose);
         status.refresh();
+    }
+
+    @Override
+    public long idleTickNanos() {
+        return idleTickNanos;
     }
 
     @Override

@@ -74,7 +74,10 @@ final class Status {
         return outsiders;
     }
 
-    /** Rebuilds the cached status if the Raft state has changed, and at least once per second. */
+    /**
+     * Rebuilds the cached status if the Raft state has changed or the uptime has reached the next
+     * second.
+     */
     void refresh() {
         NodeStatus known = latest;
         boolean isSame =

@@ -31,7 +31,7 @@ public final class Vitals {
      */
     static final ByteString KEEP_ALIVE = ByteString.utf8("{\"alive\":true}");
 
-    private static final int LOOP_TIMEOUT_SECONDS = 5;
+    static final int LOOP_TIMEOUT_SECONDS = 5;
     private static final int DISK_TIMEOUT_SECONDS = 8;
 
     final Heartbeat lease = new Heartbeat("raft-lease", Heartbeat.Role.DISK, DISK_TIMEOUT_SECONDS);

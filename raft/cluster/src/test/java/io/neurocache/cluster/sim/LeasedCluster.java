@@ -10,6 +10,7 @@ import io.neurocache.cluster.protocol.NodeStatus;
 import io.neurocache.cluster.protocol.Reply;
 import io.neurocache.cluster.protocol.Request;
 import io.neurocache.cluster.server.SimulatedServer;
+import io.neurocache.cluster.server.Vitals;
 import io.neurocache.raft.Message;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -82,12 +83,18 @@ final class LeasedCluster implements AutoCloseable {
         return leader() % 3 + 1;
     }
 
+    Vitals vitals(int id) {
+        return server(id).access().vitals();
+    }
+
     double seconds() {
         return simulation.world().nowNanos() / 1e9;
     }
 
     void run(double seconds) {
         double end = seconds() + seconds;
+        // Schedule an event at the end, so that the clock cannot jump far beyond it.
+        simulation.world().after((long) (seconds * World.SECOND) + World.MICRO, () -> {});
         while (seconds() < end) {
             simulation.world().step();
         }
@@ -113,6 +120,10 @@ final class LeasedCluster implements AutoCloseable {
 
     void crash(int id) {
         simulation.host(id).kill();
+    }
+
+    void hangDisk(int id) {
+        simulation.host(id).hangDisk();
     }
 
     void restart(int id) {

@@ -24,6 +24,8 @@ import io.neurocache.raft.wire.WireException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -77,6 +79,7 @@ public final class Driver implements PeerLink.Listener {
     /** The most recently assigned proposal or read ID. */
     private long lastId;
 
+    private @Nullable Future<?> nextTick;
     private long checkpointNanos;
     private boolean wasRolledBack;
     private boolean isApplyingStalled;
@@ -171,6 +174,7 @@ public final class Driver implements PeerLink.Listener {
      * request and returns null.
      */
     public @Nullable MemberChanges changes(Confirmation request) {
+        wake();
         if (node.role() instanceof Leader) {
             return changes;
         }
@@ -358,6 +362,26 @@ public final class Driver implements PeerLink.Listener {
         }
     }
 
+    /** Runs a tick and schedules the next one, until the server stops. */
+    void tickRepeatedly() {
+        nextTick = null;
+        runGuarded(this::tick);
+        if (!isStopped) {
+            long delay = ticks.nextNanos(node, listener.idleTickNanos());
+            nextTick = loop.schedule(this::tickRepeatedly, delay, TimeUnit.NANOSECONDS);
+        }
+    }
+
+    /**
+     * Makes an idle server tick immediately and return to its normal tick interval. Writes,
+     * membership changes and messages from other servers do this automatically.
+     */
+    public void wake() {
+        if (ticks.recordActivity() && nextTick != null && nextTick.cancel(false)) {
+            loop.execute(this::tickRepeatedly);
+        }
+    }
+
     /** Passes elapsed ticks to the core, and checks deadlines, disks and snapshots. */
     void tick() {
         long now = nanoClock.getAsLong();
@@ -390,10 +414,6 @@ public final class Driver implements PeerLink.Listener {
         if (upTo > node.compactedIndex()) {
             step(new Event.CompactionNeeded(upTo));
         }
-    }
-
-    long tickNanos() {
-        return ticks.nextNanos(node);
     }
 
     private void checkpointIfDue(long now) {
@@ -436,6 +456,7 @@ public final class Driver implements PeerLink.Listener {
 
     /** Passes an event to the core and schedules a flush of the resulting messages. */
     private void completed(Event event) {
+        wake();
         step(event);
         scheduleFlush();
     }
@@ -497,7 +518,10 @@ public final class Driver implements PeerLink.Listener {
                 listener.sent(message);
                 send(message.to(), new PeerFrame.Rpc(message));
             }
-            case Effect.Persist persist -> storage.persist(persist);
+            case Effect.Persist persist -> {
+                wake();
+                storage.persist(persist);
+            }
             case Effect.Apply(List<Entry> entries) -> {
                 applier.apply(entries, nanoClock.getAsLong());
                 listener.applied();

@@ -14,6 +14,12 @@ public interface RaftListener {
     void ticked(long nowNanos);
 
     /**
+     * Returns the interval between ticks, in nanoseconds, for a server that is the only member of
+     * its cluster and has had nothing to do for some time.
+     */
+    long idleTickNanos();
+
+    /**
      * Called at the end of an event loop iteration, before the batched proposals are submitted. If
      * the iteration includes reads, this method is called again after the reads are submitted.
      */

@@ -139,7 +139,7 @@ public final class RaftServer implements AutoCloseable {
         port = bind();
         int boundPort = address().getPort();
         var _ = await(loop().submit(() -> driver().setPort(boundPort)));
-        loop().execute(this::tick);
+        loop().execute(driver()::tickRepeatedly);
         log.info(
                 "n{} raft is listening on {}",
                 config.id(),
@@ -201,13 +201,6 @@ public final class RaftServer implements AutoCloseable {
                 reason ->
                         driver().connections
                                 .rejectedPeer(String.valueOf(channel.remoteAddress()), reason));
-    }
-
-    private void tick() {
-        driver().runGuarded(driver()::tick);
-        if (!driver().isStopped()) {
-            var _ = loop().schedule(this::tick, driver().tickNanos(), TimeUnit.NANOSECONDS);
-        }
     }
 
     /**

@@ -24,6 +24,12 @@ final class TickClock {
      */
     private static final long ALONE_TICK_NANOS = 300_000_000L;
 
+    /**
+     * How long a single-member cluster must go without writes or messages before it counts as idle.
+     * By then, its requests have completed or timed out.
+     */
+    private static final long IDLE_AFTER_NANOS = 15_000_000_000L;
+
     private static final int TIMEOUT_ROUND_TRIPS = 10;
 
     /**
@@ -36,6 +42,9 @@ final class TickClock {
     private final long leastTimeoutNanos;
     private final boolean isMeasured;
     private long lastTickNanos;
+    private long activeNanos;
+    private boolean wasActive = true;
+    private boolean isIdle;
     private volatile long timeoutNanos;
 
     TickClock(RaftServerConfig config, long nowNanos) {
@@ -46,9 +55,31 @@ final class TickClock {
         this.timeoutNanos = isMeasured ? leastTimeoutNanos : config.electionTimeout().toNanos();
     }
 
-    long nextNanos(RaftNode node) {
+    /**
+     * Returns the delay until the next tick.
+     *
+     * @param idleNanos the delay that the application wants while the server is idle
+     */
+    long nextNanos(RaftNode node, long idleNanos) {
         boolean isAlone = node.role() instanceof Leader && node.configuration().all().size() == 1;
-        return Math.max(tickNanos, isAlone ? ALONE_TICK_NANOS : 0);
+        if (wasActive || node.lastApplied() < node.lastIndex()) {
+            wasActive = false;
+            activeNanos = lastTickNanos;
+        }
+        isIdle = isAlone && lastTickNanos - activeNanos >= IDLE_AFTER_NANOS;
+        long activeDelay = Math.max(tickNanos, isAlone ? ALONE_TICK_NANOS : 0);
+        return isIdle ? Math.max(activeDelay, idleNanos) : activeDelay;
+    }
+
+    /**
+     * Records that the server has work to do. Returns true if the server was idle, in which case
+     * the caller must bring the next tick forward.
+     */
+    boolean recordActivity() {
+        boolean wasIdle = isIdle;
+        isIdle = false;
+        wasActive = true;
+        return wasIdle;
     }
 
     /**

@@ -7,6 +7,11 @@ import java.util.Collection;
 /** A listener that collects only the messages of servers that stop by themselves. */
 record Failures(Collection<String> messages) implements RaftListener {
     @Override
+    public long idleTickNanos() {
+        return 0;
+    }
+
+    @Override
     public void failed(String message) {
         messages.add(message);
     }
