@@ -37,6 +37,7 @@ import io.neurocache.neurod.monitoring.events.NodeEvents;
 import io.neurocache.neurod.monitoring.health.ClusterHealth;
 import io.neurocache.neurod.monitoring.health.Fallback;
 import io.neurocache.neurod.monitoring.health.HealthMonitor;
+import io.neurocache.neurod.monitoring.health.Interval;
 import io.neurocache.neurod.monitoring.health.Watchdog;
 import io.neurocache.neurod.monitoring.metrics.NodeMetrics;
 import io.neurocache.neurod.prediction.PopularObjects;
@@ -98,6 +99,11 @@ final class Node implements AutoCloseable {
     private final RingObserver requests;
     private final OptionalAccessLog accessLog;
     private final Closers parts = new Closers();
+
+    // Only the watchdog's file thread uses these fields.
+    private final Interval diskChecks = new Interval();
+    private final Interval historySaves = new Interval();
+    private final Interval siteSaves = new Interval();
 
     /**
      * Whether the cache started empty and has not yet been warmed from peers. Only the main thread
@@ -234,7 +240,12 @@ final class Node implements AutoCloseable {
 
     private void startWatchdog(Closers open) {
         watchFallbacks(metrics.health());
-        Watchdog watchdog = new Watchdog(metrics.health()::check, this::maintainFiles);
+        Watchdog watchdog =
+                new Watchdog(
+                        metrics.health()::check,
+                        this::maintainFiles,
+                        () -> events.activity().isIdle() && !health.hasSlowThreads());
+        events.activity().onWake(watchdog::wake);
         open.add("watchdog", watchdog::close);
         health.watch(edge::heartbeats);
         health.watch(() -> accessLog.current().map(AccessLog::heartbeat).stream().toList());
@@ -278,19 +289,19 @@ final class Node implements AutoCloseable {
     }
 
     /**
-     * Performs periodic work that may block on disk I/O. The watchdog calls this method about once
-     * a second.
+     * Performs periodic work that may block on disk I/O. The watchdog calls this method after each
+     * health check.
      */
-    private void maintainFiles(long earlierRuns) {
+    private void maintainFiles() {
         events.archive().store().save();
-        if (earlierRuns % DISK_CHECK_SECONDS == 0) {
+        if (diskChecks.isDue(DISK_CHECK_SECONDS)) {
             metrics.health().checkDataDirectory();
         }
-        if (earlierRuns % HISTORY_SAVE_SECONDS == 0) {
+        if (historySaves.isDue(HISTORY_SAVE_SECONDS)) {
             metrics.history().save();
         }
         var sites = metrics.sites();
-        if (earlierRuns % sites.saveSeconds() == 0) {
+        if (siteSaves.isDue(sites.saveSeconds())) {
             sites.save();
         }
     }

@@ -10,6 +10,7 @@ import io.neurocache.edge.EdgeObservers;
 import io.neurocache.edge.cache.upstream.PeerSet;
 import io.neurocache.edge.client.OriginOptions;
 import io.neurocache.edge.model.environment.EdgeEnvironment;
+import io.neurocache.edge.model.exchange.Outcome;
 import io.neurocache.edge.model.exchange.RequestRecord;
 import io.neurocache.neurod.admin.OperatorHandler;
 import io.neurocache.neurod.cluster.ClusterConfig;
@@ -126,6 +127,11 @@ final class Startup {
         }
 
         private void responseEnded(RequestRecord response) {
+            // Health probes and metric scrapes change nothing, so they do not keep a node awake.
+            if (response.outcome() != Outcome.OPERATOR
+                    || !response.request().method().equals("GET")) {
+                events.activity().record();
+            }
             traffic.responseEnded(response);
             accessLog.responseEnded(response);
         }

@@ -109,6 +109,29 @@ class FrozenDiskSlowIT {
     }
 
     @Test
+    void anIdleNodeReportsAFrozenDisk() throws Exception {
+        Path disk = mount("data", "1g");
+        try (NeurodProcess node = NeurodProcess.start(disk, "--slab-size", "16m")) {
+            // Reading the metrics does not count as activity.
+            node.await(
+                    () -> assertDoesNotThrow(() -> node.metric("uptime_s")) > 25,
+                    "the node is idle");
+            assertTrue(run("fsfreeze", "-f", disk.toString()));
+            try {
+                node.await(
+                        () -> node.log().contains("is not completing writes"),
+                        "the log names the disk");
+            } finally {
+                assertTrue(run("fsfreeze", "-u", disk.toString()));
+            }
+            node.awaitText("/health", "\"raft\":\"ok\"");
+            node.stop();
+        } finally {
+            StartFailuresIT.unmount(disk);
+        }
+    }
+
+    @Test
     void aStopDoesNotWaitForAFrozenDiskForever() throws Exception {
         Path disk = mount("data", "1g");
         try (NeurodProcess node = NeurodProcess.start(disk, "--slab-size", "16m")) {

@@ -63,7 +63,7 @@ final class CacheEvents {
     private final Summary misses = new Summary(EventBody.Misses::new, Outcome.MISSES);
     private final Consumer<EventBody> publisher;
 
-    private int seconds = IDLE_SECONDS;
+    private long seconds = IDLE_SECONDS;
     private @Nullable ObjectNode lastStats;
 
     private String lastPolicy = "";
@@ -140,9 +140,12 @@ final class CacheEvents {
 
     /**
      * Publishes any changes to the metrics, the slab map and the eviction policy. This method is
-     * called once a second.
+     * called at most once a second.
+     *
+     * @param elapsedSeconds the time since the previous call
      */
-    void publishState() {
+    void publishState(long elapsedSeconds) {
+        seconds += elapsedSeconds;
         stats();
         map();
         policy();
@@ -155,7 +158,7 @@ final class CacheEvents {
     private void stats() {
         ObjectNode all = metrics.get();
         ObjectNode relevant = all.objectNode().<ObjectNode>setAll(all).without(ALWAYS_CHANGING);
-        seconds++;
+
         if (seconds >= (relevant.equals(lastStats) ? IDLE_SECONDS : BUSY_SECONDS)) {
             seconds = 0;
             lastStats = relevant;

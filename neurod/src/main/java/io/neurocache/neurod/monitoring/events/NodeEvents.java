@@ -42,6 +42,7 @@ public final class NodeEvents implements AutoCloseable {
     private static final long STATE_NANOS = 1_000_000_000L;
 
     private final int self;
+    private final Activity activity = new Activity(System::nanoTime);
     private final ClusterProjection projection;
     private final EventBus eventBus;
     private final RaftEvents raft;
@@ -125,6 +126,7 @@ public final class NodeEvents implements AutoCloseable {
             @Override
             public void membersChanged(List<Reply.Member> members) {
                 projection.members = List.copyOf(members);
+                activity.record();
                 raft.members(members, leader == self);
             }
 
@@ -145,6 +147,10 @@ public final class NodeEvents implements AutoCloseable {
         };
     }
 
+    public Activity activity() {
+        return activity;
+    }
+
     public EventBus bus() {
         return eventBus;
     }
@@ -157,6 +163,7 @@ public final class NodeEvents implements AutoCloseable {
     public void configure(Origins origins) {
         projection.routes = origins.routes();
         notifier.setWebhook(origins.webhook());
+        activity.record();
     }
 
     public ClusterProjection projection() {
@@ -177,6 +184,7 @@ public final class NodeEvents implements AutoCloseable {
      */
     public void purged(long index, Purge purge, int found) {
         if (isStarted) {
+            activity.record();
             objects.purged(index, purge, found);
             writer.applied(purge, index, leader == self);
         }
@@ -204,6 +212,7 @@ public final class NodeEvents implements AutoCloseable {
                     edge.addHits(key, count);
                     hitCounts.accept(key, count);
                 };
+        activity.onWake(eventBus::wake);
         eventBus.start(nowNanos -> tick(nowNanos, cache, both));
     }
 
@@ -219,14 +228,25 @@ public final class NodeEvents implements AutoCloseable {
             cache.publishRequests();
         }
         if (nowNanos - stateNanos >= STATE_NANOS) {
+            cache.publishState((nowNanos - stateNanos) / STATE_NANOS);
             stateNanos = nowNanos;
-            cache.publishState();
             archive.tick().forEach(eventBus::publish);
             notifier.tick(clock.millis(), isInCharge());
         }
+        return nanosToNextTick(nowNanos);
+    }
+
+    private long nanosToNextTick(long nowNanos) {
+        boolean isAlone = projection.members.size() == 1;
+        if (!isAlone || eventBus.readers() > 0 || notifier.isSending()) {
+            activity.record();
+        }
+        if (!isAlone || hasRecentHits) {
+            return SUMMARY_NANOS;
+        }
         // A node without peers to poll or hits to count only has to publish its state.
-        boolean isQuiet = projection.members.size() == 1 && !hasRecentHits;
-        return isQuiet ? stateNanos + STATE_NANOS - nowNanos : SUMMARY_NANOS;
+        int seconds = activity.isIdle() ? Activity.IDLE_PERIOD_SECONDS : 1;
+        return stateNanos + seconds * STATE_NANOS - nowNanos;
     }
 
     /**

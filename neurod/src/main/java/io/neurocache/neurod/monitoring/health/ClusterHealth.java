@@ -40,6 +40,7 @@ public final class ClusterHealth {
     private final PeerWatch peers;
     private final ClusterCheck members;
     private final long startNanos;
+    private volatile boolean hasSlowThreads;
     private final List<Supplier<List<Heartbeat>>> threads = new CopyOnWriteArrayList<>();
 
     // Guarded by this.
@@ -98,7 +99,8 @@ public final class ClusterHealth {
     }
 
     /**
-     * Adds a finding for each current problem. Call this method once a second.
+     * Adds a finding for each current problem. Call this method once a second, or less often if the
+     * node is idle and has no peers.
      *
      * @param ended receives the IDs of the problems that are known to be resolved
      */
@@ -149,9 +151,21 @@ public final class ClusterHealth {
         ClockCheck.run(findings, status.node(), clocks);
     }
 
+    /**
+     * Returns whether the last check found a thread that had made no progress since the check
+     * before.
+     */
+    public boolean hasSlowThreads() {
+        return hasSlowThreads;
+    }
+
     private void checkHeartbeats(List<Finding> findings, String node) {
+        hasSlowThreads = false;
         for (Heartbeat heartbeat : heartbeats()) {
             heartbeat.check();
+            if (heartbeat.ageSeconds() > 0) {
+                hasSlowThreads = true;
+            }
             if (heartbeat.isStalled()) {
                 findings.add(
                         switch (heartbeat.role()) {

@@ -60,11 +60,8 @@ public final class HealthMonitor {
      */
     private static final Duration EXPIRES_SOON = Duration.ofDays(7);
 
-    /**
-     * The interval, in calls to {@link #check}, at which the cache disks, event loops and
-     * certificates are checked.
-     */
-    private static final int PERIOD = 10;
+    /** The interval at which the cache disks, event loops and certificates are checked. */
+    private static final int PERIOD_SECONDS = 10;
 
     /**
      * The kinds of problems that this class logs. Logging the other kinds is left to the code that
@@ -103,14 +100,14 @@ public final class HealthMonitor {
     private final LongSupplier droppedLogLines;
 
     /**
-     * The latest findings of the checks that run only once per {@link #PERIOD}. They are reused
-     * until those checks run again.
+     * The latest findings of the checks that run only once per {@link #PERIOD_SECONDS}. They are
+     * reused until those checks run again.
      */
     private final List<Finding> slow = new ArrayList<>();
 
     private volatile List<Finding> dataDirectoryFindings = List.of();
     private long droppedLines;
-    private int calls;
+    private final Interval slowChecks = new Interval();
 
     private volatile Reload reload = new Reload("", System.currentTimeMillis());
     private volatile boolean needsRestart;
@@ -170,7 +167,7 @@ public final class HealthMonitor {
      * Registers a fallback, which is reported as a problem for as long as it is active.
      *
      * @param cause supplies the reason why the fallback is active, or an empty string if it is not.
-     *     The supplier is called once a second and must not block.
+     *     The supplier is called during each check and must not block.
      */
     public void watch(Fallback fallback, Supplier<String> cause) {
         fallbacks.put(fallback, cause);
@@ -188,7 +185,7 @@ public final class HealthMonitor {
 
     /**
      * Runs all checks that do not need disk I/O and updates the list of problems. Call this method
-     * once a second from a single thread.
+     * from a single thread, once a second unless the node is idle.
      */
     public void check() {
         List<Finding> findings = new ArrayList<>();
@@ -203,6 +200,9 @@ public final class HealthMonitor {
         checks.run("uploads", findings, () -> uploads(findings));
         resources(findings);
         checks.run("configuration", findings, () -> configuration(findings, ended));
+        if (!findings.isEmpty()) {
+            events.activity().record();
+        }
         tracker.update(findings, ended, cluster.uptimeMillis(), System.currentTimeMillis());
         events.archive().problems(problems().stream().map(each -> each.alert("changed")).toList());
     }
@@ -260,7 +260,7 @@ public final class HealthMonitor {
     }
 
     private void resources(List<Finding> findings) {
-        if (calls++ % PERIOD == 0) {
+        if (slowChecks.isDue(PERIOD_SECONDS)) {
             slow.clear();
             checks.run("event-loops", slow, edge::pingLoops);
             checks.run("disks", slow, edge::checkDisks);
@@ -458,6 +458,7 @@ public final class HealthMonitor {
      * succeeds.
      */
     public void reloadFailed(String error) {
+        events.activity().record();
         reload = new Reload(error, reload.succeededMillis());
     }
 }

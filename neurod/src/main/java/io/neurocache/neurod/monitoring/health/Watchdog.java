@@ -1,20 +1,23 @@
 package io.neurocache.neurod.monitoring.health;
 
 import io.neurocache.base.Heartbeat;
+import io.neurocache.neurod.monitoring.events.Activity;
 import java.util.List;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.LongConsumer;
+import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
  * Runs a node's health checks once a second on a dedicated thread that never performs disk I/O.
+ * While the node is {@linkplain Activity idle} and all of its threads are making progress, the
+ * checks run less often.
  *
  * <p>Periodic file operations run on a second thread. If the disk hangs, only that thread blocks,
  * and the health checks detect the stall from its heartbeat.
@@ -26,31 +29,53 @@ public final class Watchdog implements AutoCloseable {
 
     private final Heartbeat filesHeartbeat =
             new Heartbeat("files", Heartbeat.Role.DISK, FILES_TIMEOUT_SECONDS);
-    private final ScheduledExecutorService checks =
-            Executors.newSingleThreadScheduledExecutor(
+    private final ExecutorService checks =
+            Executors.newSingleThreadExecutor(
                     Thread.ofPlatform().daemon().name("watchdog").factory());
     private final ExecutorService files =
             Executors.newSingleThreadExecutor(Thread.ofPlatform().daemon().name("files").factory());
     private final AtomicBoolean hasFailed = new AtomicBoolean();
-    private final AtomicLong fileRuns = new AtomicLong();
+
+    /** Holds an element if the current wait should end early. */
+    private final BlockingQueue<Boolean> wakeup = new ArrayBlockingQueue<>(1);
 
     /**
      * Starts both threads.
      *
      * @param check runs the health checks, and must not block
      * @param fileWork performs the file operations after each check, unless its previous run is
-     *     still in progress. Its argument is the number of previous runs.
+     *     still in progress
+     * @param isIdle returns whether the next check may be postponed. Call {@link #wake} when that
+     *     changes.
      */
-    public Watchdog(Runnable check, LongConsumer fileWork) {
-        Runnable tick =
-                () -> {
-                    guard(check);
-                    filesHeartbeat.submit(
-                            files, () -> guard(() -> fileWork.accept(fileRuns.getAndIncrement())));
-                };
-        // Use a fixed delay instead of a fixed rate. Otherwise, the checks missed while the process
-        // was paused would run back to back and make every thread appear stalled.
-        var _ = checks.scheduleWithFixedDelay(tick, 0, 1, TimeUnit.SECONDS);
+    public Watchdog(Runnable check, Runnable fileWork, BooleanSupplier isIdle) {
+        checks.execute(() -> run(check, fileWork, isIdle));
+    }
+
+    private void run(Runnable check, Runnable fileWork, BooleanSupplier isIdle) {
+        try {
+            while (!checks.isShutdown()) {
+                guard(check);
+                wakeup.clear();
+                boolean mayRest = isIdle.getAsBoolean();
+                filesHeartbeat.submit(files, () -> guard(fileWork));
+                // Leave at least a second between checks, even after a wakeup or a pause of the
+                // process.
+                // Heartbeats age with every check, so rapid checks would make threads appear
+                // stalled.
+                if (!mayRest
+                        || wakeup.poll(Activity.IDLE_PERIOD_SECONDS, TimeUnit.SECONDS) != null) {
+                    TimeUnit.SECONDS.sleep(1);
+                }
+            }
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    /** Resumes checking once a second. This method does not block. */
+    public void wake() {
+        var _ = wakeup.offer(true);
     }
 
     /** Returns the heartbeat of the thread that performs file operations. */
@@ -58,7 +83,7 @@ public final class Watchdog implements AutoCloseable {
         return filesHeartbeat;
     }
 
-    // Catch all errors, because the executor would otherwise cancel every later check.
+    // Catch all errors, because an error would otherwise end the thread and all later checks.
     @SuppressWarnings("CatchingUnchecked")
     private void guard(Runnable task) {
         try {
@@ -73,6 +98,7 @@ public final class Watchdog implements AutoCloseable {
     /** Stops both threads, waiting a few seconds for running tasks to finish. */
     @Override
     public void close() {
+        checks.shutdownNow();
         for (ExecutorService thread : List.of(checks, files)) {
             thread.shutdown();
             try {

@@ -7,6 +7,7 @@ import io.neurocache.base.Histogram;
 import io.neurocache.edge.client.OriginStats;
 import io.neurocache.neurod.common.http.Query;
 import io.neurocache.neurod.common.http.RequestException;
+import io.neurocache.neurod.monitoring.events.Activity;
 import io.neurocache.neurod.monitoring.metrics.HistoryRows.Resolution;
 import io.neurocache.raft.wire.JsonRecords;
 import java.io.DataInputStream;
@@ -214,6 +215,9 @@ public final class MetricsHistory {
                 subtract(numbers, before, grown, firstColumn(node, i));
             }
         }
+        if (node == self) {
+            addIdleRows(rows, last.second, second, grown.length);
+        }
         int parts = node == self ? 1 : Math.clamp(second - last.second, 1, MAX_REPORT_SECONDS);
         for (int part = 1; part <= parts; part++) {
             long[] counts = new long[grown.length];
@@ -221,6 +225,18 @@ public final class MetricsHistory {
                 counts[i] = grown[i] * part / parts - grown[i] * (part - 1) / parts;
             }
             rows.add(second - parts + part, counts);
+        }
+    }
+
+    /**
+     * Adds empty rows for the seconds between two samples of an idle node. A longer gap is left
+     * open, because the process was probably paused.
+     */
+    private static void addIdleRows(HistoryRows rows, long previous, long current, int width) {
+        if (current - previous <= Activity.IDLE_PERIOD_SECONDS + 1) {
+            for (long second = previous + 1; second < current; second++) {
+                rows.add(second, new long[width]);
+            }
         }
     }
 

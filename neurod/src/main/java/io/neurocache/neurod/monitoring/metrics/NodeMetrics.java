@@ -25,6 +25,7 @@ import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -37,7 +38,7 @@ public final class NodeMetrics implements AutoCloseable {
      * The interval at which an idle node collects its metrics. Collecting them every second would
      * account for most of an idle node's CPU use.
      */
-    private static final int IDLE_SECONDS = 5;
+    private static final long IDLE_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     private final Parts parts;
     private final HealthMonitor health;
@@ -49,7 +50,7 @@ public final class NodeMetrics implements AutoCloseable {
 
     // These fields are accessed only by the event bus thread.
     private @Nullable Reading last;
-    private int lastAgeSeconds;
+    private long readNanos;
 
     /**
      * A cached sample, which may be reused for a few seconds as long as {@code activity} does not
@@ -131,8 +132,8 @@ public final class NodeMetrics implements AutoCloseable {
 
     /**
      * Adds a sample to the history and returns the contents of {@code /metrics.json}. Call this
-     * method once a second on the event bus thread. The result may be a few seconds old if the node
-     * is idle and no client is reading the event stream.
+     * method on the event bus thread, once a second unless the node is idle. The result may be a
+     * few seconds old if the node is idle and no client is reading the event stream.
      */
     public ObjectNode sample() {
         long now = System.nanoTime();
@@ -146,9 +147,9 @@ public final class NodeMetrics implements AutoCloseable {
         if (last == null
                 || !last.activity.equals(activity)
                 || parts.events.bus().readers() > 0
-                || ++lastAgeSeconds >= IDLE_SECONDS) {
+                || now - readNanos >= IDLE_NANOS) {
             last = read(activity, now);
-            lastAgeSeconds = 0;
+            readNanos = now;
         }
         Sample sample = last.sample;
         ObjectNode stats = last.stats;

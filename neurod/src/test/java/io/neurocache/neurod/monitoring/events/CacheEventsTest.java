@@ -75,7 +75,7 @@ class CacheEventsTest {
     @Test
     void publishesTheWholeStateAtFirst() {
 
-        events.publishState();
+        events.publishState(1);
         List<EventRecorder.Event> all = recorder.drain();
         assertEquals(
                 List.of("stats", "slab", "policy"),
@@ -83,30 +83,30 @@ class CacheEventsTest {
         assertEquals("\"stats\":" + metrics, all.getFirst().members());
         assertEquals(0L, all.get(1).get("base"));
         assertEquals("ppo", all.get(2).get("name"));
-        events.publishState();
+        events.publishState(1);
         assertEquals(List.of(), recorder.drainText());
     }
 
     @Test
     void repeatsTheStateForANodeThatHasMissedItsChanges() {
-        events.publishState();
+        events.publishState(1);
         List<String> whole = recorder.drainText().subList(0, 2);
         events.repeatState();
-        events.publishState();
+        events.publishState(1);
         assertEquals(whole, recorder.drainText());
     }
 
     @Test
     void publishesMetricsWhenTheyChangeAndEveryTenSeconds() {
-        events.publishState();
+        events.publishState(1);
         recorder.drain();
         for (int second = 1; second <= 10; second++) {
             metrics = metrics.replaceAll("\"up\":[0-9]+", "\"up\":" + second);
-            events.publishState();
+            events.publishState(1);
             assertEquals(second == 10 ? 1 : 0, recorder.drain().size(), "second " + second);
         }
         metrics = metrics.replace("\"a\":1", "\"a\":2");
-        events.publishState();
+        events.publishState(1);
         assertEquals("\"stats\":" + metrics, recorder.drainOne().members());
     }
 }

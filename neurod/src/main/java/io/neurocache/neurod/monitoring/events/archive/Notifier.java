@@ -105,6 +105,11 @@ public final class Notifier {
         }
     }
 
+    /** Returns whether a notification is being sent or is waiting to be retried. */
+    public boolean isSending() {
+        return attempt != null || failures > 0;
+    }
+
     private @Nullable Notice next(long nowMillis) {
         List<Report> posts = archive.store().of(POSTED);
         for (Archived each : archive.since(nowMillis - MAX_AGE_MILLIS)) {

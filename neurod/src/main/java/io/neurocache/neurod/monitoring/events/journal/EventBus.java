@@ -131,7 +131,7 @@ public final class EventBus implements EventLog {
      * Wakes up the event bus thread. No wakeup is needed if the queue is full, because the thread
      * is then busy.
      */
-    private void wake() {
+    public void wake() {
         var _ = queue.offer(() -> {});
     }
 
@@ -274,9 +274,10 @@ public final class EventBus implements EventLog {
     }
 
     private void runOnce(LongUnaryOperator ticker) throws InterruptedException {
-        heartbeat.beat();
+        heartbeat.rest();
         long wait = readers.isEmpty() ? waitNanos : TICK_NANOS;
         Runnable first = queue.poll(wait, TimeUnit.NANOSECONDS);
+        heartbeat.beat();
         long now = nanoClock.getAsLong();
         waitNanos = Math.max(TICK_NANOS, ticker.applyAsLong(now));
         List<Runnable> tasks = new ArrayList<>(first == null ? List.of() : List.of(first));
