@@ -1,5 +1,5 @@
-# Searches for new bugs by fuzzing, by running the randomized tests with new seeds, and by testing real
-# applications. See docs/internals/testing.md.
+# Searches for new bugs by fuzzing, by running the randomized tests with new seeds, by testing real
+# applications, and by running other projects' test suites. See docs/internals/testing.md.
 name: nightly
 
 on:
@@ -98,6 +98,31 @@ jobs:
         with:
           name: applications
           path: target/applications
+
+  conformance:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 60
+    # The suites use Debian's nginx and varnishtest, and need privileges to create namespaces.
+    container:
+      image: node:22-bookworm
+      options: --privileged
+    steps:
+      - uses: actions/checkout@v4
+      - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
+      - uses: actions/setup-java@v4
+        with:
+          distribution: temurin
+          java-version: "25"
+      - uses: mamba-org/setup-micromamba@v2
+        with:
+          micromamba-binary-path: /usr/local/bin/micromamba
+          init-shell: none
+      - run: .ci/run conformance
+      - if: failure()
+        uses: actions/upload-artifact@v4
+        with:
+          name: conformance
+          path: target/conformance
 
   # This is a separate job so that the build and its dependencies never have access to a token with write
   # permission.

@@ -1,0 +1,87 @@
+"""Starts the node, its origin and the suites' clients. The ports are fixed because each suite has its own network."""
+
+import json
+import os
+import subprocess
+import tempfile
+from contextlib import ExitStack, contextmanager
+from pathlib import Path
+from urllib.request import Request, urlopen
+
+from system import REPOSITORY, background, eventually, expect, expect_listener, run
+
+ORIGIN_PORT = 3000
+HTTP_PORT = 4080
+HTTPS_PORT = 4443
+ADMIN_PORT = 4090
+
+# These adapters run inside the suites' own processes.
+ADAPTERS = Path(__file__).resolve().parent / "adapters"
+
+
+class Node(ExitStack):
+    """A node with a default site that has the given settings. It stops when the context ends."""
+
+    def __init__(self, logs, settings=None):
+        super().__init__()
+        self.home = Path(self.enter_context(tempfile.TemporaryDirectory()))
+        self.certificate, self.key = self.home / "cert.pem", self.home / "key.pem"
+        run("openssl", "req", "-x509", "-newkey", "rsa:2048", "-nodes", "-days", "365", "-subj", "/CN=localhost",
+            "-addext", "subjectAltName=DNS:localhost", "-out", self.certificate, "-keyout", self.key)
+        self.configure(settings or {})
+        self.enter_context(server(
+            REPOSITORY / "bin/neurod", "--origins", self.home / "origins.yaml", "--data-dir", self.home / "data",
+            "--edge-listen", str(ADMIN_PORT), "--access-log", logs / "access.log", "--slab-size", "64m",
+            "--prefetch-budget", "0",
+            # Each event loop has its own origin connections, and Varnish's scripted origins accept only one at a time.
+            "--limit", "io-threads=1",
+            port=HTTP_PORT, log=logs / "node.log", env={"XDG_STATE_HOME": str(self.home)}))
+        eventually(lambda: run("curl", "-fsS", "--noproxy", "*", f"http://127.0.0.1:{ADMIN_PORT}/health/ready"))
+
+    def configure(self, settings):
+        """Writes origins.yaml. The node sends no requests of its own, because the suites count origin requests."""
+        site = {"origin": f"127.0.0.1:{ORIGIN_PORT}", "http": "serve", "preset": "none",
+                "cert": str(self.certificate), "key": str(self.key)}
+        listeners = [{"http": f"127.0.0.1:{HTTP_PORT}"}, {"https": f"127.0.0.1:{HTTPS_PORT}"}]
+        draft = self.home / "origins.new"
+        draft.write_text(json.dumps({"sites": {"*": site | settings}, "listen": listeners}))
+        draft.rename(self.home / "origins.yaml")
+
+    def post(self, path, body):
+        """Calls the node's API with the admin token."""
+        token = next(self.home.rglob("token")).read_text().strip()
+        headers = {"Authorization": f"Bearer {token}", "Content-Type": "application/json"}
+        urlopen(Request(f"http://127.0.0.1:{ADMIN_PORT}{path}", json.dumps(body).encode(), headers), timeout=60).close()
+
+
+@contextmanager
+def server(*command, port, log, **options):
+    """Runs a server until the context ends, and fails if the server exits before then."""
+    with background(*command, log=log, **options) as process:
+        eventually(lambda: process.poll() is not None or expect_listener(port))
+        expect(process.poll() is None, f"{command[0]} did not start:\n{log.read_text()}")
+        yield
+        expect(process.poll() is None, f"{command[0]} exited during the tests; see {log}")
+
+
+def nginx(logs, directives=""):
+    """Runs nginx as an origin that answers every request with the same short page."""
+    (logs / "nginx.conf").write_text(f"""
+        daemon off;
+        master_process off;
+        pid nginx.pid;
+        events {{}}
+        http {{
+            access_log off;
+            server {{ listen 127.0.0.1:{ORIGIN_PORT}; expires 1h; return 200 "Hello, world"; {directives} }}
+        }}""")
+    command = ["/usr/sbin/nginx", "-p", logs, "-c", "nginx.conf", "-e", "stderr"]
+    return server(*command, port=ORIGIN_PORT, log=logs / "nginx.log")
+
+
+def client(*command, log, cwd=None, env=None):
+    """Runs a test program and returns its output. The exit status is ignored because some cases are known to fail."""
+    with open(log, "w") as output:
+        subprocess.call(command, cwd=cwd, env=os.environ | (env or {}), timeout=900,
+                        stdin=subprocess.DEVNULL, stdout=output, stderr=output)
+    return log.read_text(errors="replace")
