@@ -64,7 +64,7 @@ function scenes() {
             [failed - 1_500, 1.2, "Three nodes serve a shop"],
             [down - 1_500, 2.6, "An origin is killed. Its pages still come from the cache"],
             [purged - 500, 2, "The leader is killed, too. The other nodes take over"],
-            [purged + 4_000, 1.6, "A purge still reaches every edge"],
+            [purged + 4_000, 1.6, "Purges still work on the remaining nodes"],
         ],
         recovery: [
             [Math.max(up + 10_000, events.at(-1).t), 2.2, "Both restart, and everything recovers"],
