@@ -333,8 +333,16 @@ final class Auditor {
         int bytes =
                 CHECK_OVERHEAD_BYTES + own.length() + (int) exchange.request().fields().sizeBytes();
         if (!isComparable(exchange, request)
-                || (isExcluded && !budget.tryCompare(network(exchange)))
-                || !queueSpace.tryAcquire(bytes)) {
+                || (isExcluded && !budget.tryCompare(network(exchange)))) {
+            then.run();
+            return;
+        }
+        if (!queueSpace.tryAcquire(bytes)) {
+            if (!isExcluded) {
+                context.counters()
+                        .audit
+                        .checked(route.site(), request.key(), AuditLog.Result.INCONCLUSIVE, 1);
+            }
             then.run();
             return;
         }
@@ -397,6 +405,8 @@ final class Auditor {
         /** Whether the budget has allowed this check to start sending requests. */
         private boolean isAdmitted;
 
+        private int prepaidRequests;
+
         PendingCheck(
                 Exchange exchange,
                 CacheRequest request,
@@ -455,11 +465,12 @@ final class Auditor {
 
         /** Checks whether a visitor who bypasses the cache still gets a personalized response. */
         void compareWithoutCache(RecordedResponse own) {
-            if (variesByCredentials()) {
-                agreed();
-            } else {
+            if (!variesByCredentials()) {
                 isAdmitted = false;
                 comparisons.compare(this, own, null);
+            } else if (own.head().status() < 300) {
+                // The Vary header of an error or a redirect does not show that the page was fixed.
+                agreed();
             }
         }
 
@@ -557,13 +568,30 @@ final class Auditor {
                             LOG.debug("skipped a check because the edge has been closed");
                         }
                     };
-            isAdmitted |= budget.allowsInvestigation(route, witness.network());
-            if (!isAdmitted
-                    || variesByCredentials()
+            if (variesByCredentials()
                     || upstreams.origins().isFailing(request.group())
-                    || !budget.trySend(route, witness.network(), start)) {
+                    || !tryPay()
+                    || !budget.trySend(upstreams.origins().isLimited(request.group()), start)) {
                 worker.execute(() -> callback.accept(Optional.empty()));
             }
+        }
+
+        private boolean tryPay() {
+            if (!isAdmitted && budget.allowsInvestigation(route, network())) {
+                isAdmitted = true;
+                prepaidRequests = route.isObserved() ? budget.prepay(network()) : 0;
+            }
+            if (prepaidRequests > 0) {
+                prepaidRequests--;
+                return true;
+            }
+            return isAdmitted && budget.tryPay(route, network());
+        }
+
+        @Override
+        public void stoppedRequesting() {
+            budget.addToAllowance(network(), prepaidRequests);
+            prepaidRequests = 0;
         }
 
         @Override

@@ -43,20 +43,27 @@ final class CheckBudget {
     private static final Duration COMPARISON_INTERVAL = Duration.ofMillis(500);
     private static final Duration COMPARISON_BACKLOG = Duration.ofSeconds(30);
 
-    private static final int OBSERVED_REQUESTS = 500;
+    private static final int OBSERVED_REQUESTS = 2_500;
     private static final double REQUESTS_PER_OBSERVED_RESPONSE = 0.25;
 
     /**
      * One network's part of the allowance. It is less than half, because a client may have both an
-     * IPv4 and an IPv6 address.
+     * IPv4 and an IPv6 address. It is enough for an operator who tests alone to find about a
+     * hundred personalized pages.
      */
-    private static final int OBSERVED_REQUESTS_PER_NETWORK = 200;
+    private static final int OBSERVED_REQUESTS_PER_NETWORK = 1_000;
 
     /**
      * The allowance that must be left for an investigation to start. Otherwise, each newly earned
      * request would start an investigation that cannot finish.
      */
     private static final int OBSERVED_RESERVE = 20;
+
+    /**
+     * The requests that are paid for in advance when an investigation starts on an observed site.
+     * Otherwise, a burst of investigations could use up the allowance before any of them finishes.
+     */
+    private static final int PREPAID_REQUESTS = 9;
 
     /** The maximum number of requests in flight. Further requests wait for their turn. */
     private static final int MAX_RUNNING = 4;
@@ -70,10 +77,13 @@ final class CheckBudget {
     private volatile @Nullable Network lastChecked;
 
     // Guarded by this.
-    private final Queue<Runnable> waiting = new ArrayDeque<>();
+    private final Queue<Waiting> waiting = new ArrayDeque<>();
     private int running;
     private double observedRequests = OBSERVED_REQUESTS;
     private final double[] spentByNetwork = new double[FairPace.SLOTS];
+
+    /** A request that may start once fewer than {@code maxRunning} requests are in flight. */
+    private record Waiting(Runnable send, int maxRunning) {}
 
     CheckBudget(SteadyClock clock, CacheObserver origins) {
         this.origins = origins;
@@ -87,11 +97,24 @@ final class CheckBudget {
         }
     }
 
-    synchronized void earnObserved(Network network) {
+    void earnObserved(Network network) {
+        addToAllowance(network, REQUESTS_PER_OBSERVED_RESPONSE);
+    }
+
+    /**
+     * Pays in advance for a typical investigation on an observed site, and returns the number of
+     * requests that are paid for. The caller returns the unused ones with {@link #addToAllowance}.
+     */
+    int prepay(Network network) {
+        addToAllowance(network, -PREPAID_REQUESTS);
+        return PREPAID_REQUESTS;
+    }
+
+    /** Adds requests to an observed site's allowance, or deducts them if the count is negative. */
+    synchronized void addToAllowance(Network network, double count) {
         int slot = FairPace.slotOf(network);
-        spentByNetwork[slot] = Math.max(0, spentByNetwork[slot] - REQUESTS_PER_OBSERVED_RESPONSE);
-        observedRequests =
-                Math.min(OBSERVED_REQUESTS, observedRequests + REQUESTS_PER_OBSERVED_RESPONSE);
+        spentByNetwork[slot] = Math.max(0, spentByNetwork[slot] - count);
+        observedRequests = Math.min(OBSERVED_REQUESTS, observedRequests + count);
     }
 
     /**
@@ -150,7 +173,7 @@ final class CheckBudget {
 
     /**
      * Returns whether a routine check is due and, if so, deducts it from the hit count. The check's
-     * requests must still be charged with {@link #trySend} or {@link #tryPay}.
+     * requests must still be charged with {@link #tryPay}.
      */
     synchronized boolean tryStartCheck(Network network) {
         if (!isCheckDue(network)) {
@@ -162,30 +185,29 @@ final class CheckBudget {
     }
 
     /**
-     * Pays for a request and starts it as soon as there is room, or returns false if the budget is
-     * exhausted.
+     * Starts a request that has been paid for as soon as there is room, or returns false if too
+     * many are waiting.
      *
+     * @param isLimited whether the origin has {@code max-requests}, in which case the request waits
+     *     until no other is in flight
      * @param send schedules the request, which must eventually call {@link #ended}
      */
-    synchronized boolean trySend(Route route, Network network, Runnable send) {
-        if (waiting.size() >= MAX_WAITING || !tryPay(route, network)) {
+    synchronized boolean trySend(boolean isLimited, Runnable send) {
+        if (waiting.size() >= MAX_WAITING) {
             return false;
         }
-        waiting.add(send);
+        waiting.add(new Waiting(send, isLimited ? 1 : MAX_RUNNING));
         startNext();
         return true;
     }
 
-    /**
-     * Pays for a request that the caller sends itself, or returns false if the budget is exhausted.
-     */
+    /** Pays for a request, or returns false if the budget is exhausted. */
     synchronized boolean tryPay(Route route, Network network) {
         if (route.isObserved() ? allowanceOf(network) < 1 : !requests.isBelow(MAX_BACKLOG)) {
             return false;
         }
         if (route.isObserved()) {
-            observedRequests--;
-            spentByNetwork[FairPace.slotOf(network)]++;
+            addToAllowance(network, -1);
         } else {
             requests.add(intervalOf(route), network);
         }
@@ -198,9 +220,9 @@ final class CheckBudget {
     }
 
     private void startNext() {
-        if (running < MAX_RUNNING && !waiting.isEmpty()) {
+        while (!waiting.isEmpty() && running < waiting.element().maxRunning()) {
             running++;
-            waiting.remove().run();
+            waiting.remove().send().run();
         }
     }
 }

@@ -49,7 +49,7 @@ final class CheckRequest implements OriginListener {
         // Send it as a prefetch, so that a failure does not mark the origin as unhealthy.
         Caller caller =
                 Caller.of(
-                        Caller.EDGE.client(),
+                        Caller.CHECKS,
                         null,
                         /* isPrefetch= */ true,
                         request.urls(),

@@ -40,6 +40,12 @@ public record Caller(
     /** The caller for requests that the edge makes on its own behalf, such as health checks. */
     public static final Caller EDGE = new Caller("edge", null);
 
+    /**
+     * The client key for the extra requests that check cached responses. Under {@code
+     * max-requests}, these requests yield to all others.
+     */
+    public static final Object CHECKS = "checks";
+
     /** Creates a caller for a request that is not a prefetch and does not belong to a route. */
     public Caller(Object client, @Nullable Object login) {
         this(client, login, false, null, Duration.ZERO, List.of(), 0);

@@ -2,6 +2,8 @@ package io.neurocache.edge.http;
 
 import java.util.List;
 import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -65,6 +67,14 @@ public final class UrlText {
      */
     private static final int MIN_RANDOM_CHANGES = 4;
 
+    /**
+     * Matches an ordinary word in a path segment, together with the separators around it. A group
+     * of hexadecimal digits is not a word, because it may be part of a UUID.
+     */
+    private static final Pattern SLUG_WORD =
+            Pattern.compile(
+                    "(?:\\G|[-_.+]|%20)(?![a-f]++(?![g-z]))[A-Za-z][a-z]{2,}+(?:[-_.+]|%20|$)");
+
     private UrlText() {}
 
     /**
@@ -114,8 +124,8 @@ public final class UrlText {
     }
 
     /**
-     * Works like {@link #of}, but also hides the path segments that look random, at the risk of
-     * hiding an ordinary name.
+     * Works like {@link #of}, but also hides the parts of the path that look random. Ordinary words
+     * are kept, so that a page can still be recognized by its name.
      */
     public static String withoutTokens(String url) {
         String text = of(url);
@@ -124,9 +134,10 @@ public final class UrlText {
         // In an absolute URL, the path starts at the third slash.
         int first = segments[0].endsWith(":") ? 3 : 0;
         for (int i = first; i < segments.length; i++) {
-            if (looksRandom(UrlPath.decoded(segments[i]))) {
-                segments[i] = HIDDEN;
-            }
+            segments[i] =
+                    Stream.of(SLUG_WORD.splitWithDelimiters(segments[i], -1))
+                            .map(part -> looksRandom(UrlPath.decoded(part)) ? HIDDEN : part)
+                            .collect(Collectors.joining());
         }
         return String.join("/", segments) + text.substring(query);
     }

@@ -164,7 +164,7 @@ class AuditTest {
         }
         assertThat(origin.requests()).hasSize(12);
         assertThat(report().saved()).isEqualTo(new AuditLog.Load(9, 9L * bytes, 0));
-        assertThat(report().counts()).isEqualTo(new AuditLog.Counts(9, 0, 0, 0));
+        assertThat(report().counts()).isEqualTo(new AuditLog.Counts(9, 0, 0, 0, 0));
 
         edge.edge().activate(routes(rule -> rule));
         for (int i = 0; i < 12; i++) {
@@ -385,10 +385,11 @@ class AuditTest {
     void oneClientCannotUseUpTheRequestsOfAnObservation() throws IOException {
         page = request -> greeting(request) + " " + nonce();
         observe();
-        for (int i = 0; i < 70; i++) {
+        for (int i = 0; i < 350; i++) {
             edge.get("/" + i, "X-Forwarded-For", "203.0.113.1", "Cookie", "user=attacker");
         }
         long before = report().counts().personalized();
+        assertThat(before).as("the leaks that one burst of visits reveals").isBetween(100L, 125L);
         visitSignedIn(1);
         assertThat(report().counts().personalized()).isEqualTo(before + 1);
     }
@@ -399,9 +400,9 @@ class AuditTest {
         page = request -> greeting(request) + " " + nonce();
         observe();
         long before = 0;
-        for (int i = 0; i < 150; i++) {
-            before = i == 80 ? report().counts().personalized() : before;
-            edge.get("/" + i, "X-Forwarded-For", "203.0.113." + i, "Cookie", "user=" + i);
+        for (int i = 0; i < 420; i++) {
+            before = i == 350 ? report().counts().personalized() : before;
+            edge.get("/" + i, "X-Forwarded-For", "203.0.113." + i % 250, "Cookie", "user=" + i);
             edge.pass(Duration.ofSeconds(2));
         }
         assertThat(report().counts().personalized()).isGreaterThan(before);
@@ -463,6 +464,111 @@ class AuditTest {
         assertThat(edge.edge().personalizedPages())
                 .singleElement()
                 .matches(each -> !each.isShared());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"500 Error, Cookie", "404 Not Found, Cookie", "302 Found, Accept"})
+    void aMaintenancePageDoesNotResumeSharing(String statusLine, String vary) throws IOException {
+        page = AuditTest::greeting;
+        observe();
+        visitAsMembers(3);
+        edge.edge().activate(routes(rule -> rule));
+        page = _ -> "Back soon";
+        status = _ -> statusLine;
+        headers = "Cache-Control: no-store\r\nVary: " + vary + "\r\n";
+        visitAsMembers(3);
+
+        page = AuditTest::greeting;
+        status = _ -> "200 OK";
+        headers = CACHEABLE;
+        visitSignedIn(5);
+        assertThat(visit(6).body()).contains("guest");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 3})
+    @Tag("long")
+    void anOperatorWhoTestsAloneFindsEveryLeak(int pauseSeconds) throws IOException {
+        page = request -> greeting(request) + " " + nonce();
+        observe();
+        for (int i = 0; i < 60; i++) {
+            edge.get("/" + i, "Cookie", "user=operator");
+            edge.get("/" + i);
+            edge.pass(Duration.ofSeconds(pauseSeconds));
+        }
+        assertThat(
+                        report().pages().values().stream()
+                                .filter(each -> each.personalized() > 0)
+                                .count())
+                .isEqualTo(60);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "b2b-vs-b2c-marketing, b2b-vs-b2c-marketing",
+        "I18n_and_L10n_Guide.html, I18n_and_L10n_Guide.html",
+        "galaxy-s24-ultra-5g-256gb-s928b, galaxy-s24-ultra-5g-256gb-s928b",
+        "invoice-3f2a9c1b-face-4d2e-8a1b-9f8a7b6c5d4e.pdf, invoice-REDACTED.pdf",
+        "Xk3_a9Qz-7Lm2-Pw8_R4t, REDACTED"
+    })
+    void aReportedUrlKeepsItsWordsButNotItsTokens(String name, String shown) throws IOException {
+        page = AuditTest::greeting;
+        observe();
+        edge.get("/" + name, "Cookie", "user=one");
+        assertThat(report().pages().keySet())
+                .containsExactly("http://127.0.0.1:" + edge.port() + "/" + shown);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aDifferenceThatCannotBeInvestigatedIsReported(boolean isMembersCopy) throws IOException {
+        page = AuditTest::greeting;
+        status = _ -> origin.requests().size() > 2 ? "429 Too Many Requests" : "200 OK";
+        observe();
+        if (!isMembersCopy) {
+            visit(1);
+        }
+        visitSignedIn(2);
+        assertThat(report().pages().values()).containsExactly(new AuditLog.Counts(0, 0, 0, 0, 1));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void anExtraRequestGivesUpItsSlotToAVisitor(boolean isObserved) throws IOException {
+        page = AuditTest::greeting;
+        startUnshared();
+        edge.pass(Duration.ofMinutes(11));
+        edge.edge()
+                .activate(
+                        routes(rule ->
+                                rule.with(RouteKey.MAX_REQUESTS, 1)
+                                        .with(RouteKey.OBSERVE, isObserved)));
+        renderingTime = Duration.ofSeconds(1);
+        visitSignedIn(2);
+        edge.pass(Duration.ofMillis(100));
+        assertThat(origin.requests().getLast().field("User-Agent")).endsWith("NeuroCache");
+        assertThat(visitSignedIn(3).statusCode()).isEqualTo(200);
+        // Let the check of the last response finish before the edge is closed.
+        edge.pass(Duration.ofSeconds(15));
+    }
+
+    @Test
+    void sharingResumesDespiteMaxRequests() throws IOException {
+        startUnshared(rule -> rule.with(RouteKey.MAX_REQUESTS, 1));
+        visitAsMembers(30);
+        assertThat(edge.edge().personalizedPages()).isEmpty();
+    }
+
+    @Test
+    void extraRequestsTakeTurnsUnderMaxRequests() throws IOException {
+        page = AuditTest::greeting;
+        start(rule -> rule.with(RouteKey.MAX_REQUESTS, 2).with(RouteKey.OBSERVE, true));
+        for (int i = 0; i < 4; i++) {
+            edge.get("/" + i, "Cookie", "user=one");
+        }
+        renderingTime = Duration.ofMillis(100);
+        edge.pass(Duration.ofSeconds(5));
+        assertThat(report().counts().personalized()).isEqualTo(4);
     }
 
     @Test
@@ -656,7 +762,7 @@ class AuditTest {
         }
         assertThat(origin.requests()).hasSize(1);
         visitAsGuestUntilChecked();
-        assertThat(report().counts()).isEqualTo(new AuditLog.Counts(1, 0, 0, 0));
+        assertThat(report().counts()).isEqualTo(new AuditLog.Counts(1, 0, 0, 0, 0));
         assertThat(origin.requests()).hasSize(2);
         assertThat(chargedRequests).isOne();
     }
@@ -802,7 +908,7 @@ class AuditTest {
         visit(0);
         visit(1, name, value);
         visit(2);
-        assertThat(report().counts()).isEqualTo(new AuditLog.Counts(2, 1, 0, 1));
+        assertThat(report().counts()).isEqualTo(new AuditLog.Counts(2, 1, 0, 1, 0));
     }
 
     private void visitAsGuestUntilChecked() throws IOException {

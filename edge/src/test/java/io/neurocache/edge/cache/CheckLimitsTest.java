@@ -14,9 +14,11 @@ import io.neurocache.edge.testing.LoopEnvironment;
 import io.neurocache.edge.testing.Unobserved;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -83,8 +85,7 @@ class CheckLimitsTest {
 
     @Test
     void aClientThatFloodsTheTableDisplacesItsOwnEntries(@TempDir Path folder) {
-        var pages =
-                new PersonalizedPages(clock, environment.worker("audit"), folder.resolve("pages"));
+        PersonalizedPages pages = pagesIn(folder);
         var honest = new Witness(new Network(2, false), 0, 0, true);
         var attacker = new Witness(ATTACKER, 0, 0, true);
         for (int i = 0; i < 1_050; i++) {
@@ -95,5 +96,56 @@ class CheckLimitsTest {
         for (int i = 0; i < 500; i++) {
             assertThat(pages.excludes("https://example.com/" + i, honest)).isTrue();
         }
+    }
+
+    private PersonalizedPages pagesIn(Path folder) {
+        return new PersonalizedPages(clock, environment.worker("audit"), folder.resolve("pages"));
+    }
+
+    private static Witness member(int network) {
+        return new Witness(new Network(network, false), 0, 0, true);
+    }
+
+    /** Lets members in three networks take turns at seeing their own versions of many pages. */
+    private static List<String> personalize(PersonalizedPages pages, String path, int count) {
+        List<String> urls =
+                IntStream.range(0, count).mapToObj(i -> "https://example.com/" + path + i).toList();
+        for (int network = 0; network < 3; network++) {
+            for (String url : urls) {
+                var _ = pages.differed("*", url, member(network));
+            }
+        }
+        return urls;
+    }
+
+    @Test
+    void aFullTableNeitherResumesSharingNorKeepsItFromStopping(@TempDir Path folder) {
+        PersonalizedPages pages = pagesIn(folder);
+        List<String> urls = new ArrayList<>(personalize(pages, "old", 1_024));
+        urls.addAll(personalize(pages, "new", 20));
+        assertThat(urls).filteredOn(url -> !pages.excludes(url, member(9))).isEmpty();
+
+        time.runPendingTasks();
+        PersonalizedPages restarted = pagesIn(folder);
+        assertThat(urls)
+                .allMatch(url -> restarted.contains(url) && restarted.excludes(url, member(9)));
+
+        time.advanceTimeBy(1, TimeUnit.MINUTES);
+        for (String url : urls) {
+            IntStream.range(10, 30).forEach(network -> restarted.agreed(url, member(network)));
+        }
+        assertThat(urls).noneMatch(restarted::contains);
+    }
+
+    @Test
+    void theOldestNoticeIsDroppedWhenTheNoticesExceedTheirMemoryLimit(@TempDir Path folder) {
+        PersonalizedPages pages = pagesIn(folder);
+        List<String> urls = new ArrayList<>();
+        for (int i = 0; i < 16; i++) {
+            urls.addAll(personalize(pages, i + "/" + "x".repeat(1 << 20), 1));
+            time.advanceTimeBy(1, TimeUnit.SECONDS);
+        }
+        assertThat(IntStream.range(0, 16).filter(i -> !pages.contains(urls.get(i))))
+                .containsExactly(0);
     }
 }

@@ -55,6 +55,12 @@ record Audits(
         AuditLog.Counts counts = sum.counts();
         List<String> summary = new ArrayList<>(isObserving ? savings(sum) : List.of());
         summary.add(checks(counts, isObserving));
+        if (counts.inconclusive() > 0) {
+            summary.add(
+                    "The report may be incomplete, because "
+                            + responses(counts.inconclusive())
+                            + " could not be checked.");
+        }
         return new AdminReply.SiteAudit(
                 site,
                 isObserving,
@@ -127,6 +133,7 @@ record Audits(
         unshared.forEach(url -> pages.putIfAbsent(url, AuditLog.Counts.NONE));
         List<AdminReply.AuditedPage> personalized = new ArrayList<>();
         List<AdminReply.AuditedPage> outdated = new ArrayList<>();
+        List<AdminReply.AuditedPage> inconclusive = new ArrayList<>();
         List<AdminReply.AuditedPage> volatiles = new ArrayList<>();
         pages.forEach((url, counts) -> {
             if (counts.personalized() > 0 || unshared.contains(url)) {
@@ -137,6 +144,8 @@ record Audits(
                                 !unshared.contains(url)));
             } else if (counts.outdated() > 0) {
                 outdated.add(page(url, counts.outdated(), true));
+            } else if (counts.inconclusive() > 0) {
+                inconclusive.add(page(url, counts.inconclusive(), true));
             } else {
                 volatiles.add(page(url, counts.volatiles(), true));
             }
@@ -157,6 +166,13 @@ record Audits(
                                 "Purge these pages when they change, or give them a shorter"
                                         + " lifetime.",
                                 outdated),
+                        group(
+                                AuditLog.Result.INCONCLUSIVE,
+                                "Pages with inconclusive checks",
+                                "These pages may be personalized or outdated, but the node could"
+                                    + " not complete the checks. Compare them yourself while signed"
+                                    + " in and signed out.",
+                                inconclusive),
                         group(
                                 AuditLog.Result.VOLATILE,
                                 "Pages that differ every time",

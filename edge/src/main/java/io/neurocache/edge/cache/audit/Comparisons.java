@@ -126,6 +126,9 @@ public final class Comparisons {
         /** Works like {@link #repeat}, but sends an anonymous request for the same variant. */
         void sample(Consumer<Optional<RecordedResponse>> callback);
 
+        /** Reports that the comparison needs no further requests. */
+        void stoppedRequesting();
+
         /** Reports that the page is personalized for this visitor. */
         void differed();
 
@@ -142,7 +145,8 @@ public final class Comparisons {
         void agreed();
 
         /**
-         * Receives the result. This method is not called if the comparison was inconclusive.
+         * Receives the result. This method is not called if the visitor got an error that says
+         * nothing about the page.
          *
          * @param isCopyWrong whether the cached response should be purged. Even if it merely looks
          *     outdated, it may be another visitor's personal version.
@@ -198,8 +202,8 @@ public final class Comparisons {
      * @param cached the cached response, or null if the visitor bypassed the cache
      */
     public void compare(Subject subject, RecordedResponse own, @Nullable RecordedResponse cached) {
-        if (own.head().status() == 400) {
-            // The visitor's request was malformed.
+        if (own.head().status() == 400 || isFailure(own)) {
+            // The visitor's request was malformed, or the origin could not serve it.
             return;
         }
         String variant = subject.variant();
@@ -212,10 +216,14 @@ public final class Comparisons {
             subject.concluded(AuditLog.Result.SAME, false);
             return;
         }
+        enqueue(known == null ? new Page(variant) : known, subject, own, cached);
+    }
+
+    private void enqueue(
+            Page page, Subject subject, RecordedResponse own, @Nullable RecordedResponse cached) {
         Words ownWords = waitingBytes < MAX_BYTES ? wordsOf(own) : null;
         Words cachedWords = cached == null || ownWords == null ? null : wordsOf(cached);
         if (ownWords != null && (cached == null || cachedWords != null)) {
-            Page page = known == null ? new Page(variant) : known;
             page.add(
                     new Case(
                             subject,
@@ -223,13 +231,20 @@ public final class Comparisons {
                             subject.isStorable(own),
                             cachedWords,
                             clock.nanoTime()));
+        } else {
+            boolean isSame = cached != null && own.isSameAs(cached);
+            subject.concluded(isSame ? AuditLog.Result.SAME : AuditLog.Result.INCONCLUSIVE, false);
         }
+    }
+
+    private static boolean isFailure(RecordedResponse response) {
+        int status = response.head().status();
+        return status >= 500 || REJECTIONS.contains(status);
     }
 
     /** Returns the words of a response, or null if it cannot be compared. */
     private static @Nullable Words wordsOf(RecordedResponse response) {
-        int status = response.head().status();
-        if (status >= 500 || REJECTIONS.contains(status)) {
+        if (isFailure(response)) {
             return null;
         }
         try {
@@ -546,11 +561,11 @@ public final class Comparisons {
 
         /** Ends a comparison for which a request has failed or was over budget. */
         private void abandon(Case current) {
-            if (current.isIdentical()) {
+            if (current.isIdentical() && (anonymous == null || anonymous.matches(current.own()))) {
                 conclude(current, AuditLog.Result.SAME, false);
                 return;
             }
-            finish();
+            conclude(current, AuditLog.Result.INCONCLUSIVE, false);
             if (current.cached() == null
                     && anonymous != null
                     && anonymous.isSettled()
@@ -561,7 +576,8 @@ public final class Comparisons {
         }
 
         private static void agree(Case current) {
-            if (!current.isUncachedError()) {
+            // An uncacheable error or redirect may be temporary, for example during maintenance.
+            if (current.own().status() < 300 || current.isStorable()) {
                 current.subject().agreed();
             }
         }
@@ -610,7 +626,9 @@ public final class Comparisons {
 
         private void finish() {
             repeated = null;
-            waitingBytes -= cases.remove().bytes();
+            Case finished = cases.remove();
+            waitingBytes -= finished.bytes();
+            finished.subject().stoppedRequesting();
             worker.execute(this::startNext);
         }
     }

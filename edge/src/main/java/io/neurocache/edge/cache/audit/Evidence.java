@@ -62,6 +62,7 @@ final class Evidence {
     private final List<Testimony> testimonies = new ArrayList<>();
     private final List<Witness> followedUp = new ArrayList<>();
     private boolean isShared = true;
+    private long checkedNanos;
 
     /** A difference that one visitor saw, and the checks that have agreed since then. */
     private static final class Testimony {
@@ -102,6 +103,7 @@ final class Evidence {
 
     /** Records that a visitor received a personalized response. */
     synchronized void differed(Witness witness, long nowNanos) {
+        checkedNanos = nowNanos;
         boolean isKnown = testimonies.removeIf(each -> each.witness.equals(witness));
         List<Testimony> neighbors =
                 testimonies.stream()
@@ -137,6 +139,7 @@ final class Evidence {
 
     /** Records that a visitor received the same page as an anonymous client. */
     synchronized void agreed(Witness witness, long nowNanos) {
+        checkedNanos = nowNanos;
         testimonies.forEach(each -> each.agreedBy(witness, nowNanos));
         testimonies.removeIf(each ->
                 each.witness.equals(witness)
@@ -215,6 +218,11 @@ final class Evidence {
     /** Returns whether a remaining witness has seen a difference within the last hour. */
     synchronized boolean isRecent(long nowNanos) {
         return !testimonies.isEmpty() && nowNanos - testimonies.getLast().nanos < RECENT_NANOS;
+    }
+
+    /** Returns when the result of a check was last recorded. */
+    synchronized long checkedNanos() {
+        return checkedNanos;
     }
 
     String site() {

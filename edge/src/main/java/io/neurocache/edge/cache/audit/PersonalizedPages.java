@@ -41,6 +41,10 @@ import org.slf4j.LoggerFactory;
  * thereby reaches every edge, with the same guarantees as any purge. Each edge saves its notices in
  * a file, and uses its own checks to decide when to resume sharing.
  *
+ * <p>Notices are much smaller than evidence, so many more of them are kept. A page stays unshared
+ * as long as it has a notice. If its evidence was dropped to make room, the next check rebuilds it
+ * from the notice.
+ *
  * <p>This class is thread-safe.
  */
 public final class PersonalizedPages {
@@ -51,6 +55,10 @@ public final class PersonalizedPages {
                     NOTICE_PREFIX
                             + "([0-9a-f]{1,8}(?:-[0-9a-f]{1,8}){0,2})/([^/]+)/(https?://[!-~]+)");
     private static final int MAX_PAGES = 1_024;
+    private static final int MAX_NOTICE_BYTES = 16 << 20;
+
+    /** The estimated heap usage of a notice, not counting its URL. */
+    private static final int NOTICE_OVERHEAD_BYTES = 256;
 
     /**
      * The minimum times before checks of other visitors can override a detected difference. The
@@ -70,10 +78,33 @@ public final class PersonalizedPages {
      */
     private final Map<String, Evidence> pages = new ConcurrentHashMap<>();
 
+    /** The notice for each URL that is not shared. It is locked in the same way as the evidence. */
+    private final Map<String, Notice> notices = new ConcurrentHashMap<>();
+
+    /** The estimated heap usage of all notices. Guarded by this. */
+    private int noticeBytes;
+
     /** How often sharing has resumed for each URL. Guarded by this. */
     private final LruTable<Integer> resumptions = new LruTable<>(256 << 10);
 
     private final AtomicBoolean isSaveQueued = new AtomicBoolean();
+
+    /**
+     * The record that a page is not shared.
+     *
+     * @param kinds the {@linkplain Witness#kind kinds} of visitors who got their own version
+     * @param nanos when this edge last saw or heard of a difference
+     */
+    private record Notice(String site, List<Integer> kinds, long nanos) {
+        String toKey(String url) {
+            return NOTICE_PREFIX
+                    + kinds.stream().map(Integer::toHexString).collect(Collectors.joining("-"))
+                    + "/"
+                    + site
+                    + "/"
+                    + url;
+        }
+    }
 
     /** Restores the notices from a file, if it exists. The worker is used to write that file. */
     public PersonalizedPages(SteadyClock clock, Worker worker, Path file) {
@@ -98,7 +129,11 @@ public final class PersonalizedPages {
      * request.
      */
     public boolean contains(String key) {
-        return !pages.isEmpty() && find(key) != null;
+        return hasNotice(key) || (!pages.isEmpty() && find(key) != null);
+    }
+
+    private boolean hasNotice(String key) {
+        return !notices.isEmpty() && notices.containsKey(CacheKey.unconditional(key));
     }
 
     private @Nullable Evidence find(String key) {
@@ -108,7 +143,7 @@ public final class PersonalizedPages {
     /** Returns whether a visitor must get a page from the origin. */
     public boolean excludes(String key, Witness visitor) {
         Evidence evidence = find(key);
-        return evidence != null && evidence.excludes(visitor);
+        return hasNotice(key) || (evidence != null && evidence.excludes(visitor));
     }
 
     /**
@@ -129,17 +164,23 @@ public final class PersonalizedPages {
         Evidence evidence = open(site, url);
         boolean wasShared = evidence.isShared();
         evidence.differed(witness, clock.nanoTime());
-        if (wasShared == evidence.isShared()) {
+        if (evidence.isShared()) {
+            return Optional.empty();
+        }
+        var notice = new Notice(site, evidence.kinds(), clock.nanoTime());
+        putNotice(url, notice);
+        if (!wasShared) {
             return Optional.empty();
         }
         saveLater();
-        return Optional.of(notice(url, evidence));
+        return Optional.of(notice.toKey(url));
     }
 
     /** Records that a visitor received the same page as an anonymous client. */
     public synchronized void agreed(String key, Witness witness) {
         String url = CacheKey.unconditional(key);
-        Evidence evidence = pages.get(url);
+        Notice notice = notices.get(url);
+        Evidence evidence = notice == null ? pages.get(url) : open(notice.site(), url);
         if (evidence == null) {
             return;
         }
@@ -150,7 +191,7 @@ public final class PersonalizedPages {
                     "sharing {} again, because it no longer differs between visitors",
                     AuditLog.urlOf(url));
             resumptions.put(url, Math.min(resumptionsOf(url) + 1, HOLDS.size() - 1), 0);
-            pages.remove(url);
+            shareAgain(url);
             saveLater();
         } else if (isObsolete(evidence)) {
             pages.remove(url);
@@ -171,25 +212,43 @@ public final class PersonalizedPages {
 
     private synchronized void adopt(String notice) {
         Matcher parts = NOTICE.matcher(notice);
-        if (parts.matches()) {
-            Evidence evidence = open(parts.group(2), parts.group(3));
-            if (evidence.isShared()) {
-                evidence.adopt(
-                        Stream.of(parts.group(1).split("-")).map(HexFormat::fromHexDigits).toList(),
-                        clock.nanoTime());
-            }
+        if (!parts.matches() || notices.containsKey(parts.group(3))) {
+            return;
+        }
+        String site = parts.group(2);
+        String url = parts.group(3);
+        List<Integer> kinds =
+                Stream.of(parts.group(1).split("-")).map(HexFormat::fromHexDigits).toList();
+        // Making room is too slow to repeat for every notice in a large file.
+        if (pages.size() < MAX_PAGES || pages.containsKey(url)) {
+            open(site, url).adopt(kinds, clock.nanoTime());
+        }
+        putNotice(url, new Notice(site, kinds, clock.nanoTime()));
+    }
+
+    private void putNotice(String url, Notice notice) {
+        if (notices.put(url, notice) == null) {
+            noticeBytes += NOTICE_OVERHEAD_BYTES + url.length();
+        }
+        while (noticeBytes > MAX_NOTICE_BYTES) {
+            String oldest =
+                    Collections.min(
+                                    notices.entrySet(),
+                                    Comparator.comparingLong(each -> each.getValue().nanos()))
+                            .getKey();
+            LOG.warn(
+                    "sharing {} again although it may still differ between visitors, because the"
+                            + " list of personalized pages is full. {}",
+                    AuditLog.urlOf(oldest),
+                    PersonalizedPage.ADVICE);
+            shareAgain(oldest);
         }
     }
 
-    private static String notice(String url, Evidence evidence) {
-        return NOTICE_PREFIX
-                + evidence.kinds().stream()
-                        .map(Integer::toHexString)
-                        .collect(Collectors.joining("-"))
-                + "/"
-                + evidence.site()
-                + "/"
-                + url;
+    private void shareAgain(String url) {
+        pages.remove(url);
+        notices.remove(url);
+        noticeBytes -= NOTICE_OVERHEAD_BYTES + url.length();
     }
 
     /** Finds or creates the evidence for a page. */
@@ -197,15 +256,31 @@ public final class PersonalizedPages {
         if (pages.size() >= MAX_PAGES && !pages.containsKey(url)) {
             pages.remove(leastImportantUrl());
         }
-        return pages.computeIfAbsent(url, _ -> new Evidence(site, HOLDS.get(resumptionsOf(url))));
+        Evidence evidence =
+                pages.computeIfAbsent(url, _ -> new Evidence(site, HOLDS.get(resumptionsOf(url))));
+        Notice notice = notices.get(url);
+        if (notice != null && evidence.isShared()) {
+            evidence.adopt(notice.kinds(), notice.nanos());
+        }
+        return evidence;
     }
 
     /**
-     * Chooses the page to drop from a full table. Pages that are still shared go first, starting
-     * with the pages whose witnesses' networks account for the most entries. A client that floods
-     * the table therefore displaces its own entries.
+     * Chooses the evidence to drop from a full table. If unshared pages take up more than half of
+     * the table, the least recently checked one goes, so that there is room to detect further
+     * pages. Otherwise, pages that are still shared go first, starting with the pages whose
+     * witnesses' networks account for the most entries. A client that floods the table therefore
+     * displaces its own entries.
      */
     private String leastImportantUrl() {
+        var unshared =
+                pages.entrySet().stream().filter(each -> !each.getValue().isShared()).toList();
+        if (unshared.size() > MAX_PAGES / 2) {
+            return Collections.min(
+                            unshared,
+                            Comparator.comparingLong(each -> each.getValue().checkedNanos()))
+                    .getKey();
+        }
         long now = clock.nanoTime();
         Map<Set<Network>, Long> entries =
                 pages.values().stream()
@@ -226,8 +301,8 @@ public final class PersonalizedPages {
     }
 
     /**
-     * Returns the pages in the order of their URLs, after dropping any evidence that has become
-     * obsolete.
+     * Returns the pages that have evidence, in the order of their URLs, after dropping any evidence
+     * that has become obsolete.
      */
     public synchronized List<PersonalizedPage> list() {
         pages.values().removeIf(this::isObsolete);
@@ -252,11 +327,7 @@ public final class PersonalizedPages {
     private void save() {
         isSaveQueued.set(false);
         StringBuilder text = new StringBuilder();
-        pages.forEach((url, evidence) -> {
-            if (!evidence.isShared()) {
-                text.append(notice(url, evidence)).append('\n');
-            }
-        });
+        notices.forEach((url, notice) -> text.append(notice.toKey(url)).append('\n'));
         try {
             AtomicFiles.writeSecret(file, text.toString().getBytes(StandardCharsets.ISO_8859_1));
         } catch (IOException e) {

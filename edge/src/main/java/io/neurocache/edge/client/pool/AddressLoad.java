@@ -1,9 +1,11 @@
 package io.neurocache.edge.client.pool;
 
+import io.neurocache.edge.client.Caller;
 import io.neurocache.edge.client.OriginStats;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Tracks the load on one origin address: the requests in progress, the budgets for retries and
@@ -72,8 +74,9 @@ final class AddressLoad {
 
     /**
      * Tries to admit a transfer under a {@code max-requests} limit. If the limit has been reached,
-     * this method makes room by revoking a transfer from a client that has far more requests than
-     * this transfer's client.
+     * this method makes room by revoking a {@linkplain Caller#CHECKS check}, or else a transfer
+     * from a client that has far more requests than this transfer's client. A check only takes a
+     * free slot.
      *
      * @param max the limit, which must be positive
      * @return whether the transfer was admitted, in which case the caller must later call {@link
@@ -82,7 +85,7 @@ final class AddressLoad {
     boolean start(Transfer transfer, int max) {
         synchronized (limited) {
             if (limited.size() >= max) {
-                Transfer victim = limited.excess(transfer.client(), max, _ -> true);
+                Transfer victim = isCheck(transfer) ? null : victimFor(transfer, max);
                 if (victim == null) {
                     return false;
                 }
@@ -93,6 +96,15 @@ final class AddressLoad {
             limited.add(transfer);
             return true;
         }
+    }
+
+    private @Nullable Transfer victimFor(Transfer transfer, int max) {
+        Transfer check = limited.oldest(AddressLoad::isCheck);
+        return check != null ? check : limited.excess(transfer.client(), max, _ -> true);
+    }
+
+    private static boolean isCheck(Transfer transfer) {
+        return transfer.client().equals(Caller.CHECKS);
     }
 
     /** Records that a call with a {@code max-requests} limit is using this address. */

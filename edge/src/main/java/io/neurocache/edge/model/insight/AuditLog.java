@@ -37,15 +37,21 @@ public final class AuditLog {
         SAME,
         /** The responses differ only in parts that change with every request, such as a nonce. */
         VOLATILE,
+        /** The check could not be completed, so the cached response may or may not be wrong. */
+        INCONCLUSIVE,
         /** The page has changed for all visitors since it was cached. */
         OUTDATED,
         /** The page differs between visitors. */
         PERSONALIZED
     }
 
-    /** The results of the checks for a page or a site. All values are numbers of responses. */
-    public record Counts(long checked, long volatiles, long outdated, long personalized) {
-        public static final Counts NONE = new Counts(0, 0, 0, 0);
+    /**
+     * The results of the checks for a page or a site. All values are numbers of responses.
+     * Inconclusive checks are not included in {@code checked}.
+     */
+    public record Counts(
+            long checked, long volatiles, long outdated, long personalized, long inconclusive) {
+        public static final Counts NONE = new Counts(0, 0, 0, 0, 0);
 
         /** Returns the sum of these counts and {@code other}. */
         public Counts plus(Counts other) {
@@ -53,7 +59,8 @@ public final class AuditLog {
                     checked + other.checked,
                     volatiles + other.volatiles,
                     outdated + other.outdated,
-                    personalized + other.personalized);
+                    personalized + other.personalized,
+                    inconclusive + other.inconclusive);
         }
 
         /** Returns the most serious result that has occurred. */
@@ -63,6 +70,9 @@ public final class AuditLog {
             }
             if (outdated > 0) {
                 return Result.OUTDATED;
+            }
+            if (inconclusive > 0) {
+                return Result.INCONCLUSIVE;
             }
             return volatiles > 0 ? Result.VOLATILE : Result.SAME;
         }
@@ -116,10 +126,11 @@ public final class AuditLog {
     public void checked(String site, String key, Result result, long responses) {
         var counts =
                 new Counts(
-                        responses,
+                        result == Result.INCONCLUSIVE ? 0 : responses,
                         result == Result.VOLATILE ? responses : 0,
                         result == Result.OUTDATED ? responses : 0,
-                        result == Result.PERSONALIZED ? responses : 0);
+                        result == Result.PERSONALIZED ? responses : 0,
+                        result == Result.INCONCLUSIVE ? responses : 0);
         logOf(site).checked(urlOf(key), counts);
     }
 

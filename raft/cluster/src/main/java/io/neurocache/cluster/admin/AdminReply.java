@@ -333,7 +333,7 @@ public interface AdminReply {
     /**
      * The pages that have the same kind of difference.
      *
-     * @param result "personalized", "outdated" or "volatile"
+     * @param result "personalized", "outdated", "inconclusive" or "volatile"
      */
     record AuditedGroup(String result, String title, String advice, List<AuditedPage> pages) {}
 
