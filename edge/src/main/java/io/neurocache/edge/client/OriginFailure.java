@@ -1,5 +1,6 @@
 package io.neurocache.edge.client;
 
+import io.neurocache.edge.http.UrlText;
 import java.io.FileNotFoundException;
 import java.util.Locale;
 import java.util.regex.Matcher;
@@ -8,13 +9,18 @@ import java.util.regex.Pattern;
 /**
  * Describes why a call to an origin or peer failed.
  *
- * @param origin the last origin or peer that was tried, as {@code host:port}
+ * @param origin the last origin or peer that was tried, as {@code host:port}. If no single server
+ *     is to blame, this is the cache key, with its secrets redacted because it is logged.
  * @param detail a description for the log, including any limit that was exceeded
  */
 public record OriginFailure(Kind kind, String origin, String detail) {
     /** Matches the prefix that Netty adds to the error message of a failed system call. */
     private static final Pattern SYSTEM_CALL =
             Pattern.compile("^\\w+\\(\\.\\.\\) failed with error\\(-?\\d+\\): ");
+
+    public OriginFailure {
+        origin = UrlText.of(origin);
+    }
 
     /**
      * Returns a description of an exception that is suitable for operators. It uses the message of

@@ -3,6 +3,7 @@ package io.neurocache.edge.cache.fill;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import io.neurocache.edge.EdgeObservers;
 import io.neurocache.edge.http.glob.Glob;
 import io.neurocache.edge.model.config.RouteKey;
 import io.neurocache.edge.model.config.Routes;
@@ -12,6 +13,7 @@ import io.neurocache.edge.testing.EdgeRig;
 import io.neurocache.edge.testing.FakeCluster;
 import io.neurocache.edge.testing.FakeOrigin;
 import io.neurocache.edge.testing.Rules;
+import io.neurocache.edge.testing.Unobserved;
 import io.neurocache.edge.testing.VirtualEdge;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -127,6 +129,31 @@ class FillEndTest {
                 VirtualEdge rig =
                         VirtualEdge.start(folder, withTimeout(origin, Duration.ofMillis(600)))) {
             assertEquals(504, rig.get("/a").statusCode());
+        }
+    }
+
+    @Test
+    void aTimeoutDoesNotLogTheSecretInItsUrl() throws Exception {
+        FakeOrigin.Script script =
+                FakeOrigin.each((request, with) -> {
+                    for (int i = 0; i < 8; i++) {
+                        with.pause(Duration.ofMillis(400));
+                        with.send("HTTP/1.1 102 Processing\r\n\r\n");
+                    }
+                });
+        StringBuilder logged = new StringBuilder();
+        var observers =
+                new EdgeObservers(
+                        Unobserved.CACHE,
+                        Unobserved.EVICTIONS,
+                        _ -> {},
+                        response -> logged.append(response.upstream()));
+        try (FakeOrigin origin = FakeOrigin.inMemory(script);
+                VirtualEdge rig =
+                        VirtualEdge.startObserved(
+                                folder, withTimeout(origin, Duration.ofMillis(600)), observers)) {
+            assertEquals(504, rig.get("/reset?token=abc").statusCode());
+            assertEquals("http://127.0.0.1:8080/reset?token=REDACTED", logged.toString());
         }
     }
 
