@@ -151,7 +151,9 @@ final class WritePurges {
             return List.of();
         }
         long now = clock.nanoTime();
-        return changes(exchange, paths, groups).stream()
+        // Take the host from the cache key. With share-hosts, a client could otherwise get a new
+        // rate limit for the same pages by making up a port.
+        return changes(exchange, CacheKey.authority(request.key()), paths, groups).stream()
                 .map(change -> purge(exchange, change, now))
                 .toList();
     }
@@ -201,11 +203,12 @@ final class WritePurges {
         return false;
     }
 
-    private Set<Change> changes(Exchange exchange, List<String> paths, List<String> groups) {
+    private Set<Change> changes(
+            Exchange exchange, String requested, List<String> paths, List<String> groups) {
         boolean isEditor = hasCredentials(exchange) && admitEditor(exchange.visitor().client());
         var cause = isEditor ? Invalidator.Cause.EDITOR : Invalidator.Cause.GUEST;
         Set<Change> changes = new LinkedHashSet<>();
-        for (String authority : authoritiesOfSite(exchange.request().authority())) {
+        for (String authority : authoritiesOfSite(requested)) {
             for (String group : groups) {
                 changes.add(
                         new Change(Purge.Target.TAGS, CacheGroups.tag(authority, group), cause));

@@ -352,6 +352,21 @@ class ApplicationPurgesTest {
     }
 
     @Test
+    void aGuestCannotEvadeTheLimitByInventingPorts() throws Exception {
+        start("share-hosts: on");
+        reply = response(200, "X-Cache-Invalidate: /*", "");
+        int purges = 0;
+        for (int port = 1; port <= 25; port++) {
+            content = "version " + port;
+            rig.ask("POST", "www.example.com:" + port, "/comment");
+            rig.pass(Duration.ofSeconds(1));
+            purges += post().equals(content) ? 1 : 0;
+        }
+
+        assertThat(purges).as("the burst and one delayed purge").isEqualTo(11);
+    }
+
+    @Test
     void aGuestDoesNotWaitForAMergedPurge() throws Exception {
         start("");
         reply = response(200, INVALIDATES_POSTS, "");
