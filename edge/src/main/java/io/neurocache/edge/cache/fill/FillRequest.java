@@ -144,11 +144,21 @@ public record FillRequest(
     }
 
     /**
+     * Returns whether the request has a Referer header that is not part of the cache key. Pages
+     * often repeat this header in a "back" link, which would let one client plant a link for all
+     * others.
+     */
+    boolean hasUnkeyedReferer() {
+        return unkeyedFields().contains("Referer");
+    }
+
+    /**
      * Builds the unconditional requests to send to the origin and to any peers on the path.
      *
      * @param mayWait whether the fetch may wait for a restarting origin
-     * @param asStranger whether to hide the client's address from the origin. Peers always get the
-     *     real address, because the edge that contacts the origin makes this decision.
+     * @param asStranger whether to hide the client's address and referrer from the origin. Peers
+     *     always get the real values, because the edge that contacts the origin makes this
+     *     decision.
      */
     FetchRequest toFetch(
             UpstreamRequestBuilder requests, FetchPath path, boolean mayWait, boolean asStranger) {
@@ -159,7 +169,7 @@ public record FillRequest(
             whole =
                     requests.shared(
                             new ClientRequest(
-                                    head(),
+                                    hasUnkeyedReferer() ? head().without("Referer") : head(),
                                     key(),
                                     client.target(),
                                     client.route(),

@@ -96,7 +96,7 @@ final class ResponseRules {
         if (facts.mayServeStale(head.status())) {
             return new ServeStale();
         }
-        if (facts.isForStranger() && head.status() != 200) {
+        if (facts.isForStranger() && (head.status() != 200 || needsReferer(request, head))) {
             return new Pass(Reason.ADDRESS);
         }
         Route route = request.client().route();
@@ -111,6 +111,14 @@ final class ResponseRules {
                             ? forMembersOnly(request, received)
                             : new Pass(reason);
         };
+    }
+
+    /**
+     * Returns whether a response varies by the Referer header, which the edge withholds together
+     * with the client's address.
+     */
+    private static boolean needsReferer(FillRequest request, ResponseHead response) {
+        return request.hasUnkeyedReferer() && Tokens.has(response.fields(), "Vary", "Referer");
     }
 
     private static ResponsePlan howToStore(

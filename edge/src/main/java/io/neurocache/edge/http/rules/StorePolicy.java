@@ -98,7 +98,7 @@ public record StorePolicy(
                 || typeOf(response).contains("html");
     }
 
-    private static String typeOf(Fields response) {
+    static String typeOf(Fields response) {
         return Tokens.lower(String.valueOf(response.first("Content-Type")));
     }
 

@@ -1,0 +1,111 @@
+package io.neurocache.neurod.common.config;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.neurocache.edge.testing.Conversation;
+import io.neurocache.edge.testing.FakeOrigin;
+import io.neurocache.edge.testing.VirtualEdge;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.Optional;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/**
+ * Checks that ordinary browser headers cannot poison a page that is cached only because of a
+ * preset. The application does not expect a cache, so it has no reason to send Vary.
+ */
+class PresetPoisoningTest {
+    private static final String HOST = "example.com";
+    private static final String BROWSER = "Accept: text/html,*/*;q=0.8";
+
+    @TempDir Path folder;
+
+    private volatile String otherType = "text/html";
+    private volatile String vary = "Cookie";
+    private final FakeOrigin origin = FakeOrigin.inMemory(FakeOrigin.each(this::respond));
+
+    @AfterEach
+    void stop() {
+        origin.close();
+    }
+
+    /** Sends a page with a link back to the referrer, as HTML only if the client asks for HTML. */
+    private void respond(Conversation.Request request, Conversation with) throws IOException {
+        boolean wantsHtml = String.valueOf(request.field("Accept")).contains("text/html");
+        String body =
+                "text ".repeat(100) + "back=" + Objects.toString(request.field("Referer"), "");
+        with.send(
+                FakeOrigin.lines(
+                        "HTTP/1.1 200 OK",
+                        "Content-Type: " + (wantsHtml ? "text/html" : otherType),
+                        "Vary: " + vary,
+                        "Content-Length: " + body.length(),
+                        "",
+                        body));
+    }
+
+    /** Starts an edge that has recognized Django, unless the settings name a preset. */
+    private VirtualEdge start(String settings) throws Exception {
+        String yaml =
+                "sites: [{ hosts: %s, origin: '%s', %s }]"
+                        .formatted(HOST, origin.address(), settings);
+        Origins origins = OriginsFile.read(Files.writeString(folder.resolve("origins.yaml"), yaml));
+        Recognitions known = Recognitions.NONE;
+        for (var site : origins.recognizableSites()) {
+            known = known.with(site, Optional.of(Preset.DJANGO));
+        }
+        return VirtualEdge.start(folder, origins.with(known).routes());
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "preset: django, application/*, application/json",
+        "preset: wordpress, */*, application/activity+json",
+        "'', text/*, text/markdown"
+    })
+    void browsersDoNotGetAFormatThatAnotherClientSelectedWithAWildcard(
+            String settings, String accept, String type) throws Exception {
+        otherType = type;
+        try (VirtualEdge edge = start(settings)) {
+            edge.ask("GET", HOST, "/a", "Accept: " + accept);
+
+            assertThat(edge.ask("GET", HOST, "/a", "Accept: " + accept)).contains("; hit", type);
+            assertThat(edge.ask("GET", HOST, "/a", BROWSER)).doesNotContain(type);
+        }
+    }
+
+    @Test
+    void aVisitorsReferrerDoesNotReachOtherVisitors() throws Exception {
+        try (VirtualEdge edge = start("")) {
+            for (int round = 0; round < 2; round++) {
+                edge.ask("GET", HOST, "/a", BROWSER, "Referer: javascript:alert(1)");
+
+                assertThat(edge.ask("GET", HOST, "/a", BROWSER))
+                        .contains("; hit")
+                        .endsWith("back=");
+                edge.pass(Duration.ofMinutes(1));
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"'', Referer", "key-headers: [Referer], Cookie"})
+    void aPageThatVariesByReferrerStillShowsEachVisitorsOwn(String settings, String varied)
+            throws Exception {
+        vary = varied;
+        try (VirtualEdge edge = start(settings)) {
+            edge.ask("GET", HOST, "/a");
+            for (String referrer : new String[] {"/b", "/b", "/c", "/c"}) {
+                assertThat(edge.ask("GET", HOST, "/a", "Referer: " + referrer))
+                        .endsWith("back=" + referrer);
+            }
+        }
+    }
+}
