@@ -49,9 +49,26 @@ jobs:
       - if: failure()
         run: sudo sh -c 'tail -v -n 200 target/packages-test/*/*.log'
 
+  # A tag can point to a commit that CI has never tested.
+  test:
+    if: github.ref_type == 'tag'
+    runs-on: ubuntu-24.04
+    timeout-minutes: 60
+    steps:
+      - uses: actions/checkout@v4
+      - uses: actions/setup-java@v4
+        with:
+          distribution: temurin
+          java-version: "25"
+      - uses: actions/setup-node@v4
+        with:
+          node-version: "22"
+      - run: .ci/run
+
+  # This job has permission to publish, so it runs no third-party actions. The runner provides Helm and Buildah.
   release:
     if: github.ref_type == 'tag'
-    needs: build
+    needs: [build, test]
     runs-on: ubuntu-24.04
     permissions:
       contents: write
@@ -62,7 +79,6 @@ jobs:
       - uses: actions/checkout@v4
         with:
           persist-credentials: false
-      - uses: azure/setup-helm@v4
       - uses: actions/download-artifact@v4
         with:
           pattern: packages-*
