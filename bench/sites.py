@@ -3,15 +3,21 @@
 
 Every server uses TLS, an access log and default settings. Up to 64 clients connect from separate
 addresses and send typical browser headers. The server runs on the first core, and the clients and
-the origin run on the second, all inside a dedicated network namespace. The results are printed as
-Markdown tables, along with startup time, idle cost and latency. A full run takes about 25 minutes.
+the origin run on the second, all inside a dedicated network namespace. A minimal Netty server
+(BareNetty.java) shows how much of NeuroCache's cost comes from its network library.
 
-On Debian: apt install nginx varnish hitch caddy nghttp2-client ngtcp2-client openssl iproute2
+The servers take turns in short rounds, and each ratio is calculated from the pairs of measurements in
+the same round, with a 95% confidence interval. The results are printed as Markdown tables, along
+with counts per request, startup time, idle cost and latency. Counting system calls and instructions
+requires perf and root privileges. A full run takes about half an hour.
+
+On Debian: apt install nginx varnish hitch caddy nghttp2-client ngtcp2-client openssl iproute2 linux-perf
 """
 
 import argparse
 import contextlib
 import itertools
+import math
 import os
 import random
 import re
@@ -23,7 +29,7 @@ import subprocess
 import sys
 import tempfile
 import time
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from functools import partial
 from html import escape
 from pathlib import Path
@@ -56,26 +62,33 @@ class Row:
     urls: int = 1  # the number of URLs, which clients pick from with a Zipf distribution
     uploads: bool = False
     reconnects: bool = False
+    batch: int | None = None  # identifies a set of URLs for misses that is requested again later
 
 
 ROWS = [
-    Row("hit, 1 KB", "hit", "1k", 800),
-    Row("hit, 64 KB", "hit", "64k", 250),
-    Row("hit, 10 MB", "hit", "10m", 10, clients=16),
+    Row("hit, 1 KB", "hit", "1k", 500),
+    Row("hit, 64 KB", "hit", "64k", 150),
+    Row("hit, 10 MB", "hit", "10m", 5, clients=16),
     Row("hit, 4 KB, 11,000 URLs", "hit", "4k", 500, urls=100_000),
-    Row("hit, 1 KB, new connection", "hit", "1k", 80, clients=16, reconnects=True),
-    Row("HTTP/2 hit, 1 KB, one stream", "hit", "1k", 600, "h2"),
+    Row("hit, 1 KB, new connection", "hit", "1k", 40, clients=16, reconnects=True),
+    Row("HTTP/2 hit, 1 KB, one stream", "hit", "1k", 400, "h2"),
     Row("HTTP/2 hit, 1 KB, ten streams", "hit", "1k", 800, "h2", 10),
-    Row("HTTP/2 hit, 64 KB, ten streams", "hit", "64k", 200, "h2", 10),
+    Row("HTTP/2 hit, 64 KB, ten streams", "hit", "64k", 100, "h2", 10),
     Row("HTTP/3 hit, 1 KB, many streams", "hit", "1k", 3000, "h3", clients=8),
-    Row("HTTP/3 hit, 64 KB, many streams", "hit", "64k", 400, "h3", clients=8),
-    Row("uncacheable, 4 KB", "uncacheable", "4k", 250),
+    Row("HTTP/3 hit, 64 KB, many streams", "hit", "64k", 250, "h3", clients=8),
+    Row("uncacheable, 4 KB", "uncacheable", "4k", 200),
     Row("cache off, 64 KB", "off", "64k", 100),
-    Row("upload, 1 MB", "off", "1m", 30, clients=16, uploads=True),
+    Row("upload, 1 MB", "off", "1m", 20, clients=16, uploads=True),
     Row("miss that is stored, 4 KB", "fill", "4k", 100),
 ]
-PACED_PER_SECOND = 3200
-PACED = Row(f"p99 of {PACED_PER_SECOND:,} hits a second, ms", "hit", "1k", 250)
+LATENCY = "p99 of hits at half of the peak rate"
+LATENCY_SECONDS = 3
+CPU = "CPU µs"
+FORWARDED = "origin requests"
+COUNTS = ["system calls", "wake-ups", "packets", "native calls", "bytes allocated", "instructions"]
+PERF_EVENTS = {"raw_syscalls:sys_enter": "system calls", "instructions": "instructions"}
+MIN_ROUNDS = 3
+SETTLED_COMPILER_SHARE = 0.03
 IDLE_SECONDS = 60
 URL_NUMBERS = itertools.count()
 
@@ -99,6 +112,9 @@ class Server:
         self.groups = set()
         self.name = ""
         self.has_cache, self.has_h3, self.has_jit = True, False, False
+        self.max_rounds = math.inf
+        self.agent_port = None
+        self.wake_ups_by_thread = {}
 
     def file(self, name, text):
         (self.home / name).write_text(text)
@@ -120,27 +136,72 @@ class Server:
                 sys.exit(f"{command[0]} did not start:\n{(self.home / 'output').read_text()}")
             time.sleep(0.1)
 
-    def total(self, file, value):
-        """Sums a value from /proc/PID/<file> over all of the server's processes."""
-        total = 0
-        for process in Path("/proc").glob("[0-9]*"):
-            with contextlib.suppress(FileNotFoundError, ProcessLookupError):  # The process may have just exited.
-                if os.getsid(int(process.name)) in self.groups:
-                    total += value((process / file).read_text())
-        return total
+    def pids(self):
+        pids = []
+        for pid in map(int, filter(str.isdigit, os.listdir("/proc"))):
+            with contextlib.suppress(ProcessLookupError):  # The process may have just exited.
+                if os.getsid(pid) in self.groups:
+                    pids.append(pid)
+        return pids
+
+    def read(self, pattern):
+        """Yields the contents of the files that match /proc/PID/<pattern> for all of the server's processes."""
+        for pid in self.pids():
+            for file in Path(f"/proc/{pid}").glob(pattern):
+                with contextlib.suppress(FileNotFoundError, ProcessLookupError):  # The thread may have just exited.
+                    yield file.read_text()
 
     def cpu_seconds(self):
-        ticks = self.total("stat", lambda text: sum(map(int, text.rpartition(")")[2].split()[11:13])))
-        return ticks / os.sysconf("SC_CLK_TCK")
+        # This is the clock ID that clock_getcpuclockid(3) returns. The times in /proc advance only every 10 ms.
+        return sum(time.clock_gettime(~pid << 3 | 2) for pid in self.pids())
+
+    def compiler_seconds(self):
+        def ticks(stat):
+            name, _, fields = stat.rpartition(")")
+            return sum(map(int, fields.split()[11:13])) if "Compiler" in name else 0
+        return sum(map(ticks, self.read("task/*/stat"))) / os.sysconf("SC_CLK_TCK")
+
+    def wake_ups(self):
+        """Returns the number of voluntary context switches, including those of threads that have since exited."""
+        for status in self.read("task/*/status"):
+            thread, switches = re.findall(r"^(?:Pid|voluntary_ctxt_switches):\s(\d+)", status, re.MULTILINE)
+            self.wake_ups_by_thread[thread] = int(switches)
+        return sum(self.wake_ups_by_thread.values())
+
+    def counters(self):
+        """Returns the current values of the counters that can be read without slowing the server down."""
+        sent, packets = map(int, re.search(r"lo: *(\d+) +(\d+)", Path("/proc/net/dev").read_text()).groups())
+        counters = {CPU: self.cpu_seconds() * 1e6, "bytes sent": sent, "packets": packets,
+                    "wake-ups": self.wake_ups(), "seconds": time.monotonic()}
+        if self.agent_port:
+            with socket.create_connection(("127.0.0.1", self.agent_port), timeout=60) as agent:
+                counters["native calls"], counters["bytes allocated"] = map(int, agent.makefile().read().split())
+        return counters
 
     def anonymous_mb(self):
-        return self.total("smaps_rollup", lambda text: int(re.search(r"Pss_Anon: *(\d+)", text)[1])) * 1024 / 1e6
+        return sum(int(re.search(r"Pss_Anon: *(\d+)", text)[1]) for text in self.read("smaps_rollup")) * 1024 / 1e6
 
 
 def stop(process):
     with contextlib.suppress(ProcessLookupError):  # The process may have failed to start.
         os.killpg(process.pid, signal.SIGKILL)
     process.wait()
+
+
+def jdk_tool(name):
+    return f"{output(ROOT / 'bin/find-jdk').strip()}/bin/{name}"
+
+
+def attach_agent(server):
+    """Loads JvmCounts.java into a Java server."""
+    jar, classes = server.work / "agent.jar", server.work / "agent"
+    if not jar.exists():
+        manifest = server.file("manifest", "Agent-Class: JvmCounts\nCan-Retransform-Classes: true\n")
+        subprocess.run([jdk_tool("javac"), "-d", classes, ROOT / "bench/JvmCounts.java"], check=True)
+        subprocess.run([jdk_tool("jar"), "cfm", jar, manifest, "-C", classes, "."], check=True)
+    server.agent_port = server.port + 300
+    subprocess.run([jdk_tool("jcmd"), str(*server.groups), "JVMTI.agent_load", jar, str(server.agent_port)],
+                   check=True, stdout=subprocess.DEVNULL)
 
 
 def run_nginx(server, http):
@@ -176,13 +237,12 @@ def origin(server):
                 proxy_method GET; proxy_pass http://127.0.0.1:{ORIGIN_PORT}/received;
             }}
             location = /received {{ access_log off; empty_gif; }}
-            access_log {server.home}/access.log combined buffer=64k flush=100ms;
+            access_log {server.home}/access.log combined buffer=64k flush=20ms;
         }}""")
 
 
-def neurocache(server, name="NeuroCache", command=("neurod",)):
-    server.name, server.has_h3, server.has_jit = name, True, True
-    sites = server.file("origins.yaml", f"""
+def origins_file(server):
+    return server.file("origins.yaml", f"""
         sites:
           - hosts: localhost
             origin: http://127.0.0.1:{ORIGIN_PORT}
@@ -190,9 +250,13 @@ def neurocache(server, name="NeuroCache", command=("neurod",)):
             key: {server.work}/key.pem
             routes: [{{ path: "/off/**", cache: off }}]
         listen: [{{ https: "0.0.0.0:{server.port}" }}]""")
+
+
+def neurocache(server, name="NeuroCache", command=("neurod",)):
+    server.name, server.has_h3, server.has_jit = name, True, True
     nodes = server.file("nodes.yaml", f"""
         nodes: [{{ id: 1, raft: "127.0.0.1:{server.port + 100}", edge: "127.0.0.1:{server.port + 200}" }}]""")
-    server.run(*command, "--id", 1, "--config", nodes, "--origins", sites,
+    server.run(*command, "--id", 1, "--config", nodes, "--origins", origins_file(server),
                "--data-dir", server.home / "data", "--slab-size", "2g", port=server.port)
 
 
@@ -215,9 +279,19 @@ def nginx(server):
         }}""")
 
 
+def netty(server):
+    """Starts BareNetty.java with the same libraries and JVM options as neurod."""
+    server.name, server.has_cache, server.has_h3, server.has_jit = "bare Netty", False, True, True
+    classpath = ":".join(map(str, [server.home, *ROOT.glob("target/neurocache/lib/netty-*.jar")]))
+    subprocess.run([jdk_tool("javac"), "-cp", classpath, "-d", server.home, ROOT / "bench/BareNetty.java"], check=True)
+    server.run(jdk_tool("java"), f"@{ROOT}/bin/neurod.options", f"@{ROOT}/bin/serial.options", "-cp", classpath,
+               "BareNetty", server.port, ORIGIN_PORT, server.work, port=server.port)
+
+
 def varnish(server):
     """Starts Varnish, with hitch for TLS and varnishncsa for the access log. All three are measured."""
     server.name = "Varnish " + version("varnishd", "-V")
+    server.max_rounds = MIN_ROUNDS
     inner, state = server.port + 100, server.home / "state"
     vcl = server.file("site.vcl", f"""vcl 4.1;
         backend default {{ .host = "127.0.0.1:{ORIGIN_PORT}"; }}
@@ -237,7 +311,7 @@ def varnish(server):
 def caddy(server):
     """Starts Caddy. It has no built-in cache, so it serves static files for the cache hit rows."""
     server.name = "Caddy " + version("caddy", "version")
-    server.has_cache, server.has_h3 = False, True
+    server.has_cache, server.has_h3, server.max_rounds = False, True, MIN_ROUNDS
     config = server.file("Caddyfile", f"""{{
             admin off
             auto_https off
@@ -261,7 +335,7 @@ def caddy(server):
                XDG_CONFIG_HOME=home, XDG_DATA_HOME=home)
 
 
-PEERS = {each.__name__: each for each in (nginx, varnish, caddy)}
+PEERS = {each.__name__: each for each in (nginx, netty, varnish, caddy)}
 
 
 def setups(options):
@@ -275,6 +349,8 @@ def setups(options):
 
 def queries(row, number):
     """Returns the query strings that a client requests. For cache hits, they are the same in every round."""
+    if row.batch is not None:
+        return [f"?{row.batch}-{number}-{i}" for i in range(row.requests)]
     if row.kind == "fill":
         return [f"?{next(URL_NUMBERS)}" for _ in range(row.requests)]
     numbers = random.Random(number)
@@ -295,28 +371,80 @@ def client(row, server, number):
             *(f"https://{address}:{server.port}{path}{query}" for query in queries(row, number))]
 
 
-def bytes_sent():
-    return int(re.search(r"lo: *(\d+)", Path("/proc/net/dev").read_text())[1])
-
-
 def measure(row, server, source):
-    """Returns the CPU microseconds per request and the fraction of requests that reached the origin."""
+    """Runs one round, and returns the increase in each of the server's counters per request."""
     log = source.home / "access.log"
     os.truncate(log, 0)
-    total, cpu, sent = row.requests * row.clients, server.cpu_seconds(), bytes_sent()
+    total, before = row.requests * row.clients, server.counters()
     clients = [
         subprocess.Popen(["timeout", "120", "taskset", "-c", str(source.core), *client(row, server, i)],
                          stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True)
         for i in range(row.clients)]
     reports = [each.communicate()[0] for each in clients]
-    cpu = server.cpu_seconds() - cpu
+    costs = {name: (value - before[name]) / total for name, value in server.counters().items()}
     # Check the number of bytes transferred too, because gtlsclient does not report whether its requests
     # succeeded.
     failed = [text for text in reports if row.protocol != "h3" and f" {row.requests} 2xx" not in text]
-    if failed or bytes_sent() - sent < total * SIZES[row.size]:
+    if failed or costs["bytes sent"] < SIZES[row.size]:
         sys.exit(f"{server.name}, {row.name}: requests failed\n{(failed or reports)[0]}")
-    time.sleep(0.2)  # Wait for the origin to flush its log.
-    return cpu * 1e6 / total, log.read_bytes().count(b"\n") / total
+    time.sleep(0.05)  # Wait for the origin to flush its log.
+    return costs | {FORWARDED: log.read_bytes().count(b"\n") / total}
+
+
+def count(row, server, source):
+    """Runs a round under perf, and adds the events that perf could count. Tracing makes the round slower."""
+    if not shutil.which("perf") or os.geteuid() != 0:
+        return measure(row, server, source)
+    # perf counts for as long as its command runs. This command reports that it has started, and then waits
+    # for the end of its input.
+    with subprocess.Popen(
+            ["perf", "stat", "-x,", "-e", ",".join(PERF_EVENTS), "-p", ",".join(map(str, server.pids())),
+             "sh", "-c", "echo; cat"],
+            stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True) as perf:
+        perf.stdout.readline()
+        costs = measure(row, server, source)
+        events = re.findall(r"^(\d+),,([^,]+)", perf.communicate()[1], re.MULTILINE)
+    return costs | {PERF_EVENTS[event]: int(value) / (row.requests * row.clients) for value, event in events}
+
+
+def warm_up(server, workload, max_rounds):
+    """Repeats a workload until the server's JIT compilers have almost nothing left to do."""
+    for number in range(1, max_rounds + 1):
+        cpu, compiler = server.cpu_seconds(), server.compiler_seconds()
+        workload()
+        share = (server.compiler_seconds() - compiler) / (server.cpu_seconds() - cpu)
+        print(f"{server.name}, warm-up round {number}: {share:.0%} of the CPU time spent compiling", file=sys.stderr)
+        if share < SETTLED_COMPILER_SHARE:
+            return
+
+
+@dataclass(frozen=True)
+class Ratio:
+    """The geometric mean of the ratios of paired measurements, with its 95% confidence interval."""
+    mean: float
+    low: float
+    high: float
+
+    @staticmethod
+    def of(numerators, denominators):
+        logs = [math.log(a / b) for a, b in zip(numerators, denominators)]
+        # This approximates the 97.5th percentile of Student's t-distribution to within 1% for three or more pairs.
+        t = 1.96 + 2.4 / (len(logs) - 1.975)
+        mean, margin = statistics.mean(logs), t * statistics.stdev(logs) / math.sqrt(len(logs))
+        return Ratio(math.exp(mean), math.exp(mean - margin), math.exp(mean + margin))
+
+    def __str__(self):
+        return f"{self.mean:.2f} ({self.low:.2f}–{self.high:.2f})"
+
+
+def alternate(servers, rounds, measurement):
+    """Returns each server's measurements. The order is reversed in every other round to cancel out drift."""
+    results = {server.name: [] for server in servers}
+    for number in range(rounds):
+        for server in servers[::-1 if number % 2 else 1]:
+            if number < server.max_rounds:
+                results[server.name].append(measurement(server))
+    return results
 
 
 def takes_part(row, server):
@@ -325,19 +453,16 @@ def takes_part(row, server):
 
 
 def compare(row, servers, source, rounds):
-    """Returns each server's median CPU time and the median of its per-round ratios to NeuroCache."""
-    times = {server.name: [] for server in servers if takes_part(row, server)}
-    for number in range(rounds + 1):
-        for server in [each for each in servers if each.name in times][::1 if number % 2 else -1]:
-            micros, forwarded = measure(row, server, source)
-            if number == 0:
-                continue  # The first round only warms the cache.
-            if abs(forwarded - (row.kind != "hit")) > 0.01:
-                sys.exit(f"{server.name}, {row.name}: an unexpected {forwarded:.0%} of requests reached the origin")
-            times[server.name].append(micros)
-    ours = times[servers[0].name]
-    return {name: (statistics.median(each), statistics.median(a / b for a, b in zip(each, ours)))
-            for name, each in times.items()}
+    """Returns each server's CPU time per request in each round."""
+    def cpu_micros(server):
+        costs = measure(row, server, source)
+        if abs(costs[FORWARDED] - (row.kind != "hit")) > 0.01:
+            sys.exit(f"{server.name}, {row.name}: an unexpected {costs[FORWARDED]:.0%} of requests reached the origin")
+        return costs[CPU]
+
+    for server in servers:  # Fill the caches.
+        measure(row if row.urls > 1 else replace(row, clients=1), server, source)
+    return alternate(servers, rounds, cpu_micros)
 
 
 def idle_percents(servers):
@@ -347,23 +472,25 @@ def idle_percents(servers):
     return [(server.cpu_seconds() - cpu) * 100 / IDLE_SECONDS for server, cpu in zip(servers, before)]
 
 
-def p99_millis(server, source):
+def p99_micros(server, source, per_second):
     """Returns the p99 latency of small cache hits at a fixed rate, with one request in flight per client."""
-    logs = [source.home / f"times-{i}" for i in range(PACED.clients)]
+    row = replace(ROWS[0], requests=round(per_second * LATENCY_SECONDS / ROWS[0].clients))
+    skipped = row.requests // 3
+    logs = [source.home / f"times-{i}" for i in range(row.clients)]
     clients = []
     for i, log in enumerate(logs):
         log.unlink(missing_ok=True)
         clients.append(subprocess.Popen(
-            ["timeout", "120", "taskset", "-c", str(source.core), *client(PACED, server, i),
-             f"--rps={PACED_PER_SECOND / PACED.clients}", f"--log-file={log}"], stdout=subprocess.DEVNULL))
+            ["timeout", "120", "taskset", "-c", str(source.core), *client(row, server, i),
+             f"--rps={per_second / row.clients}", f"--log-file={log}"], stdout=subprocess.DEVNULL))
     for each in clients:
         each.wait()
-    # Discard the first fifth of each client's requests, which are sent while other clients are still
+    # Discard the first third of each client's requests, which are sent while other clients are still
     # starting.
-    lines = [line.split() for log in logs for line in log.read_text().splitlines()[PACED.requests // 5:]]
-    if len(lines) != PACED.clients * PACED.requests * 4 // 5 or any(line[1] != "200" for line in lines):
-        sys.exit(f"{server.name}, {PACED.name}: requests failed")
-    return statistics.quantiles([int(line[2]) / 1000 for line in lines], n=100)[-1]
+    lines = [line.split() for log in logs for line in log.read_text().splitlines()[skipped:]]
+    if len(lines) != row.clients * (row.requests - skipped) or any(line[1] != "200" for line in lines):
+        sys.exit(f"{server.name}, {LATENCY}: requests failed")
+    return statistics.quantiles([int(line[2]) for line in lines], n=100)[-1]
 
 
 def print_head(title, names):
@@ -371,13 +498,36 @@ def print_head(title, names):
     print("|---" * (len(names) + 1) + "|")
 
 
+def print_row(*cells):
+    print("|", " | ".join(cells), "|", flush=True)
+
+
+def print_comparison(title, names, results):
+    """Prints the first server's median, followed by its ratio to each of the other servers."""
+    ours = results[names[0]]
+    print_row(title, f"{statistics.median(ours):,.0f}",
+              *(str(Ratio.of(ours, results[name])) if name in results else "" for name in names[1:]))
+
+
+def print_counts(rows, servers, source):
+    print_head("per request: " + " / ".join(server.name for server in servers), COUNTS)
+    for row in rows:
+        counts = [count(row, server, source) if takes_part(row, server) else {} for server in servers]
+        print_row(row.name, *(" / ".join(format_count(each.get(name)) for each in counts) for name in COUNTS))
+
+
+def format_count(value):
+    return "–" if value is None else f"{value:,.{2 if value < 10 else 0}f}"
+
+
 def chart(results, names):
     """Returns an SVG with a group of bars for each row. Each group is scaled to its longest bar."""
     parts, y = [], 52
     for row, cells in results.items():
         parts.append(f'<text x="16" y="{y + 11}">{escape(row)}</text>')
-        longest = max(ratio for _, ratio in cells.values())
-        for name, (_, ratio) in cells.items():
+        ratios = {name: Ratio.of(cells[name], cells[names[0]]).mean for name in names if name in cells}
+        longest = max(ratios.values())
+        for name, ratio in ratios.items():
             width = 340 * ratio / longest
             parts.append(f'<rect x="260" y="{y}" width="{width:.0f}" height="12" class="c{names.index(name)}"/>')
             parts.append(f'<text x="{266 + width:.0f}" y="{y + 11}" class="soft">{ratio:.2g} {escape(name)}</text>')
@@ -433,24 +583,38 @@ def run(options, cleanup):
     rows = [row for row in ROWS if re.search(options.rows, row.name)]
     # Warm up with every kind of request, so that the JIT compiler sees a mixed workload as it would on a real
     # site.
-    for row in (rows or ROWS[:1]) * options.warm_up:
-        for server in [each for each in servers if each.has_jit]:
-            measure(row, server, source)
+    for server in [each for each in servers if each.has_jit]:
+        attach_agent(server)
+        mix = [row for row in rows or ROWS[:1] if takes_part(row, server)]
+        warm_up(server, lambda: [measure(row, server, source) for row in mix], options.warm_up)
 
     names, results = [server.name for server in servers], {}
-    print_head(f"µs per request (÷ {names[0]})", names)
+    print_head("", [f"{names[0]}, µs", *(f"÷ {name}" for name in names[1:])])
     for row in rows:
-        cells = results[row.name] = compare(row, servers, source, options.rounds)
-        texts = ["{:,.0f} ({:.2f})".format(*cells[name]) if name in cells else "" for name in names]
-        print("|", row.name, "|", " | ".join(texts), "|", flush=True)
+        results[row.name] = compare(row, [each for each in servers if takes_part(row, each)], source, options.rounds)
+        print_comparison(row.name, names, results[row.name])
     if options.chart:
-        options.chart.write_text(chart(results, names))
-    if re.search(options.rows, PACED.name):
-        rounds = [[p99_millis(server, source) for server in servers] for _ in range(options.rounds)]
-        others[PACED.name] = [statistics.median(each) for each in zip(*rounds)]
+        options.chart.write_text(chart(results, [name for name in names if name not in ("before", "bare Netty")]))
+    rivals = [server for server in servers if server.max_rounds > MIN_ROUNDS]
+    if re.search(options.rows, LATENCY):
+        rate = 0.5 / statistics.median(measure(ROWS[0], servers[0], source)["seconds"] for _ in range(MIN_ROUNDS))
+        latencies = alternate(rivals, options.rounds, lambda server: p99_micros(server, source, rate))
+        print_comparison(f"{LATENCY} ({rate:,.0f} a second)", names, latencies)
+    print_counts(rows, rivals, source)
     print_head("", names)
     for name, values in others.items():
-        print("|", name, "|", " | ".join(f"{value:.1f}" for value in values), "|")
+        print_row(name, *(f"{value:.1f}" for value in values))
+
+
+def run_isolated(benchmark):
+    """Restarts the script in a new network namespace, and runs the benchmark there."""
+    if "NEURO_BENCH_NAMESPACE" not in os.environ:
+        as_user = ["--map-current-user", "--keep-caps"] if os.geteuid() != 0 else []
+        os.execvpe("unshare", ["unshare", "--net", *as_user, sys.executable, *sys.argv],
+                   os.environ | {"NEURO_BENCH_NAMESPACE": "1"})
+    signal.signal(signal.SIGTERM, lambda *_: sys.exit(143))
+    with contextlib.ExitStack() as cleanup:
+        benchmark(cleanup)
 
 
 def main():
@@ -458,13 +622,17 @@ def main():
     peers = list(PEERS)
     parser.add_argument("--rows", default="", metavar="REGEX", help="run only the matching rows (default: all)")
     parser.add_argument("--peers", nargs="*", default=peers, choices=peers, help="the servers to compare with (default: all)")
-    parser.add_argument("--rounds", type=int, default=5, help="the number of rounds per row (default: 5)")
-    parser.add_argument("--warm-up", type=int, default=5, metavar="ROUNDS", help="warm-up rounds for NeuroCache (default: 5)")
+    parser.add_argument("--rounds", type=int, default=10,
+                        help=f"the number of rounds per row (default: 10); Varnish and Caddy run only {MIN_ROUNDS}")
+    parser.add_argument("--warm-up", type=int, default=10, metavar="ROUNDS",
+                        help="the maximum number of warm-up rounds for a Java server (default: 10)")
     parser.add_argument("--chart", type=Path, metavar="FILE", help="write an SVG chart to FILE, such as docs/images/cpu.svg")
     parser.add_argument("--bin", default=ROOT / "bin", help="the directory that contains neurod (default: this clone's bin)")
     parser.add_argument("--before", type=Path, metavar="BIN", help="the bin directory of another build to compare with")
     parser.add_argument("--loops", action="store_true", help="compare one event loop with two, using both cores")
     options = parser.parse_args()
+    if options.rounds < MIN_ROUNDS:
+        parser.error(f"--rounds must be at least {MIN_ROUNDS}")
     os.environ["PATH"] = f"{options.bin}:{os.environ['PATH']}:/usr/sbin"
     programs = {"varnish": ["varnishd", "varnishncsa", "hitch"], "caddy": ["caddy"]}
     for program in ["unshare", "taskset", "ip", "openssl", "nginx", "h2load", "gtlsclient",
@@ -480,12 +648,7 @@ def main():
             subprocess.run([f"{directory}/neurod", "--version"], check=True, stdout=sys.stderr,
                            env=os.environ | {"NEURO_AOT": "never"})
             subprocess.run([f"{directory}/make-aot-cache"], check=True)
-        as_user = ["--map-current-user", "--keep-caps"] if os.geteuid() != 0 else []
-        os.execvpe("unshare", ["unshare", "--net", *as_user, sys.executable, *sys.argv],
-                   os.environ | {"NEURO_BENCH_NAMESPACE": "1"})
-    signal.signal(signal.SIGTERM, lambda *_: sys.exit(143))
-    with contextlib.ExitStack() as cleanup:
-        run(options, cleanup)
+    run_isolated(partial(run, options))
 
 
 if __name__ == "__main__":
