@@ -208,15 +208,16 @@ public final class Fields {
      * #count()} if there is no such header.
      */
     int find(String name, int from) {
-        int at = mayHave(slots, name) ? from : count;
-        while (at < count && !lines[at].isNamed(name)) {
+        int slot = Field.slot(name);
+        int at = mayHave(slots, slot) ? from : count;
+        while (at < count && !(lines[at].slot == slot && lines[at].name().equalsIgnoreCase(name))) {
             at++;
         }
         return at;
     }
 
-    private static boolean mayHave(long slots, String name) {
-        return (slots & 1L << Field.slot(name)) != 0;
+    private static boolean mayHave(long slots, int slot) {
+        return (slots & 1L << slot) != 0;
     }
 
     @Override
@@ -276,7 +277,7 @@ public final class Fields {
 
         /** Removes all headers with the given name, ignoring case. */
         public Builder remove(String name) {
-            return mayHave(slots, name) && build().contains(name)
+            return mayHave(slots, Field.slot(name)) && build().contains(name)
                     ? removeIf(line -> line.isNamed(name))
                     : this;
         }

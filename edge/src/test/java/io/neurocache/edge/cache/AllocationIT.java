@@ -1,5 +1,6 @@
 package io.neurocache.edge.cache;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -15,25 +16,25 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
+import java.util.Arrays;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.function.ThrowingConsumer;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * What a hit of 1 KB allocates on the heap, by the JVM's own count for the event loops. One request
- * at a time and code that is hardly compiled: the just-in-time compiler leaves out some of these
- * objects later, so a warm server allocates less (docs/benchmarks has those numbers).
- *
- * <p>The ceilings stand an eighth above what was measured without escape analysis (2,178 and 5,708
- * bytes), so no compiler reaches them. HTTP/2 is over TLS.
+ * Limits the heap memory that the event loops allocate for a response of 1 KB. The limits are about
+ * an eighth above the values measured without escape analysis, so they do not depend on how far the
+ * JIT compiler has progressed. HTTP/2 runs over TLS.
  */
 @Isolated
 class AllocationIT {
     private static final int WARM_UP = 1000;
     private static final int HITS = 500;
+    private static final int SAMPLES = 60;
     private static final int BODY_BYTES = 1024;
 
     @TempDir Path folder;
@@ -54,11 +55,13 @@ class AllocationIT {
         ResourceLeakDetector.setLevel(level);
     }
 
-    private static FakeOrigin.Script cacheable() {
+    private static FakeOrigin.Script responses(String cacheControl) {
         String head =
                 "HTTP/1.1 200 OK\r\nServer: origin\r\nContent-Type: text/plain\r\n"
                         + "Last-Modified: Thu, 26 Nov 2026 10:00:00 GMT\r\nETag: \"1-400\"\r\n"
-                        + "Cache-Control: max-age=600\r\nContent-Length: "
+                        + "Cache-Control: "
+                        + cacheControl
+                        + "\r\nContent-Length: "
                         + BODY_BYTES
                         + "\r\n\r\n";
         return FakeOrigin.each((request, with) -> with.send(head + "x".repeat(BODY_BYTES)));
@@ -67,7 +70,7 @@ class AllocationIT {
     @ParameterizedTest
     @CsvSource({"h1, 2450", "h2, 6400"})
     void aHitAllocatesLessThanTheLimit(String protocol, long maxBytes) throws Exception {
-        try (FakeOrigin origin = FakeOrigin.start(cacheable());
+        try (FakeOrigin origin = FakeOrigin.start(responses("max-age=600"));
                 EdgeRig rig = EdgeRig.start(folder, EdgeRig.routes(origin.address()))) {
             HttpClient client = client(protocol, rig);
             HttpRequest request = request(protocol, rig);
@@ -84,6 +87,36 @@ class AllocationIT {
                     bytes <= maxBytes,
                     () -> protocol + ": " + bytes + " bytes a hit, ceiling " + maxBytes);
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"private, 11800", "max-age=600, 27100"})
+    void aMissAllocatesLessThanTheLimit(String cacheControl, long maxBytes) throws Throwable {
+        try (FakeOrigin origin = FakeOrigin.start(responses(cacheControl));
+                EdgeRig rig = EdgeRig.start(folder, EdgeRig.routes(origin.address()))) {
+            long bytes =
+                    medianAllocation(number -> {
+                        String query = cacheControl.equals("private") ? "" : "?" + number;
+                        URI uri = URI.create(request("h1", rig).uri() + query);
+                        get(rig.client(), HttpRequest.newBuilder(uri).build());
+                    });
+
+            assertThat(origin.requests()).hasSizeGreaterThanOrEqualTo(SAMPLES);
+            assertThat(bytes).isLessThanOrEqualTo(maxBytes);
+        }
+    }
+
+    /** Returns the median, which ignores class loading and the work of timers. */
+    private static long medianAllocation(ThrowingConsumer<Integer> request) throws Throwable {
+        long[] bytes = new long[SAMPLES];
+        long before = allocatedByLoops();
+        for (int i = 0; i < SAMPLES; i++) {
+            request.accept(i);
+            bytes[i] = allocatedByLoops() - before;
+            before += bytes[i];
+        }
+        Arrays.sort(bytes);
+        return bytes[SAMPLES / 2];
     }
 
     private static HttpClient client(String protocol, EdgeRig rig) throws Exception {
