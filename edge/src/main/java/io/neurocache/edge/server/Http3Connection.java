@@ -59,6 +59,7 @@ final class Http3Connection extends ChannelInboundHandlerAdapter {
     private final FrequencyLimit floodLimit;
     private final QuicBuffers buffers;
     private final QuicStreamCredit credit;
+    private final Http3Turns turns;
     private final ReadingTime reading = new ReadingTime(System.nanoTime());
     private long lastBusyNanos = System.nanoTime();
     private long nextStreamId;
@@ -87,6 +88,11 @@ final class Http3Connection extends ChannelInboundHandlerAdapter {
                 serverContext.memory.openQuic(
                         channel.eventLoop(), charged, () -> end(Http3ErrorCode.H3_EXCESSIVE_LOAD));
         this.client = new ClientConnection(serverContext, channel, address, true, share);
+        this.turns =
+                new Http3Turns(
+                        serverContext.turns(channel.eventLoop()),
+                        Budget.clientOf(address.getAddress()),
+                        channel);
         this.buffers =
                 new QuicBuffers(channel, share, serverContext.memory.quic(channel.eventLoop()));
     }
@@ -114,7 +120,7 @@ final class Http3Connection extends ChannelInboundHandlerAdapter {
                     lastBusyNanos = System.nanoTime();
                     credit.closed(stream.streamId());
                 });
-        new Http3RequestStream(client, floodLimit, stream, buffers, reading).start();
+        new Http3RequestStream(client, floodLimit, stream, buffers, reading, turns).start();
         long maxRequests = (long) REQUESTS_PER_STREAM * serverContext.limits.streams();
         if (serverContext.drainAnnounced || nextStreamId / STREAM_ID_STEP >= maxRequests) {
             announceDrain();

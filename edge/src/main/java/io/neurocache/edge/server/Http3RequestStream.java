@@ -23,7 +23,6 @@ import io.netty.handler.codec.quic.DefaultQuicStreamFrame;
 import io.netty.handler.codec.quic.QuicException;
 import io.netty.handler.codec.quic.QuicStreamChannel;
 import io.netty.util.AsciiString;
-import io.neurocache.base.Budget;
 import io.neurocache.edge.model.exchange.MappedCopy;
 import io.neurocache.edge.server.codec.Http3FrameBoundaries;
 import io.neurocache.edge.server.limits.InputMeter;
@@ -49,11 +48,8 @@ final class Http3RequestStream extends RequestStream {
     private final QuicStreamChannel channel;
     private final QuicBuffers buffers;
     private final ReadingTime reading;
-    private final Turns turns;
+    private final Http3Turns turns;
     private final Http3FrameBoundaries boundaries = new Http3FrameBoundaries();
-
-    /** The key of the client whose {@linkplain Turns turn} is used to handle this request. */
-    private final Object sender;
 
     private boolean hadEmptyFrame;
 
@@ -70,22 +66,19 @@ final class Http3RequestStream extends RequestStream {
             FrequencyLimit floodLimit,
             QuicStreamChannel channel,
             QuicBuffers buffers,
-            ReadingTime reading) {
+            ReadingTime reading,
+            Http3Turns turns) {
         super(client, floodLimit);
         this.channel = channel;
         this.buffers = buffers;
         this.reading = reading;
-        this.turns = client.server().turns(channel.eventLoop());
-        this.sender = Budget.clientOf(client.address().getAddress());
+        this.turns = turns;
     }
 
-    /**
-     * Passes the request to the handler during the client's turn. Each request waits for a turn
-     * separately, because a single datagram can complete the requests on all streams.
-     */
+    /** Passes the request to the handler during the client's turn. */
     @Override
     void handle(StreamExchange started) {
-        if (turns.isTurnOf(sender)) {
+        if (turns.mayHandle()) {
             super.handle(started);
             return;
         }
@@ -99,8 +92,8 @@ final class Http3RequestStream extends RequestStream {
                         failed(e);
                     }
                 };
-        turns.await(sender, later);
-        var _ = channel.closeFuture().addListener(_ -> turns.cancel(sender, later));
+        turns.await(later);
+        var _ = channel.closeFuture().addListener(_ -> turns.cancel(later));
     }
 
     @Override

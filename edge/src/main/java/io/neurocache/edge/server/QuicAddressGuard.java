@@ -1,5 +1,6 @@
 package io.neurocache.edge.server;
 
+import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
@@ -50,18 +51,20 @@ final class QuicAddressGuard extends ChannelInboundHandlerAdapter {
     @Override
     public void channelRead(ChannelHandlerContext ctx, Object message) {
         var datagram = (DatagramPacket) message;
-        QuicChannel connection = connectionOf(datagram);
-        if (connection == null
-                || (connection.remoteSocketAddress() instanceof InetSocketAddress client
-                        && client.getAddress().equals(datagram.sender().getAddress()))) {
+        ByteBuf id = QuicSteering.destinationId(datagram);
+        QuicChannel connection = connectionOf(id.nioBuffer());
+        if (connection == null) {
+            ctx.fireChannelRead(datagram);
+        } else if (connection.remoteSocketAddress() instanceof InetSocketAddress client
+                && client.getAddress().equals(datagram.sender().getAddress())) {
+            Http3Turns.recordId(connection, id);
             ctx.fireChannelRead(datagram);
         } else {
             datagram.release();
         }
     }
 
-    private @Nullable QuicChannel connectionOf(DatagramPacket datagram) {
-        ByteBuffer id = QuicSteering.destinationId(datagram).nioBuffer();
+    private @Nullable QuicChannel connectionOf(ByteBuffer id) {
         try {
             return (QuicChannel) getChannel.invoke(codec, id);
         } catch (ReflectiveOperationException e) {

@@ -123,6 +123,16 @@ class NettyQuicTest {
     }
 
     @Test
+    void eachWriteOutsideAReadIsSentImmediately() {
+        Ends stream = pair.open(pair.connect(pair.server()), last("request"));
+
+        var _ = stream.server().write(part("headers"));
+        var _ = stream.server().write(last("body"));
+
+        assertThat(pair.serverSocket.outboundMessages()).hasSize(2);
+    }
+
+    @Test
     void aStreamWhoseInputWasShutDownNeverCloses() {
         Ends stream = pair.open(pair.connect(pair.server()), part("upload"));
         var _ = stream.server().writeAndFlush(last("response"));

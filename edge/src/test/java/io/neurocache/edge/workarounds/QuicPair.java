@@ -33,7 +33,7 @@ import java.util.concurrent.TimeUnit;
  *
  * <p>No timer ever fires, so the result does not depend on the speed of the machine.
  */
-final class QuicPair implements AutoCloseable {
+public final class QuicPair implements AutoCloseable {
     static final InetSocketAddress CLIENT =
             new InetSocketAddress(InetAddress.getLoopbackAddress(), 1);
     static final InetSocketAddress SERVER =
@@ -42,10 +42,10 @@ final class QuicPair implements AutoCloseable {
     private static final int WINDOW_BYTES = 1 << 20;
 
     /** The two ends of one stream. */
-    record Ends(QuicStreamChannel client, QuicStreamChannel server) {}
+    public record Ends(QuicStreamChannel client, QuicStreamChannel server) {}
 
     final EmbeddedChannel clientSocket = socket(CLIENT, SERVER);
-    final EmbeddedChannel serverSocket = socket(SERVER, CLIENT);
+    public final EmbeddedChannel serverSocket = socket(SERVER, CLIENT);
 
     /** The user events and exceptions of the server's connections and streams. */
     final List<Object> serverEvents = new ArrayList<>();
@@ -57,7 +57,7 @@ final class QuicPair implements AutoCloseable {
      * Returns the configuration of a server, which a test may change before it calls {@link
      * #listen}.
      */
-    QuicServerCodecBuilder server() {
+    public QuicServerCodecBuilder server() {
         ServerCertificate identity = TestIdentity.shared().certificate();
         return new QuicServerCodecBuilder()
                 .sslContext(
@@ -108,13 +108,13 @@ final class QuicPair implements AutoCloseable {
     }
 
     /** Starts a server, and returns the client's end of a connection to it. */
-    QuicChannel connect(QuicServerCodecBuilder server) {
+    public QuicChannel connect(QuicServerCodecBuilder server) {
         listen(server);
         return handshake(PROTOCOL).resultNow();
     }
 
     /** Opens a stream and delivers its first frame. */
-    Ends open(QuicChannel client, QuicStreamFrame first) {
+    public Ends open(QuicChannel client, QuicStreamFrame first) {
         QuicStreamChannel stream =
                 client.createStream(QuicStreamType.BIDIRECTIONAL, new Recorder(new ArrayList<>()))
                         .resultNow();
@@ -124,7 +124,7 @@ final class QuicPair implements AutoCloseable {
     }
 
     /** Delivers datagrams in both directions until there are no more. */
-    void exchange() {
+    public void exchange() {
         do {
             deliverToServer();
             deliverToClient();
