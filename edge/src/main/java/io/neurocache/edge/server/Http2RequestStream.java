@@ -12,6 +12,7 @@ import io.netty.handler.codec.http2.Http2LocalFlowController;
 import io.netty.handler.codec.http2.Http2Stream;
 import io.netty.handler.codec.http2.ReadOnlyHttp2Headers;
 import io.netty.util.AsciiString;
+import io.neurocache.edge.server.codec.FieldSectionEncoder.Head;
 import java.nio.channels.ClosedChannelException;
 
 /**
@@ -81,8 +82,8 @@ final class Http2RequestStream extends RequestStream {
     }
 
     @Override
-    ChannelFuture head(AsciiString status, AsciiString[] section, boolean end) {
-        return write(ReadOnlyHttp2Headers.serverHeaders(false, status, section), end);
+    ChannelFuture head(Head head, boolean end) {
+        return write(ReadOnlyHttp2Headers.serverHeaders(false, head.status(), head.section()), end);
     }
 
     private ChannelFuture write(Http2Headers headers, boolean end) {

@@ -25,6 +25,7 @@ import io.netty.handler.codec.quic.QuicStreamChannel;
 import io.netty.util.AsciiString;
 import io.neurocache.edge.model.exchange.MappedCopy;
 import io.neurocache.edge.server.codec.Http3FrameBoundaries;
+import io.neurocache.edge.server.codec.FieldSectionEncoder.Head;
 import io.neurocache.edge.server.limits.InputMeter;
 import io.neurocache.edge.server.limits.QuicBuffers;
 import java.io.IOException;
@@ -52,6 +53,9 @@ final class Http3RequestStream extends RequestStream {
     private final Http3FrameBoundaries boundaries = new Http3FrameBoundaries();
 
     private boolean hadEmptyFrame;
+
+    /** The response headers that the codec is currently encoding, or null. */
+    private @Nullable Head headInCodec;
 
     /**
      * The promise of the final write, which also carries the stream's FIN, or null before that
@@ -111,9 +115,24 @@ final class Http3RequestStream extends RequestStream {
         return !channel.parent().isActive();
     }
 
+    /**
+     * Writes a HEADERS frame. If the codec has encoded the same headers before, it receives only
+     * the status, which it needs to track the stream's state. {@link RawBytes} then replaces the
+     * codec's output with the earlier frame.
+     */
     @Override
-    ChannelFuture head(AsciiString status, AsciiString[] section, boolean end) {
-        return write(frame(new DefaultHttp3Headers(false, BUCKETS).status(status), section), end);
+    ChannelFuture head(Head head, boolean end) {
+        Http3Headers status = new DefaultHttp3Headers(false, BUCKETS).status(head.status());
+        Http3HeadersFrame frame =
+                head.http3Frame() == null
+                        ? frame(status, head.section())
+                        : new DefaultHttp3HeadersFrame(status);
+        headInCodec = head;
+        try {
+            return write(frame, end);
+        } finally {
+            headInCodec = null;
+        }
     }
 
     private static Http3HeadersFrame frame(Http3Headers headers, AsciiString[] section) {
@@ -212,6 +231,7 @@ final class Http3RequestStream extends RequestStream {
         @Override
         public void write(ChannelHandlerContext ctx, Object message, ChannelPromise promise) {
             var frame = (ByteBuf) message;
+            recordOrReplaceHead(frame);
             int bytes = frame.readableBytes();
             boolean isDirect = frame.isDirect();
             ByteBuf direct = isDirect ? frame : ctx.alloc().directBuffer(bytes);
@@ -232,6 +252,20 @@ final class Http3RequestStream extends RequestStream {
             });
             Object out = taken.equals(last) ? new DefaultQuicStreamFrame(direct, true) : direct;
             var _ = ctx.write(out, taken);
+        }
+
+        private void recordOrReplaceHead(ByteBuf frame) {
+            Head head = headInCodec;
+            if (head == null) {
+                return;
+            }
+            headInCodec = null;
+            byte[] earlier = head.http3Frame();
+            if (earlier == null) {
+                head.recordHttp3Frame(frame);
+            } else {
+                frame.clear().writeBytes(earlier);
+            }
         }
     }
 

@@ -12,6 +12,7 @@ import io.neurocache.edge.http.RequestCheck;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.server.DeadlineSweeper.DeadlineCheck;
 import io.neurocache.edge.server.codec.FieldSectionEncoder;
+import io.neurocache.edge.server.codec.FieldSectionEncoder.Head;
 import io.neurocache.edge.server.codec.StreamHead;
 import io.neurocache.edge.server.limits.MemoryBudget;
 import io.neurocache.edge.server.limits.MemoryBudget.Share;
@@ -111,18 +112,16 @@ abstract class RequestStream extends DeadlineCheck {
     /**
      * Writes a response header section.
      *
-     * @param section alternating names and values, as produced by {@link FieldSectionEncoder}
      * @param end whether the response ends with this section
      */
-    abstract ChannelFuture head(AsciiString status, AsciiString[] section, boolean end);
+    abstract ChannelFuture head(Head head, boolean end);
 
     /**
      * Encodes and writes a response header section. The caller keeps ownership of {@code block},
      * which contains the header lines stored in the cache.
      */
     void head(int status, Fields fields, ByteBuf block, boolean end) {
-        AsciiString[] section = FieldSectionEncoder.ofThisLoop().section(fields, block);
-        var _ = head(FieldSectionEncoder.status(status), section, end);
+        var _ = head(FieldSectionEncoder.ofThisLoop().head(status, fields, block), end);
     }
 
     /** Writes part of the response body and takes ownership of the buffer. */

@@ -86,6 +86,24 @@ final class Http3LimitsIT {
     }
 
     @Test
+    void aReusedHeadersFrameIsComplete() throws Exception {
+        String[] request = {
+            ":method", "GET", ":scheme", "https", ":authority", "localhost", ":path", "/same"
+        };
+        List<List<String>> sections = new CopyOnWriteArrayList<>();
+        try (TestServer server = server();
+                Http3RawClient client = Http3RawClient.connect(server.secure("/"), GROUP)) {
+            for (int i = 0; i < 3; i++) {
+                assertThat(client.send(request, "", new String[0], sections::add))
+                        .endsWith("/same");
+            }
+        }
+
+        assertThat(sections.getFirst()).contains(":status: 200", "server: test", "x-stored: yes");
+        assertThat(sections).hasSize(3).containsOnly(sections.getFirst());
+    }
+
+    @Test
     void resettingAUnidirectionalStreamLogsNoWarning() throws Exception {
         var logger = (Logger) LoggerFactory.getLogger(DefaultChannelPipeline.class);
         List<String> warnings = new CopyOnWriteArrayList<>();

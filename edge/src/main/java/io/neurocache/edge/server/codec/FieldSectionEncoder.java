@@ -10,8 +10,10 @@ import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.Tokens;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Converts response headers into the names and values of an HTTP/2 or HTTP/3 header section. Names
@@ -36,6 +38,10 @@ public final class FieldSectionEncoder {
                     .map(AsciiString::cached)
                     .toArray(AsciiString[]::new);
 
+    private static final int RECENT_HEADS = 64;
+    private static final int MAX_RECENT_HEAD_BYTES = 1024;
+
+    private final @Nullable Head[] recentHeads = new Head[RECENT_HEADS];
     private final FieldLineCache<Line> known = new FieldLineCache<>();
     private final List<AsciiString> namesAndValues = new ArrayList<>();
 
@@ -47,15 +53,78 @@ public final class FieldSectionEncoder {
      */
     private record Line(AsciiString name, AsciiString value, boolean sent) {}
 
+    /** A response's status and header section, which identical responses may share. */
+    public static final class Head {
+        private final int status;
+        private final Fields fields;
+        private final byte[] block;
+        private final AsciiString[] section;
+        private byte @Nullable [] http3Frame;
+
+        private Head(int status, Fields fields, byte[] block, AsciiString[] section) {
+            this.status = status;
+            this.fields = fields;
+            this.block = block;
+            this.section = section;
+        }
+
+        /** Returns the value of the {@code :status} pseudo-header. */
+        public AsciiString status() {
+            return status < STATUSES.length
+                    ? STATUSES[status]
+                    : new AsciiString(Integer.toString(status));
+        }
+
+        /** Returns the alternating names and values. The caller must not modify the array. */
+        public AsciiString[] section() {
+            return section;
+        }
+
+        /** Returns the encoded HEADERS frame, or null if none has been recorded. */
+        public byte @Nullable [] http3Frame() {
+            return http3Frame;
+        }
+
+        /**
+         * Records a copy of the HEADERS frame that the HTTP/3 codec has encoded. The frame is valid
+         * on any connection, because the server does not use QPACK's dynamic table.
+         */
+        public void recordHttp3Frame(ByteBuf frame) {
+            if (isCacheable()) {
+                http3Frame = ByteBufUtil.getBytes(frame);
+            }
+        }
+
+        private boolean isCacheable() {
+            return block.length > 0 && block.length + fields.sizeBytes() <= MAX_RECENT_HEAD_BYTES;
+        }
+    }
+
     public static FieldSectionEncoder ofThisLoop() {
         return OF_LOOP.get();
     }
 
-    /** Returns the value of the {@code :status} pseudo-header for a status code. */
-    public static AsciiString status(int status) {
-        return status < STATUSES.length
-                ? STATUSES[status]
-                : new AsciiString(Integer.toString(status));
+    /**
+     * Returns a response's status and {@linkplain #section header section}. Hits for the same
+     * object usually get the same instance until their Age header changes.
+     */
+    public Head head(int status, Fields fields, ByteBuf block) {
+        byte[] lines = ByteBufUtil.getBytes(block);
+        // Include the number of headers, so that HTTP/2 responses, which have Alt-Svc, do not
+        // displace HTTP/3 responses.
+        int slot = Math.floorMod(Arrays.hashCode(lines) + fields.count(), RECENT_HEADS);
+        Head recent = recentHeads[slot];
+        if (recent != null
+                && recent.status == status
+                && Arrays.equals(recent.block, lines)
+                && recent.fields.equals(fields)) {
+            return recent;
+        }
+        var head = new Head(status, fields, lines, section(fields, block));
+        if (head.isCacheable()) {
+            recentHeads[slot] = head;
+        }
+        return head;
     }
 
     /**
