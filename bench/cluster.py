@@ -4,6 +4,7 @@
 Each nginx node accepts TLS connections and uses consistent hashing to forward every request to the
 node that caches its URL. Clients request new 4 KB objects from the first node, and then request the
 same objects twice from the last node. All nodes share one core, and their CPU times are added up.
+The time of the JIT compilers is subtracted, because several JVMs on one core take long to warm up.
 The clients, the origin and the required packages are the same as for sites.py. Build the project
 first. A full run takes about ten minutes.
 """
@@ -26,8 +27,8 @@ sys.dont_write_bytecode = True
 import sites  # noqa: E402
 from sites import CPU, FORWARDED, ORIGIN_PORT, ROOT, URL_NUMBERS, Ratio, Row, Server  # noqa: E402
 
-LOAD = Row("cluster", "fill", "4k", 250, clients=16)
-TIMED_REQUESTS = 100
+LOAD = Row("cluster", "fill", "4k", 150, clients=16)
+TIMED_REQUESTS = 50
 # The name of each step, and the index of the node that receives its requests.
 STEPS = [("miss", 0), ("first hit", -1), ("second hit", -1)]
 
@@ -103,8 +104,10 @@ def measure(nodes, source):
     timed = [next(URL_NUMBERS) for _ in range(TIMED_REQUESTS)]
     results = []
     for _, index in STEPS:
+        before = nodes[0].compiler_seconds()
         costs = sites.measure(load, nodes[index], source)
-        results.append((costs[CPU], first_byte_micros(nodes[index], timed), costs[FORWARDED]))
+        compiling = (nodes[0].compiler_seconds() - before) * 1e6 / (load.requests * load.clients)
+        results.append((costs[CPU] - compiling, first_byte_micros(nodes[index], timed), costs[FORWARDED]))
     return results
 
 
