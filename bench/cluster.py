@@ -14,6 +14,7 @@ import contextlib
 import http.client
 import json
 import os
+import socket
 import ssl
 import statistics
 import sys
@@ -40,16 +41,20 @@ def neurocache(nodes):
         node.name = "NeuroCache"
         node.run(ROOT / "bin/neurod", "--id", number, "--data-dir", node.home / "data", "--slab-size", "1g",
                  "--config", node.file("nodes.yaml", json.dumps({"nodes": members})),
-                 "--origins", sites.origins_file(node), port=node.port)
-    deadline = time.monotonic() + 60
-    while not all(is_ready(member["edge"]) for member in members):
+                 "--origins", sites.origins_file(node))
+    deadline = time.monotonic() + 120
+    while not all(map(is_ready, nodes)):
         if time.monotonic() > deadline:
-            sys.exit("the cluster did not become ready")
-        time.sleep(0.1)
+            sys.exit(f"the cluster did not become ready:\n{(nodes[0].home / 'output').read_text()}")
+        time.sleep(0.5)
 
 
-def is_ready(address):
-    with contextlib.closing(http.client.HTTPConnection(address, timeout=30)) as connection:
+def is_ready(node):
+    """Returns whether a node serves the site, which it does only after all nodes have started."""
+    with socket.socket() as probe:
+        if probe.connect_ex(("127.0.0.1", node.port)) != 0:
+            return False
+    with contextlib.closing(http.client.HTTPConnection("127.0.0.1", node.port + 200, timeout=30)) as connection:
         connection.request("GET", "/health/ready")
         return connection.getresponse().status == 200
 
