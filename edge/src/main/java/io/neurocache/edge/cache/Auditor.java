@@ -13,10 +13,12 @@ import io.neurocache.edge.http.Credentials;
 import io.neurocache.edge.http.FieldKind;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.RequestHead;
+import io.neurocache.edge.http.ResponseHead;
 import io.neurocache.edge.http.Signatures;
 import io.neurocache.edge.http.Tokens;
 import io.neurocache.edge.http.UrlText;
 import io.neurocache.edge.http.rules.CacheKey;
+import io.neurocache.edge.http.rules.Freshness;
 import io.neurocache.edge.http.rules.ResponseTimes;
 import io.neurocache.edge.http.rules.Storability;
 import io.neurocache.edge.model.coherence.ActivePurges;
@@ -468,9 +470,8 @@ final class Auditor {
             if (!variesByCredentials()) {
                 isAdmitted = false;
                 comparisons.compare(this, own, null);
-            } else if (own.head().status() < 300) {
-                // The Vary header of an error or a redirect does not show that the page was fixed.
-                agreed();
+            } else {
+                agreed(own.head());
             }
         }
 
@@ -528,12 +529,15 @@ final class Auditor {
         }
 
         @Override
-        public boolean isStorable(RecordedResponse response) {
+        public Freshness.Source lifetimeSource(ResponseHead response) {
             long now = context.clock().millis();
             var times = new ResponseTimes(now, now, context.clock().wallMillis());
-            return Storability.decide(
-                            anonymous.head(), response.head(), times, request.storePolicy())
-                    instanceof Storability.Store;
+            return Storability.decide(anonymous.head(), response, times, request.storePolicy())
+                                    instanceof Storability.Store(_, Freshness freshness)
+                            && (freshness.isServable(now)
+                                    || freshness.staleWhileRevalidateSeconds() > 0)
+                    ? freshness.source()
+                    : Freshness.Source.NONE;
         }
 
         @Override
@@ -639,8 +643,28 @@ final class Auditor {
         }
 
         @Override
-        public void agreed() {
-            pages.agreed(request.key(), witness);
+        public void agreed(ResponseHead own) {
+            if (isShareablePage(own)) {
+                // Vary: Cookie protects signed-in visitors too, so a guest's check counts for them.
+                boolean coversMembers =
+                        witness.isMember()
+                                || Tokens.list(own.fields(), "Vary").stream()
+                                        .anyMatch("Cookie"::equalsIgnoreCase);
+                pages.agreed(request.key(), witness, coversMembers);
+            }
+        }
+
+        /**
+         * Returns whether the visitor got a successful response that the cache would share. Any
+         * other response may be a temporary substitute, such as a maintenance page, and so does not
+         * show that the real page is safe to share.
+         */
+        private boolean isShareablePage(ResponseHead own) {
+            Freshness.Source source = lifetimeSource(own);
+            return own.status() < 300
+                    && source != Freshness.Source.NONE
+                    && (source != Freshness.Source.HEURISTIC
+                            || Credentials.find(request.unkeyedFields()) == null);
         }
 
         private void purgePage() {

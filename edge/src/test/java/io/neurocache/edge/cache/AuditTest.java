@@ -467,22 +467,89 @@ class AuditTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"500 Error, Cookie", "404 Not Found, Cookie", "302 Found, Accept"})
-    void aMaintenancePageDoesNotResumeSharing(String statusLine, String vary) throws IOException {
+    @CsvSource({
+        "500 Error, Cookie, Cache-Control: no-store",
+        "404 Not Found, Cookie, Cache-Control: no-store",
+        "302 Found, Accept, Cache-Control: no-store",
+        "302 Found, Accept, Cache-Control: max-age=60",
+        "200 OK, Accept, Cache-Control: no-store",
+        "200 OK, Cookie, Cache-Control: no-store",
+        "200 OK, Accept, ETag: \"1\"",
+        "200 OK, Accept, 'Last-Modified: Sat, 01 Jan 2000 00:00:00 GMT'"
+    })
+    void aMaintenancePageDoesNotResumeSharing(String statusLine, String vary, String header)
+            throws IOException {
+        startWithThreeWitnesses();
+        page = _ -> "Back soon";
+        status = _ -> statusLine;
+        headers = header + "\r\nVary: " + vary + "\r\n";
+        visitAsMembers(25);
+        assertThatGreetingsDoNotLeak();
+    }
+
+    @Test
+    void aMaintenancePageAmongTheSamplesDoesNotHideALeak() throws IOException {
+        startWithThreeWitnesses();
+        edge.pass(Duration.ofMinutes(11));
+        visitSignedIn(1);
+        edge.pass(Duration.ofMillis(500));
+        page = _ -> "We will be back soon";
+        headers = "Cache-Control: no-store\r\n";
+        edge.pass(Duration.ofSeconds(1));
+        page = AuditTest::greeting;
+        headers = CACHEABLE;
+        visitAsMembers(25);
+        assertThatGreetingsDoNotLeak();
+    }
+
+    @Test
+    void witnessesWhoseSessionsHaveExpiredDoNotResumeSharing() throws IOException {
+        startWithThreeWitnesses();
+        page = _ -> "Hello guest";
+        edge.pass(Duration.ofMinutes(30));
+        visitAsMembers(3);
+        assertThatGreetingsDoNotLeak();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"Accept, _ga=1, false", "Cookie, _ga=1, true", "Accept, renamed=1, true"})
+    @Tag("long")
+    void guestsDoNotVouchForAbsentMembersUnlessThePageVariesByCookie(
+            String vary, String cookie, boolean resumes) throws IOException {
+        startUnshared();
+        headers += "Vary: " + vary + "\r\n";
+        edge.pass(Duration.ofHours(25));
+        for (int i = 0; i < 25; i++) {
+            visit(i, "Cookie", cookie);
+            edge.pass(Duration.ofSeconds(2));
+        }
+        assertThat(edge.edge().personalizedPages()).hasSize(resumes ? 0 : 1);
+    }
+
+    @Test
+    void addingVaryResumesSharing() throws IOException {
+        startWithThreeWitnesses();
+        headers += "Vary: Cookie\r\n";
+        visitAsMembers(25);
+        assertThat(edge.edge().personalizedPages()).isEmpty();
+    }
+
+    private void startWithThreeWitnesses() throws IOException {
         page = AuditTest::greeting;
         observe();
         visitAsMembers(3);
         edge.edge().activate(routes(rule -> rule));
-        page = _ -> "Back soon";
-        status = _ -> statusLine;
-        headers = "Cache-Control: no-store\r\nVary: " + vary + "\r\n";
-        visitAsMembers(3);
+    }
 
+    private void assertThatGreetingsDoNotLeak() throws IOException {
+        assertThat(edge.edge().personalizedPages())
+                .singleElement()
+                .matches(each -> !each.isShared());
         page = AuditTest::greeting;
         status = _ -> "200 OK";
         headers = CACHEABLE;
-        visitSignedIn(5);
-        assertThat(visit(6).body()).contains("guest");
+        assertThat(visitSignedIn(50).body()).contains("member50");
+        assertThat(visit(51).body()).contains("guest");
     }
 
     @ParameterizedTest
@@ -584,8 +651,19 @@ class AuditTest {
         page = AuditTest::greeting;
         startUnshared();
         headers = "Cache-Control: private\r\n";
+        edge.pass(Duration.ofMinutes(61));
+        chargedRequests = 0;
         visitAsMembers(30);
-        assertThat(edge.edge().personalizedPages()).isEmpty();
+        assertThat(chargedRequests).isOne();
+        assertThat(edge.edge().personalizedPages())
+                .singleElement()
+                .matches(each -> !each.isRecent());
+
+        edge.close();
+        start(rule -> rule);
+        assertThat(edge.edge().personalizedPages())
+                .singleElement()
+                .matches(each -> !each.isRecent());
     }
 
     @Test

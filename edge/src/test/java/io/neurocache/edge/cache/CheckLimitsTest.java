@@ -86,8 +86,8 @@ class CheckLimitsTest {
     @Test
     void aClientThatFloodsTheTableDisplacesItsOwnEntries(@TempDir Path folder) {
         PersonalizedPages pages = pagesIn(folder);
-        var honest = new Witness(new Network(2, false), 0, 0, true);
-        var attacker = new Witness(ATTACKER, 0, 0, true);
+        var honest = new Witness(new Network(2, false), 0, 1);
+        var attacker = new Witness(ATTACKER, 0, 1);
         for (int i = 0; i < 1_050; i++) {
             assertThat(pages.differed("*", "https://example.com/" + i, i < 500 ? honest : attacker))
                     .isEmpty();
@@ -103,7 +103,7 @@ class CheckLimitsTest {
     }
 
     private static Witness member(int network) {
-        return new Witness(new Network(network, false), 0, 0, true);
+        return new Witness(new Network(network, false), 0, 1);
     }
 
     /** Lets members in three networks take turns at seeing their own versions of many pages. */
@@ -132,7 +132,8 @@ class CheckLimitsTest {
 
         time.advanceTimeBy(1, TimeUnit.MINUTES);
         for (String url : urls) {
-            IntStream.range(10, 30).forEach(network -> restarted.agreed(url, member(network)));
+            IntStream.range(10, 30)
+                    .forEach(network -> restarted.agreed(url, member(network), true));
         }
         assertThat(urls).noneMatch(restarted::contains);
     }

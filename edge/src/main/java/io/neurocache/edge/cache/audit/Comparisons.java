@@ -2,6 +2,8 @@ package io.neurocache.edge.cache.audit;
 
 import io.neurocache.base.LruTable;
 import io.neurocache.edge.cache.upstream.RecordedResponse;
+import io.neurocache.edge.http.ResponseHead;
+import io.neurocache.edge.http.rules.Freshness;
 import io.neurocache.edge.model.environment.SteadyClock;
 import io.neurocache.edge.model.environment.Worker;
 import io.neurocache.edge.model.insight.AuditLog;
@@ -14,6 +16,7 @@ import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -113,9 +116,11 @@ public final class Comparisons {
         int bytes();
 
         /**
-         * Returns whether the cache would store a response if it were sent to an anonymous client.
+         * Returns where a response's lifetime would come from if it were sent to an anonymous
+         * client, or {@code NONE} if the cache could not reuse the response without asking the
+         * origin.
          */
-        boolean isStorable(RecordedResponse response);
+        Freshness.Source lifetimeSource(ResponseHead response);
 
         /**
          * Sends the visitor's request again, without any credentials. The callback runs later, and
@@ -141,8 +146,8 @@ public final class Comparisons {
         /** Returns the visitor's network. */
         Network network();
 
-        /** Reports that the page is not personalized for this visitor. */
-        void agreed();
+        /** Reports that the visitor's response, whose head is given, is not personalized. */
+        void agreed(ResponseHead own);
 
         /**
          * Receives the result. This method is not called if the visitor got an error that says
@@ -158,9 +163,13 @@ public final class Comparisons {
     private record Case(
             Subject subject,
             Words own,
-            boolean isStorable,
+            ResponseHead head,
             @Nullable Words cached,
             long receivedNanos) {
+        boolean isCacheable() {
+            return subject.lifetimeSource(head) != Freshness.Source.NONE;
+        }
+
         boolean isIdentical() {
             return cached != null && cached.checksum() == own.checksum();
         }
@@ -170,7 +179,7 @@ public final class Comparisons {
          * Such an error does not show what the page would look like for this visitor.
          */
         boolean isUncachedError() {
-            return own.status() >= 400 && !isStorable;
+            return own.status() >= 400 && !isCacheable();
         }
 
         /** Returns whether the cached response clearly differs from a baseline. */
@@ -181,6 +190,7 @@ public final class Comparisons {
         int bytes() {
             return OVERHEAD_BYTES
                     + subject.bytes()
+                    + (int) head.fields().sizeBytes()
                     + own.bytes()
                     + (cached == null ? 0 : cached.bytes());
         }
@@ -224,13 +234,7 @@ public final class Comparisons {
         Words ownWords = waitingBytes < MAX_BYTES ? wordsOf(own) : null;
         Words cachedWords = cached == null || ownWords == null ? null : wordsOf(cached);
         if (ownWords != null && (cached == null || cachedWords != null)) {
-            page.add(
-                    new Case(
-                            subject,
-                            ownWords,
-                            subject.isStorable(own),
-                            cachedWords,
-                            clock.nanoTime()));
+            page.add(new Case(subject, ownWords, own.head(), cachedWords, clock.nanoTime()));
         } else {
             boolean isSame = cached != null && own.isSameAs(cached);
             subject.concluded(isSame ? AuditLog.Result.SAME : AuditLog.Result.INCONCLUSIVE, false);
@@ -269,8 +273,10 @@ public final class Comparisons {
         /** The responses to the current visitor's request without its credentials. */
         private @Nullable Baseline repeated;
 
-        /** Whether the cache could have stored the latest anonymous response. */
-        private boolean isStorable = true;
+        /**
+         * The {@linkplain Subject#lifetimeSource lifetime source} of the latest anonymous response.
+         */
+        private Freshness.Source lifetimeSource = Freshness.Source.NONE;
 
         /**
          * Whether the previous comparison for a visitor with credentials found nothing personal.
@@ -348,17 +354,22 @@ public final class Comparisons {
             }
             boolean isOrdinary = known.matches(current.own());
             boolean isCopyWrong = current.isCopyWrong(known);
-            if (isOrdinary && (!isCopyWrong || known.isSettled())) {
+            if (current.cached() == null
+                    && lifetimeSource == Freshness.Source.NONE
+                    && !current.isCacheable()) {
+                // The page is private for now, so it neither leaks nor shows that sharing is safe.
+                finish();
+            } else if (isOrdinary && (!isCopyWrong || known.isSettled())) {
                 unconfirmed.values().forEach(Runnable::run);
                 unconfirmed.clear();
-                agree(current);
+                current.subject().agreed(current.head());
                 concludeShareable(current, isCopyWrong);
             } else if (known.isSettled() && isDifferenceCached(known, current)) {
                 concludeShareable(current, hasCopyOtherDifferences(known, current));
             } else if (!isCurrent(known, current)) {
                 renew(current);
             } else if (!known.isSettled()) {
-                extend(known, current, current.subject()::sample);
+                extendAnonymous(known, current);
             } else {
                 investigate(known, current);
             }
@@ -409,15 +420,11 @@ public final class Comparisons {
             if (current.isUncachedError() && !current.isCopyWrong(known)) {
                 // Nothing can leak, because anyone can get the cached response from the origin.
                 finish();
-            } else if (current.cached() == null && !current.isStorable() && !isStorable) {
-                // The origin now keeps the page out of the cache, so its differences are harmless.
-                agree(current);
-                concludeShareable(current, false);
             } else if (subject.isExcluded() && !isRefused) {
                 concludePersonalized(known, current);
             } else if (known.samples()
                     < (subject.hasCredentials() ? SAMPLES_FOR_CREDENTIALS : SAMPLES)) {
-                extend(known, current, subject::sample);
+                extendAnonymous(known, current);
             } else if (repeated != null) {
                 compareWithRepeated(known, repeated, current);
             } else if (!subject.hasCredentials()) {
@@ -482,7 +489,7 @@ public final class Comparisons {
                     visitor.deviationsOf(known.latest()).minus(visitor.deviationsOf(current.own()));
             if (cached == null || isRefused(known, current)) {
                 if (subject.hasCredentials()) {
-                    agree(current);
+                    current.subject().agreed(current.head());
                 }
                 concludeShareable(current, isCopyWrong);
             } else if (!special.sharedWith(visitor.deviationsOf(cached)).isEmpty()) {
@@ -522,9 +529,25 @@ public final class Comparisons {
                                 advance(current);
                             });
             subject.sample(response -> {
-                isStorable = response.map(subject::isStorable).orElse(true);
+                response.ifPresent(
+                        sample -> lifetimeSource = subject.lifetimeSource(sample.head()));
                 next.accept(response);
             });
+        }
+
+        /**
+         * Adds a sample to the anonymous baseline, unless it is cached differently from the
+         * previous one. In that case, one of the two may be a maintenance page, which would make
+         * the whole page look volatile.
+         */
+        private void extendAnonymous(Baseline known, Case current) {
+            Subject subject = current.subject();
+            Predicate<RecordedResponse> isSimilar =
+                    sample -> subject.lifetimeSource(sample.head()) == lifetimeSource;
+            extend(
+                    known,
+                    current,
+                    next -> subject.sample(response -> next.accept(response.filter(isSimilar))));
         }
 
         /** Adds a sample to a baseline, once a timestamp in the page has had time to change. */
@@ -572,13 +595,6 @@ public final class Comparisons {
                     && !isRefused(anonymous, current)
                     && unconfirmed.size() < MAX_UNCONFIRMED) {
                 unconfirmed.put(current.subject().network(), current.subject().differedLater());
-            }
-        }
-
-        private static void agree(Case current) {
-            // An uncacheable error or redirect may be temporary, for example during maintenance.
-            if (current.own().status() < 300 || current.isStorable()) {
-                current.subject().agreed();
             }
         }
 

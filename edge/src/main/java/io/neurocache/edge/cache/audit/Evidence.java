@@ -27,8 +27,9 @@ import java.util.stream.Collectors;
  * </ul>
  *
  * <p>A check <i>agrees</i> if the visitor got the same page as an anonymous client. A witness is
- * dismissed when a later check of that visitor agrees, or when many checks of the same kind of
- * visitor in several networks have agreed. This class is thread-safe.
+ * dismissed when many checks of the same kind of visitor in several networks have agreed. As long
+ * as the page is shared, one check of the witness is also enough. It is not enough to resume
+ * sharing, because the witness's session may merely have expired. This class is thread-safe.
  */
 final class Evidence {
     private static final int QUORUM = 3;
@@ -50,12 +51,14 @@ final class Evidence {
     private static final int MAX_AGREEMENTS_PER_NETWORK = 7;
 
     /**
-     * The time after which checks of any kind of visitor count toward dismissing a witness. Without
-     * this limit, the witness would remain forever if no similar visitor came back.
+     * The time after which checks of other kinds of visitors count toward dismissing a witness.
+     * Without this limit, the witness would remain forever if no similar visitor came back. Even
+     * then, a guest's check normally says nothing about a member.
      */
     private static final long OLD_NANOS = Duration.ofDays(1).toNanos();
 
-    private static final long RECENT_NANOS = Duration.ofHours(1).toNanos();
+    /** How long a difference is reported as a problem. */
+    static final long RECENT_NANOS = Duration.ofHours(1).toNanos();
 
     private final String site;
     private final long holdNanos;
@@ -77,9 +80,11 @@ final class Evidence {
             this.nanos = nanos;
         }
 
-        void agreedBy(Witness other, long nowNanos) {
+        void agreedBy(Witness other, boolean coversMembers, long nowNanos) {
+            boolean acceptsOtherKind =
+                    nowNanos - nanos > OLD_NANOS && (coversMembers || !witness.isMember());
             if (!isOutweighed()
-                    && (other.kind() == witness.kind() || nowNanos - nanos > OLD_NANOS)
+                    && (other.kind() == witness.kind() || acceptsOtherKind)
                     && Collections.frequency(agreements, other.network())
                             < MAX_AGREEMENTS_PER_NETWORK) {
                 agreements.add(other.network());
@@ -129,20 +134,17 @@ final class Evidence {
         for (int i = 0; i < QUORUM; i++) {
             differed(
                     new Witness(
-                            new Network(Long.MIN_VALUE + i, false),
-                            0,
-                            kinds.get(i % kinds.size()),
-                            false),
+                            new Network(Long.MIN_VALUE + i, false), 0, kinds.get(i % kinds.size())),
                     nowNanos);
         }
     }
 
     /** Records that a visitor received the same page as an anonymous client. */
-    synchronized void agreed(Witness witness, long nowNanos) {
+    synchronized void agreed(Witness witness, boolean coversMembers, long nowNanos) {
         checkedNanos = nowNanos;
-        testimonies.forEach(each -> each.agreedBy(witness, nowNanos));
+        testimonies.forEach(each -> each.agreedBy(witness, coversMembers, nowNanos));
         testimonies.removeIf(each ->
-                each.witness.equals(witness)
+                (isShared && each.witness.equals(witness))
                         || (each.isOutweighed() && nowNanos - each.nanos >= holdNanos));
         isShared |= independentWitnesses().size() < QUORUM - 1;
     }

@@ -113,7 +113,11 @@ public final class PersonalizedPages {
         this.file = file;
         try {
             if (Files.exists(file)) {
-                Files.readAllLines(file, StandardCharsets.ISO_8859_1).forEach(this::adopt);
+                // Backdate the notices, or every restart would raise a problem for pages that have
+                // since been made private.
+                long nanos = clock.nanoTime() - Evidence.RECENT_NANOS;
+                Files.readAllLines(file, StandardCharsets.ISO_8859_1)
+                        .forEach(line -> adopt(line, nanos));
             }
         } catch (IOException e) {
             LOG.warn(
@@ -176,8 +180,12 @@ public final class PersonalizedPages {
         return Optional.of(notice.toKey(url));
     }
 
-    /** Records that a visitor received the same page as an anonymous client. */
-    public synchronized void agreed(String key, Witness witness) {
+    /**
+     * Records that a visitor received the same page as an anonymous client.
+     *
+     * @param coversMembers whether the result also applies to visitors with credentials
+     */
+    public synchronized void agreed(String key, Witness witness, boolean coversMembers) {
         String url = CacheKey.unconditional(key);
         Notice notice = notices.get(url);
         Evidence evidence = notice == null ? pages.get(url) : open(notice.site(), url);
@@ -185,7 +193,7 @@ public final class PersonalizedPages {
             return;
         }
         boolean wasShared = evidence.isShared();
-        evidence.agreed(witness, clock.nanoTime());
+        evidence.agreed(witness, coversMembers, clock.nanoTime());
         if (evidence.isShared() && !wasShared) {
             LOG.info(
                     "sharing {} again, because it no longer differs between visitors",
@@ -203,14 +211,14 @@ public final class PersonalizedPages {
         if (purge.target() == Purge.Target.KEYS) {
             for (String name : purge.names()) {
                 if (name.startsWith(NOTICE_PREFIX)) {
-                    adopt(name);
+                    adopt(name, clock.nanoTime());
                     saveLater();
                 }
             }
         }
     }
 
-    private synchronized void adopt(String notice) {
+    private synchronized void adopt(String notice, long nanos) {
         Matcher parts = NOTICE.matcher(notice);
         if (!parts.matches() || notices.containsKey(parts.group(3))) {
             return;
@@ -221,9 +229,9 @@ public final class PersonalizedPages {
                 Stream.of(parts.group(1).split("-")).map(HexFormat::fromHexDigits).toList();
         // Making room is too slow to repeat for every notice in a large file.
         if (pages.size() < MAX_PAGES || pages.containsKey(url)) {
-            open(site, url).adopt(kinds, clock.nanoTime());
+            open(site, url).adopt(kinds, nanos);
         }
-        putNotice(url, new Notice(site, kinds, clock.nanoTime()));
+        putNotice(url, new Notice(site, kinds, nanos));
     }
 
     private void putNotice(String url, Notice notice) {

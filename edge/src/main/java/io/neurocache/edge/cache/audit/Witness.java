@@ -14,10 +14,10 @@ import java.util.Set;
  * @param kind a hash that is equal for visitors whom the origin probably treats alike. It covers
  *     the names of the credentials or, if there are none, the language and the names of the
  *     harmless cookies. It also covers the preferred media type, because one URL may serve both a
- *     generic page and personalized data.
- * @param isMember whether the request has credentials other than harmless cookies
+ *     generic page and personalized data. The lowest bit is set for a {@linkplain #isMember
+ *     member}.
  */
-public record Witness(Network network, long id, int kind, boolean isMember) {
+public record Witness(Network network, long id, int kind) {
     /** Identifies the sender of a request, given the headers as the client sent them. */
     public static Witness of(Visitor visitor, Fields sent) {
         // Analytics cookies change with every page view, so they cannot identify a visitor.
@@ -37,7 +37,14 @@ public record Witness(Network network, long id, int kind, boolean isMember) {
                         .hashCode();
         int kind = isMember ? names : names + sent.all("Accept-Language").hashCode();
         return new Witness(
-                Network.of(visitor), id, kind + preferredType(sent).hashCode(), isMember);
+                Network.of(visitor),
+                id,
+                2 * (kind + preferredType(sent).hashCode()) + (isMember ? 1 : 0));
+    }
+
+    /** Returns whether the request has credentials other than harmless cookies. */
+    public boolean isMember() {
+        return (kind & 1) != 0;
     }
 
     /** Returns the first entry of {@code Accept}. The later entries differ between browsers. */

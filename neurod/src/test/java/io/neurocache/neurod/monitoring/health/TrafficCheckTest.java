@@ -2,10 +2,10 @@ package io.neurocache.neurod.monitoring.health;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.neurocache.edge.model.coherence.Purge;
 import io.neurocache.edge.model.config.Routes;
 import io.neurocache.edge.testing.EdgeRig;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -17,14 +17,14 @@ import org.junit.jupiter.api.io.TempDir;
 class TrafficCheckTest {
     @Test
     void personalizedPagesRaiseOneProblemForTheirSite(@TempDir Path folder) throws IOException {
-        Files.writeString(
-                folder.resolve("slab.unshared"),
+        String notices =
                 """
                 neurocache/unshared/1-1-1/example.com/https://example.com/account?token=hunter2
                 neurocache/unshared/1-2f-c0ffee00/example.com/https://example.com/cart
-                """);
+                """;
         List<Finding> findings = new ArrayList<>();
         try (EdgeRig rig = EdgeRig.start(folder, Routes.NONE)) {
+            rig.edge().apply(1, new Purge(Purge.Target.KEYS, notices.lines().toList(), false));
             new TrafficCheck(rig.edge()).run(findings, new HashSet<>());
         }
         assertThat(findings)
