@@ -18,7 +18,7 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /**
- * A minimal server that shows what Netty alone spends on the requests of sites.py. It serves {@code
+ * A minimal server that measures the cost of Netty alone in the sites.py benchmark. It serves {@code
  * /hit/} from memory and relays other HTTP/1.1 requests to the origin. It has no cache, access log,
  * limits or timeouts.
  *
@@ -45,7 +45,7 @@ final class BareNetty {
     private final Map<String, Hit> hits = new HashMap<>();
     private int originPort;
 
-    /** A response, whose headers are alternating names and values. */
+    /** A response. Its headers are stored as alternating names and values. */
     private record Hit(AsciiString[] headers, ByteBuf body) {
         static Hit of(byte[] body) {
             return new Hit(

@@ -33,7 +33,7 @@ public final class JvmCounts implements ClassFileTransformer {
     private static final Pattern USES_NATIVE_CODE =
             Pattern.compile("io.netty.*\\b(epoll|unix|ssl|tcnative|quic)\\b[^$]*(\\$\\w+)*");
 
-    /** This counter is not atomic, so that counting does not slow the server down. */
+    /** This counter is deliberately not atomic, to avoid slowing the server down. */
     private static long nativeCalls;
 
     private final Map<String, Set<String>> nativeMethods = new ConcurrentHashMap<>();

@@ -1,10 +1,10 @@
 #!/usr/bin/env python3
-"""Compares the cost of a miss and of a peer hit in clusters of NeuroCache and of nginx.
+"""Compares the cost of misses and peer hits in NeuroCache and nginx clusters.
 
 Each nginx node accepts TLS connections and uses consistent hashing to forward every request to the
 node that caches its URL. Clients request new 4 KB objects from the first node, and then request the
 same objects twice from the last node. All nodes share one core, and their CPU times are added up.
-The time of the JIT compilers is subtracted, because several JVMs on one core take long to warm up.
+JIT compilation time is subtracted, because several JVMs on one core take a long time to warm up.
 The clients, the origin and the required packages are the same as for sites.py. Build the project
 first. A full run takes about ten minutes.
 """

@@ -62,7 +62,7 @@ class Row:
     urls: int = 1  # the number of URLs, which clients pick from with a Zipf distribution
     uploads: bool = False
     reconnects: bool = False
-    batch: int | None = None  # identifies a set of URLs for misses that is requested again later
+    batch: int | None = None  # identifies a set of initially uncached URLs so that they can be requested again
 
 
 ROWS = [
@@ -392,7 +392,7 @@ def measure(row, server, source):
 
 
 def count(row, server, source):
-    """Runs a round under perf, and adds the events that perf could count. Tracing makes the round slower."""
+    """Runs a round under perf, and adds the event counts that are available. Tracing makes the round slower."""
     if not shutil.which("perf") or os.geteuid() != 0:
         return measure(row, server, source)
     # perf counts for as long as its command runs. This command reports that it has started, and then waits

@@ -45,7 +45,7 @@ def main():
 
 
 def install_and_test(name):
-    """Returns whether the suite ran to its end with the documented results."""
+    """Returns whether the suite finished and produced the documented results."""
     print(f"== {name}")
     try:
         SUITES[name].install()

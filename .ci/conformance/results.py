@@ -16,7 +16,7 @@ class Result(NamedTuple):
     problem: str
 
     def matches(self, pattern):
-        """A pattern that contains a colon and a space also has to match the problem."""
+        """Matches the pattern against the case name, or against "case: problem" if the pattern contains ": "."""
         return fnmatchcase(f"{self.case}: {self.problem}" if ": " in pattern else self.case, pattern)
 
     def __str__(self):

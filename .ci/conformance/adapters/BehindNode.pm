@@ -1,4 +1,4 @@
-# Makes a file from nginx-tests send its HTTP/3 requests to a node. The nginx that the file configures becomes the
+# Makes a file from nginx-tests send its HTTP/3 requests to a node. The file's nginx instance becomes the
 # node's origin, and listens on TCP instead of QUIC.
 package BehindNode;
 
@@ -9,7 +9,7 @@ no warnings 'redefine';
 use Test::Nginx;
 use Test::Nginx::HTTP3;
 
-# The node provides HTTP/3, so the version and modules of nginx are no reason to skip a case.
+# The node provides HTTP/3, so cases should run regardless of nginx's version and modules.
 *Test::Nginx::has_module = sub ($) { $_[1] !~ /=dynamic|^perl/ };
 *Test::Nginx::has_version = sub ($) { 1 };
 
@@ -61,7 +61,7 @@ my $is_pending = \&Test::Nginx::HTTP3::test_fin;
     return 0;
 };
 
-# The client pads a Huffman string with eight bits if it needs none, which is invalid (RFC 7541, section 5.2).
+# The client adds a full byte of padding to a byte-aligned Huffman string, which is invalid (RFC 7541, section 5.2).
 my $huffman = \&Test::Nginx::HTTP3::huff;
 *Test::Nginx::HTTP3::huff = sub {
     my $bits = length join '', @{Test::Nginx::HTTP3::huff_code()}{split //, $_[0]};

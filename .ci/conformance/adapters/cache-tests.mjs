@@ -11,7 +11,7 @@ const results = getResults();
 
 function problem(id) {
   if (determineTestResult(groups, id, results) === resultTypes.pass) return "";
-  return results[id] === true ? "a case that it depends on has failed" : String(results[id]);
+  return results[id] === true ? "a prerequisite case failed" : String(results[id]);
 }
 
 // Cases of the kind "check" only record what a cache does, and have no right answer.

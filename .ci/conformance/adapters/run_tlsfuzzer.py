@@ -1,4 +1,4 @@
-"""Runs the tlsfuzzer script that the first argument names, and prints a RESULT line after each of its cases."""
+"""Runs the tlsfuzzer script given as the first argument, and prints a RESULT line after each of its cases."""
 
 import copy
 import functools

@@ -15,7 +15,7 @@ LIBRARIES = [
 ]
 PYTHON = DOWNLOADS / "python2"
 
-# The node does not parse frames, so one case of each group is enough for the slow tests of size and compression.
+# The node does not parse frames, so one case per group is enough for the slow size and compression tests.
 CASES = [*(f"{section}.*" for section in (1, 2, 3, 4, 5, 6, 7, 10)), *(f"9.{group}.1" for group in range(1, 9)),
          *(f"12.{group}.1" for group in range(1, 6)), *(f"13.{group}.1" for group in range(1, 8))]
 

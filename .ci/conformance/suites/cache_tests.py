@@ -1,4 +1,4 @@
-"""Runs the HTTP caching tests of cache-tests.fyi."""
+"""Runs the HTTP caching tests from cache-tests.fyi."""
 
 import json
 

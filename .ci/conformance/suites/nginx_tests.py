@@ -1,4 +1,4 @@
-"""Runs the HTTP/3 and QUIC tests of nginx against a node, with nginx as the node's origin."""
+"""Runs nginx's HTTP/3 and QUIC tests against a node, with nginx as the node's origin."""
 
 import re
 
@@ -9,7 +9,7 @@ from system import expect, install_debian_packages
 
 SOURCE = Checkout("nginx/nginx-tests", "76bb761cdcaeb6cb024d605c2ef91bf8d8a602d7")
 
-# The other files test directives or variables of the nginx that terminates QUIC.
+# The other files test directives or variables that apply only when nginx itself terminates QUIC.
 FILES = ["h3_congestion_ack", "h3_headers", "h3_proxy", "h3_proxy_max_temp_file_size", "h3_request_body",
          "h3_request_body_extra", "h3_trailers", "quic_key_update"]
 
@@ -30,7 +30,7 @@ def test(logs):
             output = client("perl", "-Ilib", f"-I{ADAPTERS}", "-MBehindNode", f"{name}.t",
                             log=log, cwd=SOURCE.path, env=env)
             cases = re.findall(r"^(not )?ok \d+ (?:- )?(.*)((?:\n+#.*)*)", output, re.M)
-            expect(f"1..{len(cases)}\n" in output, f"{name}.t did not run to its end; see {log}")
+            expect(f"1..{len(cases)}\n" in output, f"{name}.t did not finish; see {log}")
             # The last two cases of each file only check nginx's error log.
             for failed, case, details in cases[:-2]:
                 yield Result(f"{name}/{case}", f"not ok {details}" if failed or "# skip" in case else "")

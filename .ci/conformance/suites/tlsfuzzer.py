@@ -74,6 +74,6 @@ def run_script(script, options, port, log):
         "/usr/bin/python3", ADAPTERS / "run_tlsfuzzer.py", script, "-p", str(port), "-n", str(MAX_CASES_PER_SCRIPT),
         *options, log=log, env={"PYTHONPATH": f"{SOURCE.path}:{TLSLITE.path}", "PYTHONHASHSEED": "0"})
     cases = re.findall(r"^(.*) (?:\.\.\.|repeat \d+\.*)\n(?s:.*?)^RESULT:(.*)", output, re.M)
-    expect(cases and "\nFAIL: " in output, f"{script} did not run to its end; see {log}")
+    expect(cases and "\nFAIL: " in output, f"{script} did not finish; see {log}")
     # A case that the script repeats counts once, and passes only if every repetition passes.
     return [Result(f"{script}/{case}", problem) for case, problem in dict(sorted(cases)).items()]

@@ -1,4 +1,4 @@
-"""Runs those of Varnish's test cases that need no VCL, with a node in the place of Varnish."""
+"""Runs the Varnish test cases that need no VCL, with a node in place of Varnish."""
 
 import re
 
@@ -13,7 +13,7 @@ SOURCE = Checkout("varnishcache/varnish-cache", "7cee1c581bead20e88d101ab3d72afb
 # This case expects an exact Age, so its result depends on the speed of the machine.
 TIMING_DEPENDENT = "s00006"
 
-# A command continues on indented lines, and up to a closing brace.
+# A command includes any indented lines and closing braces that follow it.
 COMMAND = re.compile(r"^[a-z].*\n(?:(?:[^a-z\n].*)?\n)*", re.M)
 # The permitted arguments choose Varnish's storage, hash table, polling method and threads, which clients cannot see.
 EMPTY_VCL = re.compile(r'varnish v1 (-arg "-([shW]|p thread_pool)[^"]*" )?-vcl\+backend\s*(\{\s*\}|"")')
@@ -22,7 +22,7 @@ PORTABLE = re.compile(r"(varnishtest|server|client|barrier|delay)\b")
 IGNORED = re.compile(r"logexpect|varnish v1 -(start|expect|vsl_catchup|vsc"
                      r"|cli(ok)? .param.set (debug|vsl_mask|accept_filter|thread_pool|feature \+http2))")
 REQUEST = re.compile(r"^[ \t]*txreq\b(?:\\\n|.)*", re.M)
-# The default handshake of varnishtest does not expect the WINDOW_UPDATE frame that follows the node's SETTINGS frame.
+# varnishtest's default handshake does not expect the WINDOW_UPDATE frame that follows the node's SETTINGS frame.
 HTTP2_HANDSHAKE = "txpri\nstream 0 {\ntxsettings\nrxsettings\nrxwinup\ntxsettings -ack\nrxsettings\n} -run\n"
 
 
@@ -48,7 +48,7 @@ def test(logs):
 
 
 def portable_cases():
-    """Yields the name and script of each case that sends requests through a Varnish with default settings."""
+    """Yields the name and script of each case that sends requests through Varnish with its default settings."""
     for file in sorted(SOURCE.path.glob("bin/varnishtest/tests/*.vtc")):
         if file.stem == TIMING_DEPENDENT:
             continue
@@ -71,7 +71,7 @@ def adapt(command, host):
 
 
 def with_host(request, host, is_http2):
-    """Adds the host to a txreq command, unless the command already determines it."""
+    """Adds the host to a txreq command, unless the command already specifies one."""
     if "-noadd" in request:
         return request
     options = []

@@ -7,10 +7,11 @@ import java.util.concurrent.atomic.AtomicLong;
  * Lets a watchdog detect that a thread has stopped making progress.
  *
  * <p>The thread calls {@link #beat} whenever it starts a task, and {@link #rest} before it waits
- * for more work. The watchdog calls {@link #check} once a second, or less often while no heartbeat
- * is aging. The heartbeat's <em>age</em> is the number of consecutive checks that found the thread
- * working on the same task. Age is measured in checks rather than clock time so that a process-wide
- * pause, which also stops the watchdog, does not make every thread look stuck.
+ * for more work. The watchdog calls {@link #check} once a second, or less often if the process is
+ * idle and no thread appears to be stuck. The heartbeat's <em>age</em> is the number of consecutive
+ * checks that found the thread working on the same task. Age is measured in checks rather than
+ * clock time so that a process-wide pause, which also stops the watchdog, does not make every
+ * thread look stuck.
  *
  * <p>This class is thread-safe and non-blocking, but only one thread may call {@link #check}.
  */

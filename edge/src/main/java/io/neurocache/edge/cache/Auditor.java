@@ -645,7 +645,7 @@ final class Auditor {
         @Override
         public void agreed(ResponseHead own) {
             if (isShareablePage(own)) {
-                // Vary: Cookie protects signed-in visitors too, so a guest's check counts for them.
+                // Vary: Cookie protects signed-in visitors too, so this check also covers them.
                 boolean coversMembers =
                         witness.isMember()
                                 || Tokens.list(own.fields(), "Vary").stream()

@@ -48,8 +48,8 @@ final class CheckBudget {
 
     /**
      * One network's part of the allowance. It is less than half, because a client may have both an
-     * IPv4 and an IPv6 address. It is enough for an operator who tests alone to find about a
-     * hundred personalized pages.
+     * IPv4 and an IPv6 address. It is enough for an operator testing from a single address to find
+     * about a hundred personalized pages.
      */
     private static final int OBSERVED_REQUESTS_PER_NETWORK = 1_000;
 
@@ -60,8 +60,9 @@ final class CheckBudget {
     private static final int OBSERVED_RESERVE = 20;
 
     /**
-     * The requests that are paid for in advance when an investigation starts on an observed site.
-     * Otherwise, a burst of investigations could use up the allowance before any of them finishes.
+     * The number of requests that are paid for in advance when an investigation starts on an
+     * observed site. Otherwise, a burst of investigations could use up the allowance before any of
+     * them finishes.
      */
     private static final int PREPAID_REQUESTS = 9;
 
@@ -185,11 +186,11 @@ final class CheckBudget {
     }
 
     /**
-     * Starts a request that has been paid for as soon as there is room, or returns false if too
-     * many are waiting.
+     * Starts a prepaid request as soon as a slot is free. Returns false if too many requests are
+     * already waiting.
      *
      * @param isLimited whether the origin has {@code max-requests}, in which case the request waits
-     *     until no other is in flight
+     *     until no other request is in flight
      * @param send schedules the request, which must eventually call {@link #ended}
      */
     synchronized boolean trySend(boolean isLimited, Runnable send) {

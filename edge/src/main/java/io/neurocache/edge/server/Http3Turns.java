@@ -30,7 +30,7 @@ final class Http3Turns implements Runnable {
     private final Object client;
     private final QuicChannel connection;
 
-    /** The waiting requests. The limit on concurrent streams bounds their number. */
+    /** The waiting requests. The queue is bounded by the concurrent stream limit. */
     private final SequencedSet<Runnable> waiting = new LinkedHashSet<>();
 
     Http3Turns(Turns turns, Object client, QuicChannel connection) {

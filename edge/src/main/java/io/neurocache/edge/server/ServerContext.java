@@ -115,7 +115,7 @@ final class ServerContext {
         draining = true;
     }
 
-    /** Stops scheduling checks of the connections' deadlines. */
+    /** Stops scheduling connection deadline checks. */
     void stopTicks() {
         isStopped = true;
     }

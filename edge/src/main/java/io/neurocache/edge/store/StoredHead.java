@@ -610,7 +610,7 @@ public final class StoredHead {
     ContentCoding coding(int i) {
         ContentCoding coding =
                 ContentCoding.ofCode(meta.get(ValueLayout.JAVA_BYTE, copyAt(meta, i)));
-        Check.invariant(coding != null, "a copy has an unknown coding");
+        Check.invariant(coding != null, "a compressed copy has an unknown content coding");
         return Objects.requireNonNull(coding);
     }
 

@@ -507,9 +507,9 @@ public final class Variants {
         // a response may complete the purge as soon as it is pending.
         changes.changed(cacheKey);
         boolean isFirst = pending.add(purge);
-        // The order matters. A fetch that starts too late to see this change sees the pending purge
-        // instead. If the key is not being tracked, any concurrent write has either finished or has
-        // yet to check for purges.
+        // The order matters. A fetch that starts after this call will not notice that the change
+        // count went up, but it will find the pending purge. If the key is not being tracked, any
+        // concurrent write has either finished or has yet to check for purges.
         if (!changes.changed(cacheKey) && !exists(key)) {
             pending.remove(purge);
         } else if (pending.isFull()) {

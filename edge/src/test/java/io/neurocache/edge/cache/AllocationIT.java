@@ -26,8 +26,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * Limits the heap memory that the event loops allocate for a response of 1 KB. The limits are about
- * an eighth above the values measured without escape analysis, so they do not depend on how far the
+ * Limits the heap memory that the event loops allocate for a 1 KB response. The limits are about an
+ * eighth above the values measured without escape analysis, so they do not depend on how far the
  * JIT compiler has progressed. HTTP/2 runs over TLS.
  */
 @Isolated
@@ -106,7 +106,7 @@ class AllocationIT {
         }
     }
 
-    /** Returns the median, which ignores class loading and the work of timers. */
+    /** Returns the median, which filters out allocations from class loading and timers. */
     private static long medianAllocation(ThrowingConsumer<Integer> request) throws Throwable {
         long[] bytes = new long[SAMPLES];
         long before = allocatedByLoops();

@@ -106,7 +106,7 @@ class CheckLimitsTest {
         return new Witness(new Network(network, false), 0, 1);
     }
 
-    /** Lets members in three networks take turns at seeing their own versions of many pages. */
+    /** Has members in three networks take turns viewing their own versions of many pages. */
     private static List<String> personalize(PersonalizedPages pages, String path, int count) {
         List<String> urls =
                 IntStream.range(0, count).mapToObj(i -> "https://example.com/" + path + i).toList();

@@ -146,7 +146,7 @@ public final class Comparisons {
         /** Returns the visitor's network. */
         Network network();
 
-        /** Reports that the visitor's response, whose head is given, is not personalized. */
+        /** Reports that the visitor's own response is not personalized. */
         void agreed(ResponseHead own);
 
         /**

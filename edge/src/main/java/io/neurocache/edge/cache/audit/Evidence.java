@@ -28,8 +28,9 @@ import java.util.stream.Collectors;
  *
  * <p>A check <i>agrees</i> if the visitor got the same page as an anonymous client. A witness is
  * dismissed when many checks of the same kind of visitor in several networks have agreed. As long
- * as the page is shared, one check of the witness is also enough. It is not enough to resume
- * sharing, because the witness's session may merely have expired. This class is thread-safe.
+ * as the page is shared, a single agreeing check of the witness also dismisses it. A single check
+ * is never enough to resume sharing, because the witness's session may merely have expired. This
+ * class is thread-safe.
  */
 final class Evidence {
     private static final int QUORUM = 3;

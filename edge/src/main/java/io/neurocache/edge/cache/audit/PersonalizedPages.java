@@ -78,7 +78,7 @@ public final class PersonalizedPages {
      */
     private final Map<String, Evidence> pages = new ConcurrentHashMap<>();
 
-    /** The notice for each URL that is not shared. It is locked in the same way as the evidence. */
+    /** The notice for each URL that is not shared. The locking rules for {@link #pages} apply. */
     private final Map<String, Notice> notices = new ConcurrentHashMap<>();
 
     /** The estimated heap usage of all notices. Guarded by this. */
@@ -90,7 +90,7 @@ public final class PersonalizedPages {
     private final AtomicBoolean isSaveQueued = new AtomicBoolean();
 
     /**
-     * The record that a page is not shared.
+     * A record indicating that a page is not shared.
      *
      * @param kinds the {@linkplain Witness#kind kinds} of visitors who got their own version
      * @param nanos when this edge last saw or heard of a difference
@@ -227,7 +227,7 @@ public final class PersonalizedPages {
         String url = parts.group(3);
         List<Integer> kinds =
                 Stream.of(parts.group(1).split("-")).map(HexFormat::fromHexDigits).toList();
-        // Making room is too slow to repeat for every notice in a large file.
+        // Evicting evidence is too slow to repeat for every notice in a large file.
         if (pages.size() < MAX_PAGES || pages.containsKey(url)) {
             open(site, url).adopt(kinds, nanos);
         }
@@ -275,8 +275,8 @@ public final class PersonalizedPages {
 
     /**
      * Chooses the evidence to drop from a full table. If unshared pages take up more than half of
-     * the table, the least recently checked one goes, so that there is room to detect further
-     * pages. Otherwise, pages that are still shared go first, starting with the pages whose
+     * the table, the least recently checked one is dropped to leave room for newly detected pages.
+     * Otherwise, pages that are still shared are dropped first, starting with the pages whose
      * witnesses' networks account for the most entries. A client that floods the table therefore
      * displaces its own entries.
      */
@@ -309,8 +309,8 @@ public final class PersonalizedPages {
     }
 
     /**
-     * Returns the pages that have evidence, in the order of their URLs, after dropping any evidence
-     * that has become obsolete.
+     * Returns the pages that have evidence, sorted by URL, after dropping any evidence that has
+     * become obsolete.
      */
     public synchronized List<PersonalizedPage> list() {
         pages.values().removeIf(this::isObsolete);

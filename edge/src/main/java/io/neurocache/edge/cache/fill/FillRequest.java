@@ -145,7 +145,7 @@ public record FillRequest(
 
     /**
      * Returns whether the request has a Referer header that is not part of the cache key. Pages
-     * often repeat this header in a "back" link, which would let one client plant a link for all
+     * often echo this header in a "back" link, which would let one client plant a link for all
      * others.
      */
     boolean hasUnkeyedReferer() {

@@ -139,7 +139,7 @@ public final class StaleRules {
 
     private void warn(String action, Exception e) {
         LOG.warn(
-                "cannot {} {}: {}; the node may have to relearn how often its routes change",
+                "cannot {} {}: {}; the node may have to relearn how often pages change",
                 action,
                 file,
                 e.getMessage());

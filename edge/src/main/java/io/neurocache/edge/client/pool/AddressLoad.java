@@ -75,8 +75,8 @@ final class AddressLoad {
     /**
      * Tries to admit a transfer under a {@code max-requests} limit. If the limit has been reached,
      * this method makes room by revoking a {@linkplain Caller#CHECKS check}, or else a transfer
-     * from a client that has far more requests than this transfer's client. A check only takes a
-     * free slot.
+     * from a client that has far more requests than this transfer's client. A check is admitted
+     * only if a slot is already free.
      *
      * @param max the limit, which must be positive
      * @return whether the transfer was admitted, in which case the caller must later call {@link

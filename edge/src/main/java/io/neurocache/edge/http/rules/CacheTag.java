@@ -11,9 +11,9 @@ import java.util.regex.Pattern;
 
 /**
  * Extracts the tags that an origin attaches to a response so that it can later be purged by tag.
- * The {@link PurgeDialects} determine which headers contain tags. Cache-Tag is separated by commas,
- * so its tags may contain spaces. In the other headers, applications use various separators. The
- * parser never throws on malformed input.
+ * The {@link PurgeDialects} determine which headers contain tags. Cache-Tag is a comma-separated
+ * list, so its tags may contain spaces. In the other headers, applications use various separators.
+ * The parser never throws on malformed input.
  */
 public final class CacheTag {
 

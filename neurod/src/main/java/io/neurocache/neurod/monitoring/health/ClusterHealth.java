@@ -152,8 +152,8 @@ public final class ClusterHealth {
     }
 
     /**
-     * Returns whether the last check found a thread that had made no progress since the check
-     * before.
+     * Returns whether the last check found a thread that had made no progress since the previous
+     * check.
      */
     public boolean hasSlowThreads() {
         return hasSlowThreads;

@@ -59,10 +59,8 @@ public final class Watchdog implements AutoCloseable {
                 wakeup.clear();
                 boolean mayRest = isIdle.getAsBoolean();
                 filesHeartbeat.submit(files, () -> guard(fileWork));
-                // Leave at least a second between checks, even after a wakeup or a pause of the
-                // process.
-                // Heartbeats age with every check, so rapid checks would make threads appear
-                // stalled.
+                // Leave at least a second between checks, even after a wakeup or a process pause.
+                // Heartbeats age with every check, so rapid checks would make threads look stuck.
                 if (!mayRest
                         || wakeup.poll(Activity.IDLE_PERIOD_SECONDS, TimeUnit.SECONDS) != null) {
                     TimeUnit.SECONDS.sleep(1);

@@ -230,7 +230,7 @@ public final class MetricsHistory {
 
     /**
      * Adds empty rows for the seconds between two samples of an idle node. A longer gap is left
-     * open, because the process was probably paused.
+     * unfilled, because the process was probably paused.
      */
     private static void addIdleRows(HistoryRows rows, long previous, long current, int width) {
         if (current - previous <= Activity.IDLE_PERIOD_SECONDS + 1) {

@@ -380,7 +380,7 @@ public final class KvStateMachine {
      * @throws IOException if the stream cannot be read
      */
     public SnapshotMeta restore(InputStream in) throws IOException {
-        Check.state(appliedIndex == 0, "the state machine is in use");
+        Check.state(appliedIndex == 0, "cannot restore a snapshot after entries have been applied");
         SnapshotMeta meta = SnapshotReader.parse(in, new SnapshotReader(this)::document);
         appliedIndex = meta.lastIncludedIndex();
         configIndex = appliedIndex;

@@ -192,7 +192,8 @@ final class SnapshotReader {
         Check.argument(Limits.isClient(line.client()), "invalid client name");
         ClientSession session = new ClientSession();
         for (Result each : line.results()) {
-            Check.argument(each.seq() > session.lastSeq(), "results of a session are out of order");
+            Check.argument(
+                    each.seq() > session.lastSeq(), "a client session's results are out of order");
             session.record(each.seq(), each.result());
         }
         machine.sessions.add(line.client(), session);

@@ -22,7 +22,7 @@ record ServerFiles(RaftServerConfig config, Environment environment, StateMachin
     private static final Logger log = LoggerFactory.getLogger(ServerFiles.class);
     private static final long MAX_READ_BYTES = 1 << 20;
 
-    /** Opens storage and loads the state machine. If loading fails, storage is closed again. */
+    /** Opens storage and loads the state machine, closing the storage if loading fails. */
     RaftStorage open(StorageListener listener) throws IOException {
         RaftStorage opened =
                 RaftStorage.open(
