@@ -356,6 +356,7 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
                                 traffic.register(observesAll ? next.observed() : next)));
         accessControl.setAwaitingConfiguration(next.equals(Routes.PENDING));
         cache.routesReplaced();
+        counters.audit.routesReplaced(routes.get());
         refusedPurges.clear();
         upstreams.origins().configure(next.originGroups());
         builds.watch(next);

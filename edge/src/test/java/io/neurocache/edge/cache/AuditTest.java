@@ -174,6 +174,28 @@ class AuditTest {
         assertThat(origin.requests()).hasSize(12 + 3);
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void theReportIsResetWhenTheObservedRoutesChange(boolean keepsObserving) throws IOException {
+        page = AuditTest::greeting;
+        observe();
+        visit(1);
+        visitSignedIn(2);
+        assertThat(report().counts().personalized()).isOne();
+
+        edge.edge().activate(routes(rule -> rule.with(RouteKey.OBSERVE, true)));
+        assertThat(report().counts().personalized()).as("after reloading the same rules").isOne();
+
+        edge.edge()
+                .activate(
+                        routes(rule ->
+                                keepsObserving
+                                        ? rule.with(RouteKey.OBSERVE, true)
+                                                .with(RouteKey.CACHE, false)
+                                        : rule));
+        assertThat(report()).isEqualTo(AuditLog.Report.EMPTY);
+    }
+
     @Test
     void nothingThatWasStoredWhileObservingIsServedLater() throws IOException {
         page = AuditTest::greeting;
@@ -717,7 +739,7 @@ class AuditTest {
         assertThat(response.headers().allValues("Cache-Control"))
                 .containsExactly("private, max-age=3600");
         assertThat(EdgeRig.status(response)).contains("detail=checked");
-        assertThat(report().counts().personalized()).isEqualTo(2);
+        assertThat(report().counts().personalized()).isOne();
         assertThat(origin.requests())
                 .filteredOn(each -> "user=member3".equals(each.field("Cookie")))
                 .hasSize(1);

@@ -55,6 +55,11 @@ record Audits(
         AuditLog.Counts counts = sum.counts();
         List<String> summary = new ArrayList<>(isObserving ? savings(sum) : List.of());
         summary.add(checks(counts, isObserving));
+        if (isObserving && 2 * sum.saved().requests() < sum.observed().requests()) {
+            summary.add(
+                    "Uncacheable pages are not checked. To see if a page is cacheable, run neuroctl"
+                            + " explain URL.");
+        }
         if (counts.inconclusive() > 0) {
             summary.add(
                     "The report may be incomplete, because "
@@ -84,7 +89,9 @@ record Audits(
         String state =
                 "Observe mode is on. Requests on the observed routes go to the origin instead of"
                         + " the cache.";
-        if (saved.requests() <= 0 && saved.waitMicros() == 0) {
+        // A request that was in progress when the log was cleared can add savings without being
+        // counted itself.
+        if (all.requests() == 0 || (saved.requests() <= 0 && saved.waitMicros() == 0)) {
             return List.of(state, "So far, caching would not have saved any requests.");
         }
         return List.of(

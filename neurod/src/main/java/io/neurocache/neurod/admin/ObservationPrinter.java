@@ -28,11 +28,12 @@ public final class ObservationPrinter {
 
     /**
      * Prints the reports that have changed substantially, meaning that their request count has
-     * doubled or they list more pages.
+     * doubled, they list more pages, or they have been reset.
      */
     public void printNews() {
         print((before, now) ->
                 now.observed().requests() >= 2 * before.observed().requests()
+                        || now.observed().requests() < before.observed().requests()
                         || listedPages(now) > listedPages(before));
     }
 

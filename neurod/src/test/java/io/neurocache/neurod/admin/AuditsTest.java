@@ -10,6 +10,24 @@ import org.junit.jupiter.api.Test;
 /** Tests the report that combines the checks of all nodes. */
 class AuditsTest {
     @Test
+    void aReportWithFewSavingsSaysThatUncacheablePagesAreNotChecked() {
+        var log = new AuditLog();
+        log.observed("*", new AuditLog.Load(10, 0, 0), new AuditLog.Load(3, 0, 0));
+        var node = new Audits(log.reports(), List.of(), Set.of("*"));
+        assertThat(Audits.report("*", List.of(node)).summary())
+                .anyMatch(line -> line.startsWith("Uncacheable pages are not checked."));
+    }
+
+    @Test
+    void aRequestThatBeganBeforeAResetDoesNotBreakTheReport() {
+        var log = new AuditLog();
+        log.observed("*", AuditLog.Load.NONE, new AuditLog.Load(1, 100, 0));
+        var node = new Audits(log.reports(), List.of(), Set.of("*"));
+        assertThat(Audits.report("*", List.of(node)).summary())
+                .contains("So far, caching would not have saved any requests.");
+    }
+
+    @Test
     void aPageWithAnInconclusiveCheckIsNotCalledSafe() {
         var log = new AuditLog();
         log.checked("*", "https://example.com/", AuditLog.Result.VOLATILE, 5);

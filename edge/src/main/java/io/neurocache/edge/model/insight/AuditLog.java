@@ -2,11 +2,16 @@ package io.neurocache.edge.model.insight;
 
 import io.neurocache.edge.http.UrlText;
 import io.neurocache.edge.http.rules.CacheKey;
+import io.neurocache.edge.model.config.Route;
+import io.neurocache.edge.model.config.Routes;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 
@@ -26,6 +31,11 @@ public final class AuditLog {
     private static final int MAX_URL_CHARS = 300;
 
     private final Map<String, SiteLog> sites = new ConcurrentHashMap<>();
+
+    /**
+     * The {@linkplain Route#identity identities} of each site's observed routes. Guarded by this.
+     */
+    private Map<String, List<Long>> observedRoutes = Map.of();
 
     /** Creates an empty log. */
     public AuditLog() {}
@@ -148,6 +158,23 @@ public final class AuditLog {
     public static String urlOf(String key) {
         String url = UrlText.withoutTokens(CacheKey.unconditional(key));
         return url.length() > MAX_URL_CHARS ? url.substring(0, MAX_URL_CHARS) + "..." : url;
+    }
+
+    /**
+     * Clears the log of each site whose observed routes have changed, which includes turning
+     * observe mode on or off. Otherwise, the report would still show the mistakes of the old rules,
+     * and would count responses that no visitor received as having been served.
+     */
+    public synchronized void routesReplaced(Routes routes) {
+        Map<String, List<Long>> next = new HashMap<>();
+        for (Routes.Listed listed : routes.all()) {
+            Route route = listed.route();
+            if (route.isObserved()) {
+                next.computeIfAbsent(route.site(), _ -> new ArrayList<>()).add(route.identity());
+            }
+        }
+        sites.keySet().removeIf(site -> !Objects.equals(observedRoutes.get(site), next.get(site)));
+        observedRoutes = next;
     }
 
     private SiteLog logOf(String site) {
