@@ -333,7 +333,11 @@ final class PassThrough implements OriginListener {
         exchange.describe(Outcome.PASS, upstream);
         Storability.Reason why = notStored == null ? whyNotStored(fromOrigin) : notStored;
         if (why != null) {
-            originLog.recordPass(request, startNanos, fromOrigin, upstream, why);
+            // In observe mode, operators need to know what else would prevent caching.
+            Storability.Reason obstacle =
+                    why == Storability.Reason.OBSERVED ? whyNotStored(fromOrigin) : null;
+            originLog.recordPass(
+                    request, startNanos, fromOrigin, upstream, obstacle == null ? why : obstacle);
         }
         if (reason == CacheStatus.Reason.URI_MISS
                 && (why == null || request.head().method().equals("GET"))) {

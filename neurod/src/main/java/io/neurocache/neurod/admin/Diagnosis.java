@@ -178,9 +178,29 @@ record Diagnosis(
             return NotStored.explain(Storability.Reason.CACHE_OFF, report);
         }
         if (route != null && route.isObserved()) {
-            return NotStored.explain(Storability.Reason.OBSERVED, report);
+            return ofObserved(report, now);
         }
         return ofResponse(report, now);
+    }
+
+    /**
+     * Returns the diagnosis for an observed URL, including anything else that would prevent
+     * caching.
+     */
+    private static Diagnosis ofObserved(UrlReport report, long now) {
+        if (report.history().error() != null) {
+            // A stored copy makes no difference, because observe mode does not serve it.
+            return NotStored.explain(report);
+        }
+        Diagnosis observed = NotStored.explain(Storability.Reason.OBSERVED, report);
+        Diagnosis otherwise = ofResponse(report, now);
+        if (otherwise.verdict == Verdict.CACHED) {
+            return observed.followedBy(" Without observe mode, the response would be cacheable.");
+        }
+        return otherwise.verdict == Verdict.NOT_CACHED && !otherwise.code.equals(observed.code)
+                ? otherwise.followedBy(
+                        " The site is being observed, but this would also apply with caching on.")
+                : otherwise;
     }
 
     /**
@@ -460,7 +480,9 @@ record Diagnosis(
         return setsCookie
                 ? Change.of(
                         "Do not add a lifetime: the response also sets a cookie, which visitors"
-                                + " would then share.")
+                            + " would then share. If all guests get the same page, have the origin"
+                            + " set the cookie only when it is needed, or see \"Other"
+                            + " applications\" in docs/guides/applications.md.")
                 : new Change(text, LIFETIME, Target.RESPONSE);
     }
 

@@ -757,6 +757,7 @@ class ExplainTest {
             try (VirtualEdge rig = VirtualEdge.start(folder, origins.routes().observed())) {
                 rig.get("/page");
                 assertThat(code(explain(rig, origins, "/page"))).isEqualTo("observed");
+                assertThat(explain(rig, origins, "/page")).contains("would be cacheable");
             }
             Files.writeString(
                     folder.resolve("slab.unshared"),
@@ -765,6 +766,35 @@ class ExplainTest {
                 rig.get("/page");
                 assertThat(code(explain(rig, origins, "/page"))).isEqualTo("personalized");
             }
+        }
+    }
+
+    @Test
+    void explainsWhyAnObservedPageWouldNotBeCached() throws Exception {
+        String response =
+                FakeOrigin.lines(
+                        "HTTP/1.1 200 OK",
+                        "Cache-Control: no-store",
+                        "Set-Cookie: session=1",
+                        "Content-Length: 2",
+                        "",
+                        "ab");
+        FakeOrigin origin = FakeOrigin.inMemory(FakeOrigin.always(response));
+        try {
+            Origins origins = origins(origin);
+            try (VirtualEdge rig = VirtualEdge.start(folder, origins.routes().observed())) {
+                for (int i = 0; i < 3; i++) {
+                    rig.get("/page", "Cookie", "session=1");
+                    String json = explain(rig, origins, "/page");
+                    assertThat(code(json)).isEqualTo("no-store");
+                    assertThat(json).contains("being observed", "Other applications");
+                }
+                origin.close();
+                rig.get("/page");
+                assertThat(code(explain(rig, origins, "/page"))).isEqualTo("origin-failed");
+            }
+        } finally {
+            origin.close();
         }
     }
 
