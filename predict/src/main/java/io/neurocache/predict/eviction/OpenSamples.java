@@ -27,13 +27,14 @@ final class OpenSamples {
     private final SurvivalModel model;
     private final int mask;
 
-    // The fields of each sample, indexed by position in the ring.
-    private final long[] hashes;
-    private final long[] features;
-    private final float[] priors;
-    private final int[][] deadlines;
-    private final long[] older;
-    private final byte[] passed;
+    // The fields of each sample, indexed by position in the ring. The arrays grow until they reach
+    // the ring's capacity.
+    private long[] hashes = {};
+    private long[] features = {};
+    private float[] priors = {};
+    private final int[][] deadlines = new int[HEADS][0];
+    private long[] older = {};
+    private byte[] passed = {};
 
     /** The sequence number of the next sample to be added. */
     private long next;
@@ -50,14 +51,18 @@ final class OpenSamples {
     OpenSamples(SurvivalModel model, int capacity) {
         this.model = model;
         mask = capacity - 1;
-        hashes = new long[capacity];
         newest = new long[capacity];
         Arrays.fill(newest, NONE);
-        features = new long[capacity];
-        priors = new float[capacity];
-        deadlines = new int[HEADS][capacity];
-        older = new long[capacity];
-        passed = new byte[capacity];
+    }
+
+    private void grow() {
+        int length = Math.max(1, 2 * hashes.length);
+        hashes = Arrays.copyOf(hashes, length);
+        features = Arrays.copyOf(features, length);
+        priors = Arrays.copyOf(priors, length);
+        Arrays.setAll(deadlines, head -> Arrays.copyOf(deadlines[head], length));
+        older = Arrays.copyOf(older, length);
+        passed = Arrays.copyOf(passed, length);
     }
 
     void add(long hash, long objectFeatures, float prior, int now, float evictionAge) {
@@ -65,6 +70,9 @@ final class OpenSamples {
             return;
         }
         int at = (int) next & mask;
+        if (at == hashes.length) {
+            grow();
+        }
         hashes[at] = hash;
         features[at] = objectFeatures;
         priors[at] = prior;
