@@ -58,6 +58,7 @@ public record Neurod(PrintStream out, PrintStream err, Daemon.Starter starter) {
         // origin gets a new address when its pod restarts.
         Security.setProperty("networkaddress.cache.ttl", "2");
         Security.setProperty("networkaddress.cache.negative.ttl", "1");
+        Preloader.loadJavaLibraries();
         System.setErr(new PrintStream(LOG_OUTPUT, false, System.err.charset()));
         Runtime.getRuntime()
                 .addShutdownHook(
@@ -114,6 +115,7 @@ public record Neurod(PrintStream out, PrintStream err, Daemon.Starter starter) {
 
     private int serve(Settings settings) {
         Logging.start(settings.log(), settings.id());
+        Preloader.loadNativeLibraries();
         Daemon daemon = new Daemon(settings, starter, Clock.systemUTC());
         handleSignals(daemon);
         daemon.onOverdueStop(this::abandonStop);
