@@ -46,11 +46,15 @@ class MarkdownNamesTest {
     private final List<String> externalNames = Files.readAllLines(PROJECT.resolve(EXTERNAL_NAMES));
     private final Set<String> metrics = new HashSet<>();
     private final Set<String> metricSections = new HashSet<>();
-    private final List<String> scriptOptions =
-            find(SCRIPT_OPTION, Files.readString(PROJECT.resolve("bench/sites.py"))).toList();
+    private final List<String> scriptOptions = new ArrayList<>();
     private final Map<String, Boolean> results = new HashMap<>();
 
     MarkdownNamesTest() throws IOException {
+        try (var scripts = Files.newDirectoryStream(PROJECT.resolve("bench"), "*.py")) {
+            for (Path script : scripts) {
+                find(SCRIPT_OPTION, Files.readString(script)).forEach(scriptOptions::add);
+            }
+        }
         // MetricsReferenceTest ensures that the generated tables match the metric definitions.
         String page = Files.readString(PROJECT.resolve("docs/reference/metrics.md"));
         String tables = page.substring(page.indexOf("<!-- Generated"), page.indexOf("<!-- End"));

@@ -1,0 +1,226 @@
+#!/usr/bin/env python3
+"""Measures what a single node costs when it is idle, when it restarts, and when it is fully loaded.
+
+  idle      CPU time and wakeups of each thread in the node's second minute, and its memory
+  restart   the time from launching neurod to the first cache hit over TLS
+  load      throughput, latency and memory of the key-value store with 10,000 connected clients
+
+The node serves one site with TLS and an access log. It has cached one object before each measurement
+begins. The results are printed as Markdown tables. The script requires Linux and openssl.
+The load measurement also needs a hard limit of 96,000 open files, because a node gives only an eighth
+of that limit to the clients of its key-value store.
+
+To measure a node as the Debian package runs it, build it and create its AOT cache first:
+
+  ./mvnw -pl neurod,bench -am -DskipTests package && bin/make-aot-cache
+"""
+
+import argparse
+import collections
+import contextlib
+import http.client
+import http.server
+import os
+import re
+import signal
+import ssl
+import statistics
+import subprocess
+import sys
+import tempfile
+import threading
+import time
+from pathlib import Path
+
+ROOT = Path(__file__).resolve().parent.parent
+IDLE_SECONDS = 60
+START_TIMEOUT_SECONDS = 120
+CLIENTS = 10_000
+
+
+class Origin(http.server.BaseHTTPRequestHandler):
+    """Responds to every request with a small image that may be cached for a day."""
+
+    def do_GET(self):
+        self.send_response(200)
+        self.send_header("Cache-Control", "max-age=86400")
+        self.send_header("Content-Type", "image/png")
+        self.send_header("Content-Length", "1024")
+        self.end_headers()
+        self.wfile.write(bytes(1024))
+
+    def log_message(self, *_):
+        """Keeps the access log out of the results."""
+
+
+class Node:
+    """A node that keeps its data directory between runs."""
+
+    def __init__(self, options, work, origin_port):
+        self.bin, self.work, self.pid = options.bin, work, None
+        self.site_port, self.edge_port, self.raft_port = range(options.port, options.port + 3)
+        subprocess.run(
+            ["openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes",
+             "-subj", "/CN=localhost", "-addext", "subjectAltName=DNS:localhost", "-days", "90",
+             "-keyout", work / "key.pem", "-out", work / "cert.pem"], check=True, capture_output=True)
+        self.tls = ssl.create_default_context(cafile=work / "cert.pem")
+        (work / "origins.yaml").write_text(f"""
+            sites:
+              - hosts: localhost
+                origin: http://127.0.0.1:{origin_port}
+                cert: {work}/cert.pem
+                key: {work}/key.pem
+            listen: [{{ https: "127.0.0.1:{self.site_port}" }}]""")
+
+    @contextlib.contextmanager
+    def running(self, java_options=""):
+        """Starts the node, waits for its first cache hit, and stops it gracefully afterward."""
+        log = self.work / "log"
+        environment = os.environ | {
+            "XDG_STATE_HOME": str(self.work),
+            "NEURO_JAVA_OPTS": f"{os.environ.get('NEURO_JAVA_OPTS', '')} {java_options}"}
+        command = [self.bin / "neurod", "--origins", self.work / "origins.yaml", "--data-dir", self.work / "data",
+                   "--edge-listen", f"127.0.0.1:{self.edge_port}", "--raft-listen", f"127.0.0.1:{self.raft_port}",
+                   "--slab-size", "1g", "--drain-delay", "0s"]
+        deadline = time.monotonic() + START_TIMEOUT_SECONDS
+        with log.open("w") as output, subprocess.Popen(command, stdout=output, stderr=output, env=environment) as process:
+            self.pid = process.pid
+            try:
+                while not self.serves_hit():
+                    if process.poll() is not None or time.monotonic() > deadline:
+                        sys.exit(f"neurod did not serve a cache hit:\n{log.read_text()}")
+                    time.sleep(0.01)
+                yield
+            finally:
+                process.terminate()
+
+    def serves_hit(self):
+        client = http.client.HTTPSConnection("localhost", self.site_port, context=self.tls, timeout=START_TIMEOUT_SECONDS)
+        with contextlib.closing(client):
+            try:
+                client.request("GET", "/image.png")
+            except ConnectionRefusedError:
+                return False
+            response = client.getresponse()
+            return len(response.read()) == 1024 and "; hit" in response.getheader("Cache-Status", "")
+
+    def cpu_seconds(self):
+        """Returns the process's CPU time, including that of threads that have ended."""
+        clock = (~self.pid << 3) | 2  # This is the ID that clock_getcpuclockid(3) returns on Linux.
+        return time.clock_gettime(clock)
+
+    def threads(self):
+        """Returns the CPU seconds and the number of wakeups so far, both keyed by thread name and ID."""
+        seconds, wakeups = collections.Counter(), collections.Counter()
+        for task in Path(f"/proc/{self.pid}/task").iterdir():
+            with contextlib.suppress(FileNotFoundError, ProcessLookupError):  # The thread may have just ended.
+                key = (task / "comm").read_text().strip(), task.name
+                seconds[key] = int((task / "schedstat").read_text().split()[0]) / 1e9
+                wakeups[key] = status_field(task, "voluntary_ctxt_switches")
+        return seconds, wakeups
+
+    def anonymous_mb(self):
+        return status_field(Path(f"/proc/{self.pid}"), "RssAnon") * 1024 / 1e6
+
+
+def status_field(process, name):
+    return int(re.search(rf"^{name}:\s*(\d+)", (process / "status").read_text(), re.MULTILINE)[1])
+
+
+def jdk_tool(name):
+    return Path(subprocess.check_output([ROOT / "bin/find-jdk"], text=True).strip(), "bin", name)
+
+
+def print_table(head, rows):
+    print()
+    for row in [head, ["---"] * len(head), *rows]:
+        print("|", " | ".join(row), "|", flush=True)
+
+
+def idle(node, _):
+    with node.running():
+        time.sleep(IDLE_SECONDS)
+        before, cpu = node.threads(), node.cpu_seconds()
+        time.sleep(IDLE_SECONDS)
+        cpu, after, memory = node.cpu_seconds() - cpu, node.threads(), node.anonymous_mb()
+    seconds, wakeups = after[0] - before[0], after[1] - before[1]
+    rows = [("all", cpu, wakeups.total()), *((key[0], used, wakeups[key]) for key, used in seconds.most_common())]
+    print_table(["thread", "% of a core", "wakeups per second"],
+                [[name, f"{used * 100 / IDLE_SECONDS:.3f}", f"{count / IDLE_SECONDS:.1f}"] for name, used, count in rows])
+    print(f"\nThe idle node uses {memory:.0f} MB of anonymous memory.")
+
+
+def restart(node, options):
+    rounds = []
+    for _ in range(options.rounds):
+        began = time.monotonic()
+        with node.running():
+            rounds.append((time.monotonic() - began, node.cpu_seconds()))
+            time.sleep(1)  # Let the node finish starting, so that it stops gracefully.
+    print_table(["until the first hit, s", "least", "median", "most"],
+                [[name, *(f"{pick(values):.2f}" for pick in (min, statistics.median, max))]
+                 for name, values in zip(["elapsed time", "CPU time"], zip(*rounds))])
+
+
+def load_generator(node, **settings):
+    # Give the load generator a large young generation, because its GC pauses count as server latency.
+    return [jdk_tool("java"), "-XX:+UseSerialGC", "-Xms1g", "-Xmx1g", "-Xmn900m", "-XX:+AlwaysPreTouch",
+            "--enable-native-access=ALL-UNNAMED", "-cp", ROOT / "bench/target/bench/lib/*",
+            "io.neurocache.bench.LoadGenerator", "target=neuro", f"server=127.0.0.1:{node.raft_port}", "op=put",
+            "keys=20000", f"pids={node.pid}", *(f"{name}={value}" for name, value in settings.items())]
+
+
+def load(node, options):
+    with node.running("-XX:NativeMemoryTracking=summary" if options.owners else ""):
+        # Start with a closed loop, because an open loop would build up a backlog before the JIT compiler has run.
+        subprocess.run(load_generator(node, connections=options.writers, inflight=4, warmup=0, seconds=options.warm_up),
+                       stdout=subprocess.DEVNULL, check=True)
+        command = load_generator(node, connections=options.writers, silent=CLIENTS - options.writers,
+                                 rate=options.rate, warmup=options.warm_up, seconds=options.seconds)
+        memory, owners = [], ""
+        with subprocess.Popen(command, stdout=subprocess.PIPE, text=True) as clients:
+            while clients.poll() is None:
+                memory.append(node.anonymous_mb())
+                if options.owners and len(memory) == options.warm_up + options.seconds:
+                    owners = subprocess.check_output([jdk_tool("jcmd"), str(node.pid), "VM.native_memory"], text=True)
+                time.sleep(1)
+            result = dict(field.split("=") for field in clients.stdout.read().split())
+    if clients.returncode != 0:
+        sys.exit(f"the load generator failed; {CLIENTS} clients need a limit on open files (ulimit -Hn) of 96000")
+    measured = memory[-options.seconds - 1:-1]
+    print_table(["clients", "writing", "puts per second", "errors", "p50, ms", "p99, ms", "CPU per put, µs",
+                 "anonymous MB, median", "anonymous MB, most"],
+                [[str(CLIENTS), str(options.writers), *(result[name] for name in ("ops_s", "errors", "p50_ms", "p99_ms", "cpu_us")),
+                  f"{statistics.median(measured):.0f}", f"{max(measured):.0f}"]])
+    if owners:
+        sizes = collections.Counter({name: int(kib) * 1024 / 1e6 for name, kib in
+                                     re.findall(r"^- *(.+) \(reserved=\d+KB, committed=(\d+)KB", owners, re.MULTILINE)})
+        print_table(["owner", "committed MB"], [[name, f"{size:.1f}"] for name, size in sizes.most_common() if size >= 0.5])
+
+
+def main():
+    measurements = {each.__name__: each for each in (idle, restart, load)}
+    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawTextHelpFormatter)
+    parser.add_argument("names", nargs="+", choices=measurements, help="the measurements to run")
+    parser.add_argument("--bin", type=Path, default=ROOT / "bin", help="the directory that contains neurod (default: this clone's bin)")
+    parser.add_argument("--port", type=int, default=22100, help="the first of the node's three ports (default: 22100)")
+    parser.add_argument("--rounds", type=int, default=9, help="restart: the number of restarts (default: 9)")
+    parser.add_argument("--rate", type=int, default=101_000, help="load: puts per second (default: 101000)")
+    parser.add_argument("--writers", type=int, default=100, help="load: how many of the clients send puts (default: 100)")
+    parser.add_argument("--warm-up", type=int, default=20, metavar="SECONDS", help="load: the length of each of two warm-ups (default: 20)")
+    parser.add_argument("--seconds", type=int, default=30, help="load: the measured time (default: 30)")
+    parser.add_argument("--owners", action="store_true", help="load: list memory by owner, which itself costs memory and time")
+    options = parser.parse_args()
+    signal.signal(signal.SIGTERM, lambda *_: sys.exit(143))
+    origin = http.server.ThreadingHTTPServer(("127.0.0.1", 0), Origin)
+    threading.Thread(target=origin.serve_forever, daemon=True).start()
+    for name in options.names:
+        with tempfile.TemporaryDirectory() as work:
+            node = Node(options, Path(work), origin.server_port)
+            with node.running():
+                time.sleep(1)  # The first run only creates the data directory and caches the object.
+            measurements[name](node, options)
+
+
+if __name__ == "__main__":
+    main()
