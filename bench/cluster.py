@@ -6,7 +6,7 @@ node that caches its URL. Clients request new 4 KB objects from the first node, 
 same objects twice from the last node. All nodes share one core, and their CPU times are added up.
 JIT compilation time is subtracted, because several JVMs on one core take a long time to warm up.
 The clients, the origin and the required packages are the same as for sites.py. Build the project
-first. A full run takes about ten minutes.
+first. A full run takes about half an hour.
 """
 
 import argparse
@@ -123,7 +123,7 @@ def comparison(ours, theirs):
 def run(options, cleanup):
     work = Path(cleanup.enter_context(tempfile.TemporaryDirectory()))
     sites.prepare(work)
-    first, second, *_ = sorted(os.sched_getaffinity(0))
+    first, second, *_ = sites.CORES
     os.sched_setaffinity(0, {second})
     source = Server(cleanup, work, ORIGIN_PORT, second)
     sites.origin(source)

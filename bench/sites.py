@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Compares the CPU time per request of NeuroCache, nginx, Varnish and Caddy, each serving a website.
 
-Every server uses TLS, an access log and default settings. Up to 64 clients connect from separate
+Every server uses TLS, an access log and default settings. Up to 32 clients connect from separate
 addresses and send typical browser headers. The server runs on the first core, and the clients and
 the origin run on the second, all inside a dedicated network namespace. A minimal Netty server
 (BareNetty.java) shows how much of NeuroCache's cost comes from its network library.
@@ -36,6 +36,7 @@ from pathlib import Path
 
 ROOT = Path(__file__).resolve().parent.parent
 ORIGIN_PORT = 9000
+CORES = sorted(os.sched_getaffinity(0))
 SIZES = {"1k": 1 << 10, "4k": 4 << 10, "64k": 64 << 10, "1m": 1 << 20, "10m": 10 << 20}
 BROWSER = [
     ":authority: localhost",
@@ -58,7 +59,7 @@ class Row:
     requests: int  # the number of requests per client and round
     protocol: str = "h1"
     streams: int = 1
-    clients: int = 64
+    clients: int = 32
     urls: int = 1  # the number of URLs, which clients pick from with a Zipf distribution
     uploads: bool = False
     reconnects: bool = False
@@ -68,18 +69,18 @@ class Row:
 ROWS = [
     Row("hit, 1 KB", "hit", "1k", 500),
     Row("hit, 64 KB", "hit", "64k", 150),
-    Row("hit, 10 MB", "hit", "10m", 5, clients=16),
-    Row("hit, 4 KB, 11,000 URLs", "hit", "4k", 500, urls=100_000),
-    Row("hit, 1 KB, new connection", "hit", "1k", 40, clients=16, reconnects=True),
+    Row("hit, 10 MB", "hit", "10m", 5, clients=8),
+    Row("hit, 4 KB, 6,600 URLs", "hit", "4k", 500, urls=100_000),
+    Row("hit, 1 KB, new connection", "hit", "1k", 30, clients=16, reconnects=True),
     Row("HTTP/2 hit, 1 KB, one stream", "hit", "1k", 400, "h2"),
     Row("HTTP/2 hit, 1 KB, ten streams", "hit", "1k", 800, "h2", 10),
     Row("HTTP/2 hit, 64 KB, ten streams", "hit", "64k", 100, "h2", 10),
-    Row("HTTP/3 hit, 1 KB, many streams", "hit", "1k", 3000, "h3", clients=8),
-    Row("HTTP/3 hit, 64 KB, many streams", "hit", "64k", 250, "h3", clients=8),
+    Row("HTTP/3 hit, 1 KB, many streams", "hit", "1k", 2000, "h3", clients=8),
+    Row("HTTP/3 hit, 64 KB, many streams", "hit", "64k", 250, "h3", clients=4),
     Row("uncacheable, 4 KB", "uncacheable", "4k", 200),
     Row("cache off, 64 KB", "off", "64k", 100),
-    Row("upload, 1 MB", "off", "1m", 20, clients=16, uploads=True),
-    Row("miss that is stored, 4 KB", "fill", "4k", 100),
+    Row("upload, 1 MB", "off", "1m", 20, clients=8, uploads=True),
+    Row("miss that is stored, 4 KB", "fill", "4k", 150),
 ]
 LATENCY = "p99 of hits at half of the peak rate"
 LATENCY_SECONDS = 3
@@ -143,6 +144,12 @@ class Server:
                 if os.getsid(pid) in self.groups:
                     pids.append(pid)
         return pids
+
+    def pin(self, cores):
+        for pid in self.pids():
+            for thread in os.listdir(f"/proc/{pid}/task"):
+                with contextlib.suppress(ProcessLookupError):  # The thread may have just exited.
+                    os.sched_setaffinity(int(thread), map(int, str(cores).split(",")))
 
     def read(self, pattern):
         """Yields the contents of the files that match /proc/PID/<pattern> for all of the server's processes."""
@@ -409,13 +416,15 @@ def count(row, server, source):
 
 def warm_up(server, workload, max_rounds):
     """Repeats a workload until the server's JIT compilers have almost nothing left to do."""
+    server.pin(",".join(map(str, CORES)))  # Compilation finishes sooner on all cores.
     for number in range(1, max_rounds + 1):
         cpu, compiler = server.cpu_seconds(), server.compiler_seconds()
         workload()
         share = (server.compiler_seconds() - compiler) / (server.cpu_seconds() - cpu)
         print(f"{server.name}, warm-up round {number}: {share:.0%} of the CPU time spent compiling", file=sys.stderr)
         if share < SETTLED_COMPILER_SHARE:
-            return
+            break
+    server.pin(server.core)
 
 
 @dataclass(frozen=True)
@@ -567,7 +576,7 @@ def prepare(work):
 def run(options, cleanup):
     work = Path(cleanup.enter_context(tempfile.TemporaryDirectory()))
     prepare(work)
-    first, second, *_ = sorted(os.sched_getaffinity(0))
+    first, second, *_ = CORES
     source = Server(cleanup, work, ORIGIN_PORT, second)
     origin(source)
     servers, starts = [], []
@@ -639,7 +648,7 @@ def main():
                     *(each for peer in options.peers for each in programs.get(peer, []))]:
         if not shutil.which(program):
             sys.exit(f"{program} is not installed; run with --help to see the required packages")
-    if len(os.sched_getaffinity(0)) < 2:
+    if len(CORES) < 2:
         sys.exit("this benchmark requires at least two CPU cores")
     if "NEURO_BENCH_NAMESPACE" not in os.environ:
         # Run neurod once before entering the namespace, because the build on first use needs the network.
