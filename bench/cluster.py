@@ -28,7 +28,7 @@ sys.dont_write_bytecode = True
 import sites  # noqa: E402
 from sites import CPU, FORWARDED, ORIGIN_PORT, ROOT, URL_NUMBERS, Ratio, Row, Server  # noqa: E402
 
-LOAD = Row("cluster", "fill", "4k", 150, clients=16)
+LOAD = Row("cluster", "fill", "4k", 60, clients=16)
 TIMED_REQUESTS = 50
 # The name of each step, and the index of the node that receives its requests.
 STEPS = [("miss", 0), ("first hit", -1), ("second hit", -1)]
@@ -41,12 +41,13 @@ def neurocache(nodes):
         node.name = "NeuroCache"
         node.run(ROOT / "bin/neurod", "--id", number, "--data-dir", node.home / "data", "--slab-size", "1g",
                  "--config", node.file("nodes.yaml", json.dumps({"nodes": members})),
-                 "--origins", sites.origins_file(node))
+                 "--origins", sites.origins_file(node), "--limit=io-threads=1")
     deadline = time.monotonic() + 120
     while not all(map(is_ready, nodes)):
         if time.monotonic() > deadline:
             sys.exit(f"the cluster did not become ready:\n{(nodes[0].home / 'output').read_text()}")
         time.sleep(0.5)
+        nodes[0].pin(sites.ALL_CORES)  # The warm-up moves the nodes back to one core.
 
 
 def is_ready(node):
@@ -149,8 +150,8 @@ def main():
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawTextHelpFormatter)
     parser.add_argument("--nodes", type=int, nargs="+", default=[1, 3, 5], help="the cluster sizes (default: 1 3 5)")
     parser.add_argument("--rounds", type=int, default=6, help="the number of rounds (default: 6)")
-    parser.add_argument("--warm-up", type=int, default=40, metavar="ROUNDS",
-                        help="the maximum number of warm-up rounds for NeuroCache (default: 40)")
+    parser.add_argument("--warm-up", type=int, default=100, metavar="ROUNDS",
+                        help="the maximum number of warm-up rounds for NeuroCache (default: 100)")
     options = parser.parse_args()
     if options.rounds < sites.MIN_ROUNDS:
         parser.error(f"--rounds must be at least {sites.MIN_ROUNDS}")

@@ -37,6 +37,7 @@ from pathlib import Path
 ROOT = Path(__file__).resolve().parent.parent
 ORIGIN_PORT = 9000
 CORES = sorted(os.sched_getaffinity(0))
+ALL_CORES = ",".join(map(str, CORES))
 SIZES = {"1k": 1 << 10, "4k": 4 << 10, "64k": 64 << 10, "1m": 1 << 20, "10m": 10 << 20}
 BROWSER = [
     ":authority: localhost",
@@ -416,7 +417,7 @@ def count(row, server, source):
 
 def warm_up(server, workload, max_rounds):
     """Repeats a workload until the server's JIT compilers have almost nothing left to do."""
-    server.pin(",".join(map(str, CORES)))  # Compilation finishes sooner on all cores.
+    server.pin(ALL_CORES)  # Compilation finishes sooner on all cores.
     for number in range(1, max_rounds + 1):
         cpu, compiler = server.cpu_seconds(), server.compiler_seconds()
         workload()
