@@ -14,10 +14,8 @@ import io.netty.util.ReferenceCountUtil;
 import io.neurocache.base.Check;
 import io.neurocache.edge.http.ResponseCheck;
 import io.neurocache.edge.http.Tokens;
-import java.util.Arrays;
 import java.util.List;
 import java.util.function.Predicate;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A strict HTTP/1.1 response decoder that rejects malformed input that Netty would otherwise
@@ -38,11 +36,6 @@ final class ResponseDecoder extends HttpResponseDecoder {
 
     /** The maximum number of lines in a header or trailer section, including continuation lines. */
     private static final int MAX_LINES = 2 * ResponseCheck.MAX_FIELD_LINES;
-
-    private static final int RECENT_NAMES = 16;
-    private static final int MAX_RECENT_NAME_BYTES = 32;
-
-    private final @Nullable AsciiString[] recentNames = new AsciiString[RECENT_NAMES];
 
     private final Predicate<ByteBuf> mayDecode;
     private boolean answersHead;
@@ -183,31 +176,13 @@ final class ResponseDecoder extends HttpResponseDecoder {
     @Override
     protected AsciiString splitHeaderName(byte[] line, int start, int length) {
         Check.argument(line[start + length] == ':', "a header name contains a space");
-        AsciiString name = headerName(line, start, length);
+        AsciiString name = super.splitHeaderName(line, start, length);
         if (name.contentEqualsIgnoreCase("Content-Length")) {
             Check.argument(
                     !hasContentLength, "the response has more than one Content-Length header");
             hasContentLength = true;
         }
         hasTransferEncoding |= name.contentEqualsIgnoreCase("Transfer-Encoding");
-        return name;
-    }
-
-    /**
-     * Reuses the name from the same line of the previous response if it is identical. An origin
-     * usually repeats its header names, and a reused name has already been hashed and converted to
-     * a string.
-     */
-    private AsciiString headerName(byte[] line, int start, int length) {
-        if (lines >= recentNames.length || length > MAX_RECENT_NAME_BYTES) {
-            return super.splitHeaderName(line, start, length);
-        }
-        AsciiString name = recentNames[lines];
-        if (name == null
-                || !Arrays.equals(name.array(), 0, name.length(), line, start, start + length)) {
-            name = new AsciiString(line, start, length, /* copy= */ true);
-            recentNames[lines] = name;
-        }
         return name;
     }
 }
