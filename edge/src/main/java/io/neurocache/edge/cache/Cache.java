@@ -166,7 +166,7 @@ public final class Cache {
         var throttle = new Throttle(allowance, counters);
         var originLog = new OriginLog(clock, history);
         var backoff = new UploadBackoff(cluster);
-        this.stalePolicy = new StalePolicy(clock, changes, upstreams.origins());
+        this.stalePolicy = new StalePolicy(clock, changes, fills, upstreams.origins());
         this.errors = new CacheErrors(responses, upstreams::self);
         this.responder = new Responder(clock, upstreams, allowance);
         this.forwarder =

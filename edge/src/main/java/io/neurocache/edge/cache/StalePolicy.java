@@ -1,6 +1,8 @@
 package io.neurocache.edge.cache;
 
 import io.neurocache.base.Crawlers;
+import io.neurocache.base.staleness.ContentKind;
+import io.neurocache.edge.cache.fill.ActiveFills;
 import io.neurocache.edge.cache.fill.ChangeTracker;
 import io.neurocache.edge.client.OriginClient;
 import io.neurocache.edge.http.CopyVersion;
@@ -20,8 +22,15 @@ import java.util.Objects;
  * applies to a response that may have been soft-purged. This class is thread-safe.
  */
 final class StalePolicy {
+    /** The number of background fills at which a client has to wait for expired pages and data. */
+    private static final int MAX_FILLS = 8;
+
+    /** The corresponding limit for files, of which a browser requests many at once. */
+    private static final int MAX_FILLS_FOR_FILES = 64;
+
     private final SteadyClock clock;
     private final ChangeTracker changes;
+    private final ActiveFills fills;
     private final OriginClient origins;
 
     /**
@@ -30,9 +39,10 @@ final class StalePolicy {
      */
     private volatile long softPurgeMillis;
 
-    StalePolicy(SteadyClock clock, ChangeTracker changes, OriginClient origins) {
+    StalePolicy(SteadyClock clock, ChangeTracker changes, ActiveFills fills, OriginClient origins) {
         this.clock = clock;
         this.changes = changes;
+        this.fills = fills;
         this.origins = origins;
         this.softPurgeMillis = clock.millis();
     }
@@ -63,7 +73,20 @@ final class StalePolicy {
                 && directives.minFresh() == CacheControl.ABSENT
                 && !origins.isFailing(request.group())
                 && !needsComparison(request, object.head())
+                && !hasTooManyFills(exchange, object.head())
                 && changes.tryServe(route, request.key(), object, exchange.visitor());
+    }
+
+    /**
+     * Returns whether the client has so many background fills that it must wait for the origin.
+     * Otherwise, a crawler that requests one page after another would start revalidations much
+     * faster than the origin can answer them.
+     */
+    private boolean hasTooManyFills(Exchange exchange, StoredHead head) {
+        boolean isFile =
+                ContentKind.ofMediaType(head.fields().first("Content-Type")) == ContentKind.FILE;
+        return fills.unattendedOf(exchange.visitor().client())
+                >= (isFile ? MAX_FILLS_FOR_FILES : MAX_FILLS);
     }
 
     /**

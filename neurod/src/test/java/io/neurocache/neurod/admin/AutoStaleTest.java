@@ -47,6 +47,7 @@ class AutoStaleTest {
     private volatile String type = "text/html";
     private volatile String body = "old";
     private volatile CountDownLatch mayRespond = new CountDownLatch(0);
+    private volatile Duration latency = Duration.ZERO;
     private Duration pastExpiry = Duration.ofSeconds(11);
 
     /** Sends chunked pages, so that the headers do not reveal a change. */
@@ -54,6 +55,9 @@ class AutoStaleTest {
             FakeOrigin.inMemory(
                     FakeOrigin.each((request, with) -> {
                         with.await(mayRespond);
+                        if (latency.isPositive()) {
+                            with.pause(latency);
+                        }
                         String head = "Content-Type: " + type + "\r\n" + headers + "\r\n";
                         with.send(
                                 headers.contains("ETag: " + request.field("If-None-Match"))
@@ -170,6 +174,26 @@ class AutoStaleTest {
                 .hasEntrySatisfying(
                         "example.com", site -> assertThat(site.counts().outdated()).isEqualTo(3));
         assertThat(changes().unchangedMillis()).isZero();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"text/html, fwd=stale", "image/png, " + STALE})
+    void aCrawlerCannotOutrunTheOrigin(String mediaType, String expected) throws Exception {
+        type = mediaType;
+        configure(AUTO);
+        for (int round = 0; round < 3; round++) {
+            for (int i = 0; i < 10; i++) {
+                getPath("/" + i);
+            }
+            rig.pass(pastExpiry);
+        }
+        latency = Duration.ofMillis(200);
+        for (int i = 0; i < 8; i++) {
+            assertThat(getPath("/" + i)).contains(STALE);
+        }
+        assertThat(getPath("/8", "X-Forwarded-For: 192.0.2.1")).contains(STALE);
+        assertThat(getPath("/9")).contains(expected);
+        rig.pass(latency);
     }
 
     @Test

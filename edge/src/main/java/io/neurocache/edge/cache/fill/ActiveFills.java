@@ -418,6 +418,11 @@ public final class ActiveFills {
         return budget.unattended();
     }
 
+    /** Returns how much of the {@code max-fills} budget one client's background fills are using. */
+    public long unattendedOf(Object client) {
+        return budget.heldBy(client);
+    }
+
     /** Returns the number of requests that are waiting for a fill or a guest check. */
     public int waiting() {
         return waiting.get();

@@ -63,6 +63,12 @@ final class FillBudget {
         }
     }
 
+    long heldBy(Object client) {
+        synchronized (unattended) {
+            return unattended.heldBy(client);
+        }
+    }
+
     int running() {
         return running.get();
     }
