@@ -164,8 +164,7 @@ final class Auditor {
     }
 
     /**
-     * Reports a hit on a fresh response, and occasionally starts a check. The reference is only
-     * borrowed.
+     * Reports a hit, and occasionally starts a check. The reference is only borrowed.
      *
      * @return true if the caller must pass the request to {@link Observer#diverted} instead of
      *     serving it
@@ -471,7 +470,7 @@ final class Auditor {
                 isAdmitted = false;
                 comparisons.compare(this, own, null);
             } else {
-                agreed(own.head());
+                agreed(own.head(), lifetimeSource(own.head()));
             }
         }
 
@@ -643,8 +642,8 @@ final class Auditor {
         }
 
         @Override
-        public void agreed(ResponseHead own) {
-            if (isShareablePage(own)) {
+        public void agreed(ResponseHead own, Freshness.Source source) {
+            if (isShareablePage(own, source)) {
                 // Vary: Cookie protects signed-in visitors too, so this check also covers them.
                 boolean coversMembers =
                         witness.isMember()
@@ -655,12 +654,11 @@ final class Auditor {
         }
 
         /**
-         * Returns whether the visitor got a successful response that the cache would share. Any
-         * other response may be a temporary substitute, such as a maintenance page, and so does not
-         * show that the real page is safe to share.
+         * Returns whether the visitor got a successful response for a page that the cache would
+         * share. Any other response may be a temporary substitute, such as a maintenance page, and
+         * so does not show that the real page is safe to share.
          */
-        private boolean isShareablePage(ResponseHead own) {
-            Freshness.Source source = lifetimeSource(own);
+        private boolean isShareablePage(ResponseHead own, Freshness.Source source) {
             return own.status() < 300
                     && source != Freshness.Source.NONE
                     && (source != Freshness.Source.HEURISTIC

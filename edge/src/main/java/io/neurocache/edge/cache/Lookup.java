@@ -231,7 +231,7 @@ final class Lookup {
             String detail) {
         if (request.isObserved()) {
             observations.found(exchange, request, action, object);
-        } else if (action == Action.SERVE
+        } else if (isCheckable(action, detail)
                 && attempt.isFirst()
                 && auditor.divertsHit(exchange, request, object)) {
             // The fallback repeats the lookup, because the response may be purged in the meantime.
@@ -243,6 +243,16 @@ final class Lookup {
             countMiss(exchange, request, attempt, whyUnusable(verdict));
             replace(exchange, request, attempt, action, object);
         }
+    }
+
+    /**
+     * Returns whether the {@link Auditor} may check a hit. A fixed {@code stale-while-revalidate}
+     * window qualifies, because a page with a short lifetime may have no other hits. A hit under
+     * {@code auto} has already been counted, so it must be served and revalidated.
+     */
+    private static boolean isCheckable(Action action, String detail) {
+        return action == Action.SERVE
+                || (action == Action.SERVE_AND_REVALIDATE && !detail.equals(AUTO_STALE));
     }
 
     /**

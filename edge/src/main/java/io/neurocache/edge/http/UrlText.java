@@ -75,6 +75,14 @@ public final class UrlText {
             Pattern.compile(
                     "(?:\\G|[-_.+]|%20)(?![a-f]++(?![g-z]))[A-Za-z][a-z]{2,}+(?:[-_.+]|%20|$)");
 
+    /**
+     * Matches a path segment or a parameter value up to the end of an email address. The names of
+     * high-resolution images, such as {@code logo@2x.png}, do not match.
+     */
+    private static final Pattern EMAIL =
+            Pattern.compile(
+                    "(?<=[/?&=])[^/?&=]{1,200}(?:@|%40)(?!\\dx\\.)[\\w.-]{1,100}\\.[A-Za-z]{2,}+");
+
     private UrlText() {}
 
     /**
@@ -124,11 +132,11 @@ public final class UrlText {
     }
 
     /**
-     * Works like {@link #of}, but also hides the parts of the path that look random. Ordinary words
-     * are kept, so that a page can still be recognized by its name.
+     * Works like {@link #of}, but also hides email addresses and the parts of the path that look
+     * random. Ordinary words are kept, so that a page can still be recognized by its name.
      */
     public static String withoutTokens(String url) {
-        String text = of(url);
+        String text = EMAIL.matcher(of(url)).replaceAll(HIDDEN);
         int query = Tokens.indexOf(text, '?', 0, text.length());
         String[] segments = text.substring(0, query).split("/", -1);
         // In an absolute URL, the path starts at the third slash.

@@ -548,6 +548,37 @@ class AuditTest {
         assertThat(edge.edge().personalizedPages()).hasSize(resumes ? 0 : 1);
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"Set-Cookie: user=renewed", "Cache-Control: private"})
+    void aFixedPageIsSharedAgainEvenIfMembersGetUncacheableHeaders(String header)
+            throws IOException {
+        startWithThreeWitnesses();
+        page = _ -> "Welcome";
+        status = request -> request.field("Cookie") == null ? "200 OK" : "200 OK\r\n" + header;
+        visitAsMembers(25);
+        assertThat(edge.edge().personalizedPages()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"&#43;", "&#x2B;", "&#x2F;", "\\/", "\\\\\\/", "\\u002b"})
+    void anEscapeInANonceRaisesNoAlarm(String escape) throws IOException {
+        page = request -> nonce() + (request.field("Cookie") != null ? escape : "") + nonce();
+        observe();
+        visitAsMembers(2);
+        assertThat(report().counts().worst()).isEqualTo(AuditLog.Result.VOLATILE);
+    }
+
+    @Test
+    void aLeakIsFoundOnAPageThatIsAlwaysServedStale() throws IOException {
+        headers = "Cache-Control: public, max-age=1, stale-while-revalidate=600\r\n";
+        startSuspicious();
+        edge.pass(Duration.ofSeconds(2));
+        visitAsMembers(6);
+        assertThat(edge.edge().personalizedPages())
+                .singleElement()
+                .matches(each -> !each.isShared());
+    }
+
     @Test
     void addingVaryResumesSharing() throws IOException {
         startWithThreeWitnesses();
@@ -598,6 +629,9 @@ class AuditTest {
         "I18n_and_L10n_Guide.html, I18n_and_L10n_Guide.html",
         "galaxy-s24-ultra-5g-256gb-s928b, galaxy-s24-ultra-5g-256gb-s928b",
         "invoice-3f2a9c1b-face-4d2e-8a1b-9f8a7b6c5d4e.pdf, invoice-REDACTED.pdf",
+        "thanks?to=jane.doe%2Bshop%40example.com&page=2, thanks?to=REDACTED&page=2",
+        "users/jane@example.com/orders, users/REDACTED/orders",
+        "@jane/lib@1.2.3/logo@2x.png, @jane/lib@1.2.3/logo@2x.png",
         "Xk3_a9Qz-7Lm2-Pw8_R4t, REDACTED"
     })
     void aReportedUrlKeepsItsWordsButNotItsTokens(String name, String shown) throws IOException {

@@ -146,8 +146,12 @@ public final class Comparisons {
         /** Returns the visitor's network. */
         Network network();
 
-        /** Reports that the visitor's own response is not personalized. */
-        void agreed(ResponseHead own);
+        /**
+         * Reports that the visitor's own response is not personalized.
+         *
+         * @param source the page's {@linkplain #lifetimeSource lifetime source}
+         */
+        void agreed(ResponseHead own, Freshness.Source source);
 
         /**
          * Receives the result. This method is not called if the visitor got an error that says
@@ -362,7 +366,12 @@ public final class Comparisons {
             } else if (isOrdinary && (!isCopyWrong || known.isSettled())) {
                 unconfirmed.values().forEach(Runnable::run);
                 unconfirmed.clear();
-                current.subject().agreed(current.head());
+                // The visitor's response may be uncacheable merely because it renews a session.
+                Freshness.Source own = current.subject().lifetimeSource(current.head());
+                current.subject()
+                        .agreed(
+                                current.head(),
+                                own == Freshness.Source.NONE ? lifetimeSource : own);
                 concludeShareable(current, isCopyWrong);
             } else if (known.isSettled() && isDifferenceCached(known, current)) {
                 concludeShareable(current, hasCopyOtherDifferences(known, current));
@@ -489,7 +498,7 @@ public final class Comparisons {
                     visitor.deviationsOf(known.latest()).minus(visitor.deviationsOf(current.own()));
             if (cached == null || isRefused(known, current)) {
                 if (subject.hasCredentials()) {
-                    current.subject().agreed(current.head());
+                    subject.agreed(current.head(), subject.lifetimeSource(current.head()));
                 }
                 concludeShareable(current, isCopyWrong);
             } else if (!special.sharedWith(visitor.deviationsOf(cached)).isEmpty()) {

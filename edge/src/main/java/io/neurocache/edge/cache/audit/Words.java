@@ -38,6 +38,13 @@ final class Words {
                     "[\\d.]{1,20}+(?="
                         + " ?(?:ms|s|secs?|(?:milli)?seconds)\\b)|(?<=\\w[tT]ime\\W{1,4})[\\d.]{1,20}+\\b");
 
+    /**
+     * Matches the HTML and JSON escapes for {@code +} and {@code /}. They contain separators, and
+     * would otherwise split a Base64 nonce into a varying number of words.
+     */
+    private static final Pattern BASE64_ESCAPE =
+            Pattern.compile("&#(?:4[37]|x2[bBfF]);|\\\\{1,3}(?:/|u002[bBfF])");
+
     /** The number of consecutive words that must match for a difference to end. */
     private static final int ANCHOR_WORDS = 3;
 
@@ -80,7 +87,7 @@ final class Words {
         CRC32C crc = new CRC32C();
         crc.update(text.getBytes(StandardCharsets.ISO_8859_1));
         checksum = crc.getValue();
-        hashes = split(text);
+        hashes = split(BASE64_ESCAPE.matcher(text).replaceAll("/"));
     }
 
     private static int[] split(String text) throws IOException {
