@@ -62,7 +62,8 @@ class Origin:
 
     async def serve(self, reader, writer):
         # The connection stays open until the node closes it or the test ends.
-        with contextlib.closing(writer), contextlib.suppress(asyncio.IncompleteReadError, asyncio.CancelledError):
+        endings = asyncio.IncompleteReadError, ConnectionResetError, asyncio.CancelledError
+        with contextlib.closing(writer), contextlib.suppress(*endings):
             while True:
                 path = (await reader.readuntil(b"\r\n\r\n")).decode().split()[1]
                 self.requests += 1
