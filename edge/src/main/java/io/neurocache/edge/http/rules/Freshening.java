@@ -64,7 +64,8 @@ public record Freshening(
         // make the response look old.
         Fields.Builder fields = stored.fields().toBuilder().remove("Date").setAll(fresh);
         ResponseHead merged = stored.withFields(fields.build());
-        return switch (Storability.decide(request.withMethod("GET"), merged, times, policy)) {
+        RequestHead get = ImpliedVary.forRevalidation(request.withMethod("GET"), stored);
+        return switch (Storability.decide(get, merged, times, policy)) {
             case Storability.Store store -> new Freshening(store.head(), store.freshness(), null);
             case Storability.DoNotStore(Storability.Reason reason) ->
                     new Freshening(

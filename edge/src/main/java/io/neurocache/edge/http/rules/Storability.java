@@ -234,7 +234,7 @@ public final class Storability {
                 received.withFields(policy.keyFields().addToVary(received.fields()));
         CacheControl.Response directives = CacheControl.ofResponse(response.fields());
         Freshness freshness = Freshness.of(response, directives, responseTimes, policy);
-        response = withImpliedAccept(response, freshness);
+        response = ImpliedVary.addTo(response, request, freshness, policy);
         Reason reason = forbiddenByMessages(request, response, directives, freshness);
         Fields unkeyed = policy.keyFields().removeFrom(request.fields());
         reason = reason != null ? reason : forbiddenByCredentials(unkeyed, directives, freshness);
@@ -270,21 +270,6 @@ public final class Storability {
             return new DoNotStore(Reason.NOT_PUBLIC);
         }
         return new Store(response.withFields(toStore), freshness);
-    }
-
-    /**
-     * Adds Accept to the Vary header of a JSON or Markdown response that has the route's default
-     * lifetime. Applications often serve these formats at the URL of an HTML page, and an
-     * application that specifies no lifetime does not expect a cache, so it may omit Vary.
-     */
-    private static ResponseHead withImpliedAccept(ResponseHead response, Freshness freshness) {
-        if (freshness.source() != Freshness.Source.DEFAULT) {
-            return response;
-        }
-        String type = StorePolicy.typeOf(response.fields());
-        return type.contains("json") || type.contains("markdown")
-                ? response.withFields(CompressionRules.withVary(response.fields(), "Accept"))
-                : response;
     }
 
     private static @Nullable Reason forbiddenByCredentials(

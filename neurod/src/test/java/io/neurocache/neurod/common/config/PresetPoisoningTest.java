@@ -28,6 +28,8 @@ class PresetPoisoningTest {
     @TempDir Path folder;
 
     private volatile String otherType = "text/html";
+    private volatile String echoed = "Referer";
+    private volatile String validator = "Server: example";
     private volatile String vary = "Cookie";
     private final FakeOrigin origin = FakeOrigin.inMemory(FakeOrigin.each(this::respond));
 
@@ -38,14 +40,18 @@ class PresetPoisoningTest {
 
     /** Sends a page with a link back to the referrer, as HTML only if the client asks for HTML. */
     private void respond(Conversation.Request request, Conversation with) throws IOException {
+        if (request.field("If-None-Match") != null) {
+            with.send(FakeOrigin.lines("HTTP/1.1 304 Not Modified", "Vary: " + vary, "", ""));
+            return;
+        }
         boolean wantsHtml = String.valueOf(request.field("Accept")).contains("text/html");
-        String body =
-                "text ".repeat(100) + "back=" + Objects.toString(request.field("Referer"), "");
+        String body = "text ".repeat(100) + "back=" + Objects.toString(request.field(echoed), "");
         with.send(
                 FakeOrigin.lines(
                         "HTTP/1.1 200 OK",
                         "Content-Type: " + (wantsHtml ? "text/html" : otherType),
                         "Vary: " + vary,
+                        validator,
                         "Content-Length: " + body.length(),
                         "",
                         body));
@@ -78,6 +84,59 @@ class PresetPoisoningTest {
 
             assertThat(edge.ask("GET", HOST, "/a", "Accept: " + accept)).contains("; hit", type);
             assertThat(edge.ask("GET", HOST, "/a", BROWSER)).doesNotContain(type);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "preset: django, Referer, javascript:alert(1)",
+        "preset: wordpress, Referer, https://other.example.com/",
+        "default-ttl: 1m, Referer, http://example.com.example.com/",
+        "default-ttl: 1m, Referer, http://example.com//other.example.com",
+        "default-ttl: 1m, Referer, http://example.com/a onclick=alert(1)",
+        "default-ttl: 1m, Referer, http://example.com/?q=%3cscript%3e",
+        "default-ttl: 1m, Referer, http://example.com/reset?token=abc",
+        "ttl: 1m, Accept-Language, <script>",
+        "'', User-Agent, <script>"
+    })
+    void anUnsafeValueIsEchoedOnlyToClientsThatSentIt(String settings, String name, String value)
+            throws Exception {
+        echoed = name;
+        String unsafe = name + ": " + value;
+        try (VirtualEdge edge = start(settings)) {
+            edge.ask("GET", HOST, "/a", BROWSER, unsafe);
+            assertThat(edge.ask("GET", HOST, "/a", BROWSER, unsafe)).contains("; hit");
+            assertThat(edge.ask("GET", HOST, "/a", BROWSER)).endsWith("back=");
+            assertThat(edge.ask("GET", HOST, "/a", BROWSER, unsafe + "2"))
+                    .contains("; hit")
+                    .endsWith("back=");
+        }
+    }
+
+    @Test
+    void aPageThatWasReachedFromTheSameSiteIsShared() throws Exception {
+        try (VirtualEdge edge = start("default-ttl: 1m")) {
+            edge.ask("GET", HOST, "/a", BROWSER, "Referer: https://example.com/list?page=2");
+            assertThat(edge.ask("GET", HOST, "/a", BROWSER)).contains("; hit");
+        }
+    }
+
+    @Test
+    void revalidationNeitherAddsNorRemovesAnImpliedVary() throws Exception {
+        validator = "ETag: \"1\"";
+        String foreign = "Referer: https://other.example.com/";
+        try (VirtualEdge edge = start("default-ttl: 1m")) {
+            edge.ask("GET", HOST, "/shared", BROWSER);
+            edge.ask("GET", HOST, "/separate", BROWSER, foreign);
+            edge.pass(Duration.ofMinutes(2));
+            for (int visit = 0; visit < 2; visit++) {
+                assertThat(edge.ask("GET", HOST, "/shared", BROWSER, foreign))
+                        .doesNotContain("Referer")
+                        .endsWith("back=");
+                assertThat(edge.ask("GET", HOST, "/separate", BROWSER, foreign))
+                        .contains("Referer");
+            }
+            assertThat(edge.ask("GET", HOST, "/separate", BROWSER)).endsWith("back=");
         }
     }
 

@@ -1,0 +1,89 @@
+package io.neurocache.edge.http.rules;
+
+import io.neurocache.edge.http.Fields;
+import io.neurocache.edge.http.RequestHead;
+import io.neurocache.edge.http.ResponseHead;
+import io.neurocache.edge.http.Tokens;
+import io.neurocache.edge.http.UrlText;
+import java.util.List;
+import java.util.regex.Pattern;
+
+/**
+ * Completes the Vary header of a response whose lifetime comes from the route rather than from the
+ * origin. Such an origin may not expect a cache, so it has no reason to list the request headers
+ * that it uses.
+ *
+ * <p>Pages often echo a request header, for example the referrer in a "back" link. Varying by these
+ * headers all the time would defeat caching, so a page varies by one of them only if the value
+ * could do harm when shown to someone else. The first request with harmless values then fetches a
+ * copy that is served to everyone.
+ */
+final class ImpliedVary {
+    private static final String REFERER = "Referer";
+    private static final List<String> ECHOED = List.of(REFERER, "User-Agent", "Accept-Language");
+
+    /** Matches a character that can break out of HTML text, a quoted attribute or a JS string. */
+    private static final Pattern MARKUP = Pattern.compile("[<>\"'`\\\\]|%(?i:3C|3E|22|27|60|5C)");
+
+    private ImpliedVary() {}
+
+    /** Returns the response with the implied header names added to Vary. */
+    static ResponseHead addTo(
+            ResponseHead response, RequestHead request, Freshness freshness, StorePolicy policy) {
+        Freshness.Source source = freshness.source();
+        if (source != Freshness.Source.DEFAULT
+                && source != Freshness.Source.FIXED
+                && source != Freshness.Source.OVERRIDDEN) {
+            return response;
+        }
+        Fields fields = response.fields();
+        String type = StorePolicy.typeOf(fields);
+        // Applications often serve these formats at the URL of an HTML page.
+        if (source == Freshness.Source.DEFAULT
+                && (type.contains("json") || type.contains("markdown"))) {
+            fields = CompressionRules.withVary(fields, "Accept");
+        }
+        if (type.contains("html") || fields.contains("Location")) {
+            for (String name : ECHOED) {
+                // A page that needs an address check is fetched without the referrer.
+                boolean wasSent =
+                        !name.equals(REFERER) || !policy.needsAddressCheck(fields, freshness);
+                if (wasSent && isUnsafeToEcho(request, name)) {
+                    fields = CompressionRules.withVary(fields, name);
+                }
+            }
+        }
+        return response.withFields(fields);
+    }
+
+    /**
+     * Returns the request to pass to {@link #addTo} after a 304. The stored body cannot echo the
+     * request that merely revalidated it, so this removes the headers that would extend its Vary.
+     */
+    static RequestHead forRevalidation(RequestHead request, ResponseHead stored) {
+        RequestHead result = request;
+        for (String name : ECHOED) {
+            if (!Tokens.has(stored.fields(), "Vary", name)) {
+                result = result.without(name);
+            }
+        }
+        return result;
+    }
+
+    private static boolean isUnsafeToEcho(RequestHead request, String name) {
+        String value = request.fields().combined(name);
+        return value != null
+                && (MARKUP.matcher(value).find()
+                        || (name.equals(REFERER) && !isOrdinaryPage(value, request.authority())));
+    }
+
+    /** Returns whether a URL is on the given site and contains neither a token nor another URL. */
+    private static boolean isOrdinaryPage(String url, String authority) {
+        String site = (url.startsWith("https:") ? "https://" : "http://") + authority;
+        if (!url.startsWith(site + "/")) {
+            return false;
+        }
+        String target = url.substring(site.length());
+        return !target.contains("//") && !target.contains(" ") && !UrlText.mayContainToken(target);
+    }
+}
