@@ -52,9 +52,11 @@ import org.slf4j.LoggerFactory;
  * <p>A check needs the origin's response to a visitor's unmodified request. For a small share of
  * hits, the auditor sends that request in the background. A request with credentials is forwarded
  * instead, because its response may contain something that is sent only once, such as a renewed
- * login cookie. For all forwarded requests, {@link Observer} supplies the response. In both cases,
- * {@link Comparisons} classifies the difference, {@link AuditLog} counts it, and {@link
- * PersonalizedPages} decides whether the page may still be shared.
+ * login cookie. A request for a stale response is also forwarded, because serving it would start a
+ * revalidation that replaces the response before it can be compared. For all forwarded requests,
+ * {@link Observer} supplies the response. In both cases, {@link Comparisons} classifies the
+ * difference, {@link AuditLog} counts it, and {@link PersonalizedPages} decides whether the page
+ * may still be shared.
  *
  * <p>This class is thread-safe. Responses are compared on a background worker.
  */
@@ -166,19 +168,24 @@ final class Auditor {
     /**
      * Reports a hit, and occasionally starts a check. The reference is only borrowed.
      *
+     * @param isStale whether serving the hit would start a revalidation
      * @return true if the caller must pass the request to {@link Observer#diverted} instead of
      *     serving it
      */
-    boolean divertsHit(Exchange exchange, CacheRequest request, ObjectRef object) {
+    boolean divertsHit(Exchange exchange, CacheRequest request, ObjectRef object, boolean isStale) {
         Route route = request.route();
         if (route == null || request.peer() != null || !context.observer().allowsChecks()) {
+            return false;
+        }
+        if (isStale && request.head().fields().contains("Range")) {
+            // Forwarding this request would yield a partial response, which cannot be compared.
             return false;
         }
         if (!isFollowUp(exchange, request, route, object)
                 && !isRoutineCheck(exchange, request, route, object)) {
             return false;
         }
-        if (sendsCredentials(exchange, request, route)) {
+        if (isStale || sendsCredentials(exchange, request, route)) {
             boolean isPaid = budgetOf(route, budgets).tryPay(route, network(exchange));
             if (isPaid) {
                 charge(route, object.bodyLength());

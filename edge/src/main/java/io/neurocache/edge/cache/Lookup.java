@@ -194,8 +194,18 @@ final class Lookup {
             action = adjust(action, requester, request);
         }
 
-        if (RequestRules.isMerelyExpired(action, reuse, verdict, leased)
-                && stalePolicy.tryAutoStale(exchange, request, directives, object)) {
+        boolean isAutoStale =
+                RequestRules.isMerelyExpired(action, reuse, verdict, leased)
+                        && stalePolicy.allowsAutoStale(exchange, request, directives, object);
+        if (tryDivert(
+                exchange,
+                request,
+                attempt,
+                isAutoStale ? Action.SERVE_AND_REVALIDATE : action,
+                object)) {
+            return;
+        }
+        if (isAutoStale && stalePolicy.tryCountAutoStale(exchange, request, object)) {
             perform(
                     exchange,
                     request,
@@ -212,8 +222,39 @@ final class Lookup {
                     action,
                     object,
                     verdict,
-                    mayServe && !leased ? LEASE_LOST : "");
+                    leaseDetail(leased, mayServe));
         }
+    }
+
+    private static String leaseDetail(boolean isLeased, boolean mayServe) {
+        return mayServe && !isLeased ? LEASE_LOST : "";
+    }
+
+    /**
+     * Lets the {@link Auditor} check a hit. Stale hits qualify too, because a page with a short
+     * lifetime may have no other hits.
+     *
+     * @return true if the request was forwarded to the origin for the check, in which case the
+     *     reference has been closed
+     */
+    private boolean tryDivert(
+            Exchange exchange,
+            CacheRequest request,
+            Attempt attempt,
+            Action action,
+            ObjectRef object) {
+        boolean isStale = action == Action.SERVE_AND_REVALIDATE;
+        boolean isDiverted =
+                (action == Action.SERVE || isStale)
+                        && attempt.isFirst()
+                        && !request.isObserved()
+                        && auditor.divertsHit(exchange, request, object, isStale);
+        if (isDiverted) {
+            // The fallback repeats the lookup, because the response may be purged in the meantime.
+            observations.diverted(
+                    exchange, request, object, () -> start(exchange, request, attempt));
+        }
+        return isDiverted;
     }
 
     /**
@@ -231,28 +272,12 @@ final class Lookup {
             String detail) {
         if (request.isObserved()) {
             observations.found(exchange, request, action, object);
-        } else if (isCheckable(action, detail)
-                && attempt.isFirst()
-                && auditor.divertsHit(exchange, request, object)) {
-            // The fallback repeats the lookup, because the response may be purged in the meantime.
-            observations.diverted(
-                    exchange, request, object, () -> start(exchange, request, attempt));
         } else if (action.isHit()) {
             hit(exchange, request, attempt, action, object, detail);
         } else {
             countMiss(exchange, request, attempt, whyUnusable(verdict));
             replace(exchange, request, attempt, action, object);
         }
-    }
-
-    /**
-     * Returns whether the {@link Auditor} may check a hit. A fixed {@code stale-while-revalidate}
-     * window qualifies, because a page with a short lifetime may have no other hits. A hit under
-     * {@code auto} has already been counted, so it must be served and revalidated.
-     */
-    private static boolean isCheckable(Action action, String detail) {
-        return action == Action.SERVE
-                || (action == Action.SERVE_AND_REVALIDATE && !detail.equals(AUTO_STALE));
     }
 
     /**

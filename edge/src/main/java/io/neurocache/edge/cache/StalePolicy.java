@@ -53,14 +53,14 @@ final class StalePolicy {
     }
 
     /**
-     * Decides whether to serve an expired response because it has probably not changed. If the
-     * result is true, the caller must serve and revalidate the response.
+     * Returns whether an expired response may be served because it has probably not changed. Call
+     * {@link #tryCountAutoStale} before serving it.
      *
      * <p>A client can decline stale responses, as a browser does on a reload. This adds no load,
      * because the response has to be revalidated anyway. While the origin is failing, only the
      * route's settings for outages apply.
      */
-    boolean tryAutoStale(
+    boolean allowsAutoStale(
             Exchange exchange,
             CacheRequest request,
             CacheControl.Request directives,
@@ -74,7 +74,16 @@ final class StalePolicy {
                 && !origins.isFailing(request.group())
                 && !needsComparison(request, object.head())
                 && !hasTooManyFills(exchange, object.head())
-                && changes.tryServe(route, request.key(), object, exchange.visitor());
+                && changes.mayServe(route, request.key(), object, exchange.visitor());
+    }
+
+    /**
+     * Counts a response that {@link #allowsAutoStale} has allowed; see {@link
+     * ChangeTracker#tryCount}.
+     */
+    boolean tryCountAutoStale(Exchange exchange, CacheRequest request, ObjectRef object) {
+        return changes.tryCount(
+                Objects.requireNonNull(request.route()), object, exchange.visitor());
     }
 
     /**

@@ -12,6 +12,7 @@ import io.neurocache.edge.model.coherence.Purge;
 import io.neurocache.edge.model.config.RouteKey;
 import io.neurocache.edge.model.config.Routes;
 import io.neurocache.edge.model.config.Rule;
+import io.neurocache.edge.model.config.StaleWindow;
 import io.neurocache.edge.model.exchange.Visitor;
 import io.neurocache.edge.model.insight.AuditLog;
 import io.neurocache.edge.testing.Conversation;
@@ -577,6 +578,44 @@ class AuditTest {
         assertThat(edge.edge().personalizedPages())
                 .singleElement()
                 .matches(each -> !each.isShared());
+    }
+
+    @Test
+    void aLeakIsFoundOnAPageThatIsServedStaleAutomatically() throws IOException {
+        headers = "Cache-Control: public, max-age=10\r\n";
+        startSuspicious();
+        edge.edge()
+                .activate(
+                        routes(rule ->
+                                rule.with(RouteKey.PASS_COOKIES, List.of(Glob.ofText("none")))
+                                        .with(RouteKey.STALE_WHILE_REVALIDATE, StaleWindow.AUTO)));
+        for (int i = 0; i < 5; i++) {
+            visit(1);
+            edge.pass(Duration.ofSeconds(11));
+        }
+        long served = edge.edge().counters().autoStale.sum();
+        assertThat(served).isPositive();
+        assertThat(visitSignedIn(3).body()).contains("member3");
+        assertThat(report().counts().personalized()).isOne();
+        assertThat(edge.edge().counters().autoStale.sum()).isEqualTo(served);
+    }
+
+    @Test
+    void aRevalidationDoesNotCancelTheCheckOfAGuestsStaleHit() throws IOException {
+        headers = "Cache-Control: public, max-age=1, stale-while-revalidate=600\r\n";
+        page = request -> nonce() + " Our prices for " + request.field("Accept-Language");
+        observe();
+        visit(1);
+        visit(2, "Accept-Language", "de");
+        assertThat(report().counts().personalized()).isOne();
+        edge.edge().activate(routes(rule -> rule));
+        visit(1);
+        edge.pass(Duration.ofSeconds(2));
+        edge.holdWorkers("edge-catalog");
+        visit(3, "Accept-Language", "fr");
+        edge.settle();
+        edge.releaseWorkers();
+        assertThat(report().counts().personalized()).isOne();
     }
 
     @Test

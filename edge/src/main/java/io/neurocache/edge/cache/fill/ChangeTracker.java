@@ -54,14 +54,20 @@ public final class ChangeTracker {
     }
 
     /**
-     * Decides whether to serve an expired response. If the result is true, the response has been
-     * counted, and the caller must both serve and revalidate it.
+     * Returns whether a visitor may get an expired response because it has probably not changed.
      */
-    public boolean tryServe(Route route, String key, ObjectRef object, Visitor visitor) {
-        long client = visitor.network();
-        boolean isServed =
-                decide(route, key, object, ageMillis(object), client) == Decision.SERVE
-                        && unchecked.tryAdd(object, client);
+    public boolean mayServe(Route route, String key, ObjectRef object, Visitor visitor) {
+        return decide(route, key, object, ageMillis(object), visitor.network()) == Decision.SERVE;
+    }
+
+    /**
+     * Counts an expired response that {@link #mayServe} has allowed.
+     *
+     * @return true if the caller must now serve and revalidate the response, or false if it must
+     *     not be served after all because a revalidation has just ended
+     */
+    public boolean tryCount(Route route, ObjectRef object, Visitor visitor) {
+        boolean isServed = unchecked.tryAdd(object, visitor.network());
         if (isServed && !route.isObserved()) {
             counters.autoStale.increment();
         }
