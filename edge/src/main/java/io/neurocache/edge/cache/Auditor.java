@@ -5,6 +5,7 @@ import io.neurocache.base.Sha256;
 import io.neurocache.base.staleness.ContentKind;
 import io.neurocache.edge.cache.audit.Comparisons;
 import io.neurocache.edge.cache.audit.Network;
+import io.neurocache.edge.cache.audit.PageSize;
 import io.neurocache.edge.cache.audit.PersonalizedPages;
 import io.neurocache.edge.cache.audit.Witness;
 import io.neurocache.edge.cache.upstream.RecordedResponse;
@@ -376,12 +377,12 @@ final class Auditor {
         });
     }
 
-    private Runnable differedIfExcluded(String site, String key, Witness witness) {
+    private Runnable differedIfExcluded(String site, String key, Witness witness, PageSize size) {
         return () -> {
             if (pages.excludes(key, witness)) {
                 // The other edges need not be notified. This visitor already bypasses the cache, so
                 // the result cannot be the one that stops the page from being shared.
-                var _ = pages.differed(site, key, witness);
+                var _ = pages.differed(site, key, witness, size);
             }
         };
     }
@@ -477,7 +478,7 @@ final class Auditor {
                 isAdmitted = false;
                 comparisons.compare(this, own, null);
             } else {
-                agreed(own.head(), lifetimeSource(own.head()));
+                Comparisons.accept(this, own);
             }
         }
 
@@ -628,9 +629,9 @@ final class Auditor {
         }
 
         @Override
-        public void differed() {
+        public void differed(PageSize size) {
             if (route.get(RouteKey.CHECK_HITS)) {
-                pages.differed(route.site(), request.key(), witness)
+                pages.differed(route.site(), request.key(), witness, size)
                         .ifPresent(notice -> {
                             purge(notice);
                             purgePage();
@@ -639,8 +640,8 @@ final class Auditor {
         }
 
         @Override
-        public Runnable differedLater() {
-            return differedIfExcluded(route.site(), request.key(), witness);
+        public Runnable differedLater(PageSize size) {
+            return differedIfExcluded(route.site(), request.key(), witness, size);
         }
 
         @Override
@@ -649,14 +650,14 @@ final class Auditor {
         }
 
         @Override
-        public void agreed(ResponseHead own, Freshness.Source source) {
+        public void agreed(ResponseHead own, PageSize size, Freshness.Source source) {
             if (isShareablePage(own, source)) {
                 // Vary: Cookie protects signed-in visitors too, so this check also covers them.
                 boolean coversMembers =
                         witness.isMember()
                                 || Tokens.list(own.fields(), "Vary").stream()
                                         .anyMatch("Cookie"::equalsIgnoreCase);
-                pages.agreed(request.key(), witness, coversMembers);
+                pages.agreed(request.key(), witness, size, coversMembers);
             }
         }
 

@@ -525,6 +525,48 @@ class AuditTest {
         assertThatGreetingsDoNotLeak();
     }
 
+    @ParameterizedTest
+    @CsvSource({"Accept, false", "Cookie, false", "Accept, true"})
+    void aCacheableMaintenancePageDoesNotResumeSharing(String vary, boolean restarts)
+            throws IOException {
+        startWithThreeWitnesses(AuditTest::article);
+        if (restarts) {
+            edge.close();
+            start(rule -> rule);
+        }
+        page = _ -> "Back soon";
+        headers += "Vary: " + vary + "\r\n";
+        visitAsMembers(25);
+        assertThatGreetingsDoNotLeak();
+    }
+
+    @Test
+    void aCacheableMaintenancePageAmongTheSamplesDoesNotHideALeak() throws IOException {
+        startWithThreeWitnesses(AuditTest::article);
+        edge.pass(Duration.ofMinutes(11));
+        visitSignedIn(1);
+        edge.pass(Duration.ofMillis(500));
+        page = _ -> "Back soon";
+        edge.pass(Duration.ofSeconds(1));
+        page = AuditTest::article;
+        visitAsMembers(25);
+        assertThatGreetingsDoNotLeak();
+    }
+
+    @Test
+    @Tag("long")
+    void aFixThatShortensAPageResumesSharingAfterADay() throws IOException {
+        startWithThreeWitnesses(AuditTest::article);
+        page = _ -> "Loading";
+        edge.pass(Duration.ofHours(25));
+        visitAsMembers(25);
+        assertThat(edge.edge().personalizedPages()).isEmpty();
+    }
+
+    private static String article(Conversation.Request request) {
+        return greeting(request) + " and more text".repeat(20);
+    }
+
     @Test
     void witnessesWhoseSessionsHaveExpiredDoNotResumeSharing() throws IOException {
         startWithThreeWitnesses();
@@ -627,7 +669,12 @@ class AuditTest {
     }
 
     private void startWithThreeWitnesses() throws IOException {
-        page = AuditTest::greeting;
+        startWithThreeWitnesses(AuditTest::greeting);
+    }
+
+    private void startWithThreeWitnesses(Function<Conversation.Request, String> personalized)
+            throws IOException {
+        page = personalized;
         observe();
         visitAsMembers(3);
         edge.edge().activate(routes(rule -> rule));

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.neurocache.edge.cache.audit.Network;
+import io.neurocache.edge.cache.audit.PageSize;
 import io.neurocache.edge.cache.audit.PersonalizedPages;
 import io.neurocache.edge.cache.audit.Witness;
 import io.neurocache.edge.http.address.OriginAddress;
@@ -30,6 +31,7 @@ class CheckLimitsTest {
     private static final Route ROUTE =
             EdgeRig.routes(OriginAddress.parse("http://localhost:1")).all().getFirst().route();
     private static final Network ATTACKER = new Network(1, true);
+    private static final PageSize SIZE = new PageSize(100);
 
     private final EmbeddedChannel time = new EmbeddedChannel();
     private final LoopEnvironment environment =
@@ -89,7 +91,12 @@ class CheckLimitsTest {
         var honest = new Witness(new Network(2, false), 0, 1);
         var attacker = new Witness(ATTACKER, 0, 1);
         for (int i = 0; i < 1_050; i++) {
-            assertThat(pages.differed("*", "https://example.com/" + i, i < 500 ? honest : attacker))
+            assertThat(
+                            pages.differed(
+                                    "*",
+                                    "https://example.com/" + i,
+                                    i < 500 ? honest : attacker,
+                                    SIZE))
                     .isEmpty();
         }
         assertThat(pages.list()).hasSize(1_024);
@@ -112,7 +119,7 @@ class CheckLimitsTest {
                 IntStream.range(0, count).mapToObj(i -> "https://example.com/" + path + i).toList();
         for (int network = 0; network < 3; network++) {
             for (String url : urls) {
-                var _ = pages.differed("*", url, member(network));
+                var _ = pages.differed("*", url, member(network), SIZE);
             }
         }
         return urls;
@@ -133,7 +140,7 @@ class CheckLimitsTest {
         time.advanceTimeBy(1, TimeUnit.MINUTES);
         for (String url : urls) {
             IntStream.range(10, 30)
-                    .forEach(network -> restarted.agreed(url, member(network), true));
+                    .forEach(network -> restarted.agreed(url, member(network), SIZE, true));
         }
         assertThat(urls).noneMatch(restarted::contains);
     }

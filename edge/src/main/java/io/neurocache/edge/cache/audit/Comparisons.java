@@ -135,13 +135,13 @@ public final class Comparisons {
         void stoppedRequesting();
 
         /** Reports that the page is personalized for this visitor. */
-        void differed();
+        void differed(PageSize size);
 
         /**
          * Returns an action that works like {@link #differed} if the visitor still bypasses the
          * cache when it runs. The action does not keep the visitor's headers.
          */
-        Runnable differedLater();
+        Runnable differedLater(PageSize size);
 
         /** Returns the visitor's network. */
         Network network();
@@ -151,7 +151,7 @@ public final class Comparisons {
          *
          * @param source the page's {@linkplain #lifetimeSource lifetime source}
          */
-        void agreed(ResponseHead own, Freshness.Source source);
+        void agreed(ResponseHead own, PageSize size, Freshness.Source source);
 
         /**
          * Receives the result. This method is not called if the visitor got an error that says
@@ -231,6 +231,17 @@ public final class Comparisons {
             return;
         }
         enqueue(known == null ? new Page(variant) : known, subject, own, cached);
+    }
+
+    /**
+     * Reports a response to {@link Subject#agreed} without comparing it, unless it is an error or
+     * cannot be decoded.
+     */
+    public static void accept(Subject subject, RecordedResponse own) {
+        Words words = wordsOf(own);
+        if (words != null) {
+            subject.agreed(own.head(), words.size(), subject.lifetimeSource(own.head()));
+        }
     }
 
     private void enqueue(
@@ -371,6 +382,7 @@ public final class Comparisons {
                 current.subject()
                         .agreed(
                                 current.head(),
+                                current.own().size(),
                                 own == Freshness.Source.NONE ? lifetimeSource : own);
                 concludeShareable(current, isCopyWrong);
             } else if (known.isSettled() && isDifferenceCached(known, current)) {
@@ -498,7 +510,10 @@ public final class Comparisons {
                     visitor.deviationsOf(known.latest()).minus(visitor.deviationsOf(current.own()));
             if (cached == null || isRefused(known, current)) {
                 if (subject.hasCredentials()) {
-                    subject.agreed(current.head(), subject.lifetimeSource(current.head()));
+                    subject.agreed(
+                            current.head(),
+                            current.own().size(),
+                            subject.lifetimeSource(current.head()));
                 }
                 concludeShareable(current, isCopyWrong);
             } else if (!special.sharedWith(visitor.deviationsOf(cached)).isEmpty()) {
@@ -570,9 +585,7 @@ public final class Comparisons {
                     resume(
                             current,
                             sample -> {
-                                // An error page among the samples would make the whole page look
-                                // volatile.
-                                if (sample.status() == baseline.latest().status()) {
+                                if (isSamePage(sample, baseline.latest(), current)) {
                                     baseline.add(sample, now + delay);
                                     advance(current);
                                 } else {
@@ -580,6 +593,16 @@ public final class Comparisons {
                                 }
                             });
             var _ = worker.schedule(() -> request.accept(next), delay);
+        }
+
+        /**
+         * Returns false if one of two samples may be an error page or a maintenance page, which
+         * would make the whole page look volatile. Random content can also change a page's size, so
+         * sizes are compared only if a mistake could cause sharing to resume.
+         */
+        private static boolean isSamePage(Words one, Words other, Case current) {
+            return one.status() == other.status()
+                    && (one.size().resembles(other.size()) || !current.subject().isExcluded());
         }
 
         /**
@@ -603,7 +626,9 @@ public final class Comparisons {
                     && anonymous.isSettled()
                     && !isRefused(anonymous, current)
                     && unconfirmed.size() < MAX_UNCONFIRMED) {
-                unconfirmed.put(current.subject().network(), current.subject().differedLater());
+                unconfirmed.put(
+                        current.subject().network(),
+                        current.subject().differedLater(current.own().size()));
             }
         }
 
@@ -623,7 +648,7 @@ public final class Comparisons {
             if (mayBeEdit) {
                 conclude(current, AuditLog.Result.OUTDATED, true);
             } else {
-                subject.differed();
+                subject.differed(current.own().size());
                 conclude(current, AuditLog.Result.PERSONALIZED, isCopyWrong);
             }
         }

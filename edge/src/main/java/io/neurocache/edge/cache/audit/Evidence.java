@@ -3,6 +3,7 @@ package io.neurocache.edge.cache.audit;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -29,8 +30,9 @@ import java.util.stream.Collectors;
  * <p>A check <i>agrees</i> if the visitor got the same page as an anonymous client. A witness is
  * dismissed when many checks of the same kind of visitor in several networks have agreed. As long
  * as the page is shared, a single agreeing check of the witness also dismisses it. A single check
- * is never enough to resume sharing, because the witness's session may merely have expired. This
- * class is thread-safe.
+ * is never enough to resume sharing, because the witness's session may merely have expired. For the
+ * first day, a check counts only if the page is about as large as the witness's version (see {@link
+ * PageSize}). This class is thread-safe.
  */
 final class Evidence {
     private static final int QUORUM = 3;
@@ -52,9 +54,10 @@ final class Evidence {
     private static final int MAX_AGREEMENTS_PER_NETWORK = 7;
 
     /**
-     * The time after which checks of other kinds of visitors count toward dismissing a witness.
-     * Without this limit, the witness would remain forever if no similar visitor came back. Even
-     * then, a guest's check normally says nothing about a member.
+     * The time after which checks count toward dismissing a witness even if the kind of visitor or
+     * the size of the page is different. Without this limit, the witness would remain forever if no
+     * similar visitor came back, or if the page was redesigned. Even then, a guest's check normally
+     * says nothing about a member.
      */
     private static final long OLD_NANOS = Duration.ofDays(1).toNanos();
 
@@ -68,24 +71,52 @@ final class Evidence {
     private boolean isShared = true;
     private long checkedNanos;
 
+    /**
+     * The facts about a witness that are sent to other nodes and kept across restarts.
+     *
+     * @param kind the witness's {@linkplain Witness#kind kind}
+     * @param size the size of the page that the witness received
+     */
+    record Summary(int kind, PageSize size) {
+        /**
+         * A regular expression that matches the result of {@link #format}. The size is optional.
+         */
+        static final String SYNTAX = "[0-9a-f]{1,8}(?:\\.\\d{1,7})?";
+
+        static Summary parse(String text) {
+            String[] parts = text.split("\\.", 2);
+            int words = parts.length == 1 ? 0 : Integer.parseInt(parts[1]);
+            return new Summary(HexFormat.fromHexDigits(parts[0]), new PageSize(words));
+        }
+
+        String format() {
+            return Integer.toHexString(kind) + "." + size.words();
+        }
+    }
+
     /** A difference that one visitor saw, and the checks that have agreed since then. */
     private static final class Testimony {
         final Witness witness;
+        final PageSize size;
         final long nanos;
 
         /** The network of each check that has agreed. */
         final List<Network> agreements = new ArrayList<>();
 
-        Testimony(Witness witness, long nanos) {
+        Testimony(Witness witness, PageSize size, long nanos) {
             this.witness = witness;
+            this.size = size;
             this.nanos = nanos;
         }
 
-        void agreedBy(Witness other, boolean coversMembers, long nowNanos) {
-            boolean acceptsOtherKind =
-                    nowNanos - nanos > OLD_NANOS && (coversMembers || !witness.isMember());
+        void agreedBy(Witness other, PageSize otherSize, boolean coversMembers, long nowNanos) {
+            boolean isSameKind = other.kind() == witness.kind();
+            boolean isRelevant =
+                    nowNanos - nanos > OLD_NANOS
+                            ? isSameKind || coversMembers || !witness.isMember()
+                            : isSameKind && size.resembles(otherSize);
             if (!isOutweighed()
-                    && (other.kind() == witness.kind() || acceptsOtherKind)
+                    && isRelevant
                     && Collections.frequency(agreements, other.network())
                             < MAX_AGREEMENTS_PER_NETWORK) {
                 agreements.add(other.network());
@@ -108,7 +139,7 @@ final class Evidence {
     }
 
     /** Records that a visitor received a personalized response. */
-    synchronized void differed(Witness witness, long nowNanos) {
+    synchronized void differed(Witness witness, PageSize size, long nowNanos) {
         checkedNanos = nowNanos;
         boolean isKnown = testimonies.removeIf(each -> each.witness.equals(witness));
         List<Testimony> neighbors =
@@ -123,29 +154,30 @@ final class Evidence {
         if (!isKnown && neighbors.isEmpty()) {
             followedUp.clear();
         }
-        testimonies.add(new Testimony(witness, nowNanos));
+        testimonies.add(new Testimony(witness, size, nowNanos));
         isShared &= independentWitnesses().size() < QUORUM;
     }
 
     /**
      * Stops sharing the page because another node, or this node before a restart, found it to be
-     * personalized. Placeholders of the given kinds stand in for the original witnesses.
+     * personalized. The original witnesses are replaced by placeholders that match the summaries.
      */
-    synchronized void adopt(List<Integer> kinds, long nowNanos) {
+    synchronized void adopt(List<Summary> witnesses, long nowNanos) {
         for (int i = 0; i < QUORUM; i++) {
+            Summary summary = witnesses.get(i % witnesses.size());
             differed(
-                    new Witness(
-                            new Network(Long.MIN_VALUE + i, false), 0, kinds.get(i % kinds.size())),
+                    new Witness(new Network(Long.MIN_VALUE + i, false), 0, summary.kind()),
+                    summary.size(),
                     nowNanos);
         }
     }
 
     /** Records that a visitor received the same page as an anonymous client. */
-    synchronized void agreed(Witness witness, boolean coversMembers, long nowNanos) {
+    synchronized void agreed(Witness witness, PageSize size, boolean coversMembers, long nowNanos) {
         checkedNanos = nowNanos;
-        testimonies.forEach(each -> each.agreedBy(witness, coversMembers, nowNanos));
+        testimonies.forEach(each -> each.agreedBy(witness, size, coversMembers, nowNanos));
         testimonies.removeIf(each ->
-                (isShared && each.witness.equals(witness))
+                (isShared && each.witness.equals(witness) && each.size.resembles(size))
                         || (each.isOutweighed() && nowNanos - each.nanos >= holdNanos));
         isShared |= independentWitnesses().size() < QUORUM - 1;
     }
@@ -154,19 +186,22 @@ final class Evidence {
      * Returns one witness for each network. Only the IP version with more networks counts, because
      * one client often has an address of each version.
      */
-    private List<Witness> independentWitnesses() {
-        Map<Network, Witness> ipv4 = new LinkedHashMap<>();
-        Map<Network, Witness> ipv6 = new LinkedHashMap<>();
+    private List<Testimony> independentWitnesses() {
+        Map<Network, Testimony> ipv4 = new LinkedHashMap<>();
+        Map<Network, Testimony> ipv6 = new LinkedHashMap<>();
         for (Testimony each : testimonies) {
             Network network = each.witness.network();
-            (network.isIpv6() ? ipv6 : ipv4).putIfAbsent(network, each.witness);
+            (network.isIpv6() ? ipv6 : ipv4).putIfAbsent(network, each);
         }
         return List.copyOf((ipv6.size() > ipv4.size() ? ipv6 : ipv4).values());
     }
 
-    /** Returns the kinds of witnesses to pass to {@link #adopt} on another node. */
-    synchronized List<Integer> kinds() {
-        return independentWitnesses().stream().limit(QUORUM).map(Witness::kind).toList();
+    /** Returns the summaries to pass to {@link #adopt} on another node. */
+    synchronized List<Summary> summaries() {
+        return independentWitnesses().stream()
+                .limit(QUORUM)
+                .map(each -> new Summary(each.witness.kind(), each.size))
+                .toList();
     }
 
     /** Returns the networks that have a witness. */

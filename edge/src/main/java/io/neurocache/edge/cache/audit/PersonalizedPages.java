@@ -16,7 +16,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -53,7 +52,8 @@ public final class PersonalizedPages {
     private static final Pattern NOTICE =
             Pattern.compile(
                     NOTICE_PREFIX
-                            + "([0-9a-f]{1,8}(?:-[0-9a-f]{1,8}){0,2})/([^/]+)/(https?://[!-~]+)");
+                            + "(%1$s(?:-%1$s){0,2})/([^/]+)/(https?://[!-~]+)"
+                                    .formatted(Evidence.Summary.SYNTAX));
     private static final int MAX_PAGES = 1_024;
     private static final int MAX_NOTICE_BYTES = 16 << 20;
 
@@ -92,13 +92,15 @@ public final class PersonalizedPages {
     /**
      * A record indicating that a page is not shared.
      *
-     * @param kinds the {@linkplain Witness#kind kinds} of visitors who got their own version
+     * @param witnesses up to three of the visitors who got their own version
      * @param nanos when this edge last saw or heard of a difference
      */
-    private record Notice(String site, List<Integer> kinds, long nanos) {
+    private record Notice(String site, List<Evidence.Summary> witnesses, long nanos) {
         String toKey(String url) {
             return NOTICE_PREFIX
-                    + kinds.stream().map(Integer::toHexString).collect(Collectors.joining("-"))
+                    + witnesses.stream()
+                            .map(Evidence.Summary::format)
+                            .collect(Collectors.joining("-"))
                     + "/"
                     + site
                     + "/"
@@ -163,15 +165,16 @@ public final class PersonalizedPages {
      * Records that a visitor received a personalized response. Returns the notice for the other
      * edges if the page is no longer shared as a result.
      */
-    public synchronized Optional<String> differed(String site, String key, Witness witness) {
+    public synchronized Optional<String> differed(
+            String site, String key, Witness witness, PageSize size) {
         String url = CacheKey.unconditional(key);
         Evidence evidence = open(site, url);
         boolean wasShared = evidence.isShared();
-        evidence.differed(witness, clock.nanoTime());
+        evidence.differed(witness, size, clock.nanoTime());
         if (evidence.isShared()) {
             return Optional.empty();
         }
-        var notice = new Notice(site, evidence.kinds(), clock.nanoTime());
+        var notice = new Notice(site, evidence.summaries(), clock.nanoTime());
         putNotice(url, notice);
         if (!wasShared) {
             return Optional.empty();
@@ -185,7 +188,8 @@ public final class PersonalizedPages {
      *
      * @param coversMembers whether the result also applies to visitors with credentials
      */
-    public synchronized void agreed(String key, Witness witness, boolean coversMembers) {
+    public synchronized void agreed(
+            String key, Witness witness, PageSize size, boolean coversMembers) {
         String url = CacheKey.unconditional(key);
         Notice notice = notices.get(url);
         Evidence evidence = notice == null ? pages.get(url) : open(notice.site(), url);
@@ -193,7 +197,7 @@ public final class PersonalizedPages {
             return;
         }
         boolean wasShared = evidence.isShared();
-        evidence.agreed(witness, coversMembers, clock.nanoTime());
+        evidence.agreed(witness, size, coversMembers, clock.nanoTime());
         if (evidence.isShared() && !wasShared) {
             LOG.info(
                     "sharing {} again, because it no longer differs between visitors",
@@ -225,13 +229,13 @@ public final class PersonalizedPages {
         }
         String site = parts.group(2);
         String url = parts.group(3);
-        List<Integer> kinds =
-                Stream.of(parts.group(1).split("-")).map(HexFormat::fromHexDigits).toList();
+        List<Evidence.Summary> witnesses =
+                Stream.of(parts.group(1).split("-")).map(Evidence.Summary::parse).toList();
         // Evicting evidence is too slow to repeat for every notice in a large file.
         if (pages.size() < MAX_PAGES || pages.containsKey(url)) {
-            open(site, url).adopt(kinds, nanos);
+            open(site, url).adopt(witnesses, nanos);
         }
-        putNotice(url, new Notice(site, kinds, nanos));
+        putNotice(url, new Notice(site, witnesses, nanos));
     }
 
     private void putNotice(String url, Notice notice) {
@@ -268,7 +272,7 @@ public final class PersonalizedPages {
                 pages.computeIfAbsent(url, _ -> new Evidence(site, HOLDS.get(resumptionsOf(url))));
         Notice notice = notices.get(url);
         if (notice != null && evidence.isShared()) {
-            evidence.adopt(notice.kinds(), notice.nanos());
+            evidence.adopt(notice.witnesses(), notice.nanos());
         }
         return evidence;
     }

@@ -126,6 +126,10 @@ final class Words {
         return status;
     }
 
+    PageSize size() {
+        return new PageSize(hashes.length);
+    }
+
     /** Returns a checksum of the exact text, including separators and timings. */
     long checksum() {
         return checksum;
