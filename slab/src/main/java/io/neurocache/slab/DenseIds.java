@@ -92,14 +92,14 @@ public final class DenseIds {
     /** Returns the dense number of a slab ID, which must currently be mapped. */
     public int of(int slabId) {
         int blockNumber = numberOf[slabId >>> shift] - 1;
-        Check.invariant(blockNumber >= 0, "this slab id has no number", slabId);
+        Check.invariant(blockNumber >= 0, "this slab ID is not mapped to a dense number", slabId);
         return number(slabId, blockNumber);
     }
 
     /** Returns the slab ID for a dense number, which must currently be assigned. */
     public int slabId(int number) {
         int block = blockOf[number >>> shift];
-        Check.invariant(block >= 0, "this number is not in use", number);
+        Check.invariant(block >= 0, "this dense number is not assigned to a slab ID", number);
         return block << shift | (number & ((1 << shift) - 1));
     }
 

@@ -250,7 +250,7 @@ record Descriptors(
         long at = runtimeOffset(offset(id(handle))) + STATE;
         while (true) {
             long state = checkedState(at, handle);
-            Check.invariant(kind(state) == from, "the object is in a different state", handle);
+            Check.invariant(kind(state) == from, "the object is not in the expected state", handle);
             if (tables.casLong(at, state, withKind(state, to) + references)) {
                 return;
             }
@@ -488,7 +488,10 @@ record Descriptors(
     }
 
     private long policyAddress(int id, int word) {
-        Check.argument(word >= 0 && word < Slab.POLICY_WORDS, "no such policy word", word);
+        Check.argument(
+                word >= 0 && word < Slab.POLICY_WORDS,
+                "the policy word index is out of range",
+                word);
         Check.argument(isDescriptor(id), "no such id", id);
         return runtimeOffset(offset(id)) + POLICY + 8L * word;
     }

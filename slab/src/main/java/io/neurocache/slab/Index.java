@@ -198,7 +198,7 @@ final class Index {
         long bucket = home(hashLow);
         for (int i = 0; i < buckets; i++) {
             long before = tables.getAndAddLong(address(bucket) + CONTROL, -1);
-            Check.invariant(before > 0, "the counter of a bucket is negative");
+            Check.invariant(before > 0, "a bucket's counter is negative");
             bucket = after(bucket);
         }
     }

@@ -175,7 +175,7 @@ final class PageAllocator {
                 return geometry.pageStart(page) + (long) slot * classes.slotBytes(sizeClass);
             }
         }
-        throw new InvariantViolation("a page with room has no free slot: " + page);
+        throw new InvariantViolation("a page that is not marked as full has no free slot: " + page);
     }
 
     private static long validBits(int slots, int word) {
@@ -219,7 +219,7 @@ final class PageAllocator {
     private int slotIndex(long offset, int sizeClass) {
         long inPage = offset & (geometry.pageBytes - 1);
         int slotBytes = classes.slotBytes(sizeClass);
-        Check.invariant(inPage % slotBytes == 0, "not the start of a slot at offset", offset);
+        Check.invariant(inPage % slotBytes == 0, "no slot starts at offset", offset);
         int slot = (int) (inPage / slotBytes);
         Check.invariant(
                 slot < classes.slots(sizeClass),

@@ -238,7 +238,7 @@ public final class SlabWriter {
      */
     public long commit(byte[] finalKey, byte[] meta) {
         // Changing the key is safe, because readers of an uncommitted object can see only its body.
-        Check.state(givenMeta == null, "the slot was allocated for the original key");
+        Check.state(givenMeta == null, "cannot change the key of a writer created with metadata");
         key = Slab.checkedCopy(finalKey);
         return end(meta.clone());
     }

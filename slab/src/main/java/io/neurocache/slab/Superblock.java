@@ -146,7 +146,8 @@ record Superblock(Geometry geometry, long seed0, long seed1) {
     }
 
     private static long markOffset(int number) {
-        Check.argument(number >= 0 && number < Volume.MARKS, "no such mark", number);
+        Check.argument(
+                number >= 0 && number < Volume.MARKS, "the mark number is out of range", number);
         return MARKS + 2L * Long.BYTES * number;
     }
 

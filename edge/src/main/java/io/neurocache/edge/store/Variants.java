@@ -402,7 +402,8 @@ public final class Variants {
         stripes.forEach((volume, locks) -> {
             for (int i = 0; i < STRIPES && volume.failure() == null; i++) {
                 Object stripe = locks[i];
-                Check.invariant(!Thread.holdsLock(stripe), "a publisher would wait for itself");
+                Check.invariant(
+                        !Thread.holdsLock(stripe), "cannot wait for publishers while publishing");
                 synchronized (stripe) {
                     // Acquiring the lock is enough to wait for the current publisher.
                 }

@@ -320,7 +320,7 @@ final class Progress {
         }
 
         void add(long lastIndex, long messageBytes) {
-            Check.invariant(!isFull(), "more messages than the window allows");
+            Check.invariant(!isFull(), "too many messages are in flight");
             sent.add(new Sent(lastIndex, messageBytes));
             totalBytes += messageBytes;
         }

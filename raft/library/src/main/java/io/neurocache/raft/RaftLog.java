@@ -345,12 +345,13 @@ final class RaftLog {
             persistedIndex = Math.max(persistedIndex, writes.removeFirst().lastIndex());
         }
         Check.invariant(
-                persistedIndex <= writtenIndex, "persisted entries that were never written");
+                persistedIndex <= writtenIndex,
+                "the persisted index is ahead of the written index");
     }
 
     /** Commits the entries up to an index. The commit index never decreases. */
     void commitTo(long index) {
-        Check.invariant(index >= commitIndex, "the commit index decreases to", index);
+        Check.invariant(index >= commitIndex, "the commit index must not decrease to", index);
         Check.invariant(
                 index <= lastIndex(), "cannot commit beyond the end of the log, at index", index);
         commitIndex = index;

@@ -156,7 +156,9 @@ public final class RaftNode {
     private void recover(Event.RecoveryRequested request) {
         long term = request.target().recovery().term();
         Check.argument(term > currentTerm(), "a recovery requires a new term", term);
-        Check.state(!isRepairing() && !receiver.isRestoring(), "a recovery needs a complete log");
+        Check.state(
+                !isRepairing() && !receiver.isRestoring(),
+                "cannot recover the cluster from an incomplete log");
         roleTransitions.becomeFollower(term, HardState.NONE);
         for (Payload command : request.commands()) {
             log.append(new Entry(term, log.lastIndex() + 1, command));

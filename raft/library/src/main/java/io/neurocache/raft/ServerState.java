@@ -235,7 +235,7 @@ final class ServerState {
      * a term.
      */
     void become(long term, int vote) {
-        Check.invariant(term >= currentTerm(), "the term decreases to", term);
+        Check.invariant(term >= currentTerm(), "the term must not decrease to", term);
         Check.invariant(
                 term > currentTerm() || votedFor() == HardState.NONE || votedFor() == vote,
                 "cannot vote twice in term",
@@ -311,7 +311,8 @@ final class ServerState {
 
     /** Records that all writes up to and including the given ticket have reached the disk. */
     void persisted(long ticket) {
-        Check.invariant(ticket <= lastTicket, "an unknown write was persisted, ticket", ticket);
+        Check.invariant(
+                ticket <= lastTicket, "storage acknowledged an unknown write ticket", ticket);
         persistedTicket = Math.max(persistedTicket, ticket);
         log.persisted(ticket);
     }

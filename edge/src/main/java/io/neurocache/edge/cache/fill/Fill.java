@@ -374,7 +374,7 @@ final class Fill implements OriginListener {
      * event.
      */
     void start(@Nullable WaitingRequest initiator) {
-        Check.invariant(state instanceof Created, "a fill was started after it had run");
+        Check.invariant(state instanceof Created, "the fill has already been started");
         transitionTo(new Starting());
         budget.started();
         isWanted =

@@ -67,7 +67,8 @@ public record Identity(
     }
 
     public Identity {
-        Check.argument(state != null && id >= 1, "an identity needs a state and an id");
+        Check.argument(
+                state != null && id >= 1, "a node identity requires a state and a positive ID");
         peers = List.copyOf(peers);
     }
 

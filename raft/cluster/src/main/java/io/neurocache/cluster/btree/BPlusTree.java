@@ -319,7 +319,8 @@ public final class BPlusTree implements AutoCloseable {
         Page into = writableChild(parent, index - 1);
         Page from = writableChild(parent, index);
         Check.invariant(
-                between == null || into.insert(into.count(), between), "two branches do not fit");
+                between == null || into.insert(into.count(), between),
+                "the merged branches do not fit in one page");
         from.moveTail(0, into);
         parent.remove(index);
         pages.free(from.number());

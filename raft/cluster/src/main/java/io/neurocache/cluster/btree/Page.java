@@ -124,7 +124,8 @@ record Page(int number, ByteBuffer chunk, int base) {
 
     boolean isLeaf() {
         byte kind = kind();
-        Check.invariant(kind == LEAF || kind == BRANCH, "not a page of the tree", kind);
+        Check.invariant(
+                kind == LEAF || kind == BRANCH, "the page is neither a leaf nor a branch", kind);
         return kind == LEAF;
     }
 
@@ -294,7 +295,7 @@ record Page(int number, ByteBuffer chunk, int base) {
             compact();
         }
         int offset = get(HEAP_START) - cellBytes;
-        Check.invariant(offset >= slotsEnd, "a cell overlaps the slots", offset);
+        Check.invariant(offset >= slotsEnd, "a cell overlaps the page's slot array", offset);
         int slot = SLOTS + SLOT_BYTES * index;
         chunk.put(base + slot + SLOT_BYTES, chunk, base + slot, SLOT_BYTES * (count - index));
         set(slot, offset);

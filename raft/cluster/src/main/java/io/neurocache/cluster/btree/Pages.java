@@ -261,7 +261,7 @@ final class Pages implements AutoCloseable {
 
     /** Syncs the pages to disk, and then writes and syncs the header. */
     void writeHeader(long mark, Root root) throws IOException {
-        Check.state(viewEpoch == 0, "a view is open");
+        Check.state(viewEpoch == 0, "cannot write the header while a view is open");
         channel.force(false);
         ByteBuffer header = chunks[0].duplicate();
         header.putLong(MAGIC).putLong(mark).putLong(root.keys).putLong(epoch);

@@ -68,7 +68,7 @@ final class ClientSession {
 
     /** Returns the result of a write, or null if the write has not been applied yet. */
     @Nullable Reply result(long seq) {
-        Check.argument(!isExpired(seq), "seq is before the window", seq);
+        Check.argument(!isExpired(seq), "the result for this sequence number has expired", seq);
         if (seq > lastSeq) {
             return null;
         }
@@ -106,7 +106,8 @@ final class ClientSession {
                             NOT_FOUND;
                     case Reply.Failed(var code, var _) when code == ErrorCode.CAS_FAILED ->
                             CAS_FAILED_BEFORE;
-                    default -> throw new IllegalArgumentException("not the result of a write");
+                    default ->
+                            throw new IllegalArgumentException("the reply is not a write result");
                 };
     }
 

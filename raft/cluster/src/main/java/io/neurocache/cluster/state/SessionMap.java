@@ -101,7 +101,7 @@ final class SessionMap {
 
     /** Removes and returns the least recently used session. The map must not be empty. */
     Map.Entry<String, ClientSession> removeOldest() {
-        Check.state(size > 0, "there is no session");
+        Check.state(size > 0, "the session map is empty");
         int slot = newer[NONE];
         Map.Entry<String, ClientSession> oldest = Map.entry(client(slot), session(slot));
         unlink(slot);

@@ -77,7 +77,7 @@ final class SnapshotReader {
                 return KvResult.casFailed(
                         new Content.Value(Json.decode(actual.textValue(), encoding)));
             }
-            Check.argument(actual != null && actual.isNull(), "unknown type of result");
+            Check.argument(actual != null && actual.isNull(), "unknown result type");
             return KvResult.casFailed(new Content.Absent());
         }
     }
@@ -240,7 +240,7 @@ final class SnapshotReader {
         ByteString value = Json.decode(text, encoding);
         Check.argument(Limits.isKey(key), "invalid key");
         Check.argument(value.length() <= Limits.MAX_VALUE_BYTES, "a value is too long");
-        Check.argument("index".equals(next), "a key has no index");
+        Check.argument("index".equals(next), "a key is missing its log index");
         long index = checked(in.nextLongValue(0));
         Check.argument(in.nextToken() == JsonToken.END_OBJECT, "unterminated key");
         return new KvEntry(key, value, index);

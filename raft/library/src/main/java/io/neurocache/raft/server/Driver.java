@@ -340,7 +340,7 @@ public final class Driver implements PeerLink.Listener {
             case PeerFrame.ForwardedReply(var reply) -> listener.receivedReply(reply);
             case PeerFrame.SideChannel(var body) -> listener.receivedSideChannel(from, body);
             case PeerFrame.Hello _, PeerFrame.Refused _ ->
-                    throw new IllegalArgumentException("handled by the connection");
+                    throw new IllegalArgumentException("unexpected handshake frame");
         }
     }
 
@@ -492,7 +492,7 @@ public final class Driver implements PeerLink.Listener {
     // harmless to the server.
     @SuppressWarnings("CatchingUnchecked")
     private void step(Event event) {
-        Check.invariant(!isStepping, "an event was passed to the core during another event");
+        Check.invariant(!isStepping, "the Raft core is already processing an event");
         isStepping = true;
         try {
             // An effect may stop the server, in which case the remaining effects must be skipped.

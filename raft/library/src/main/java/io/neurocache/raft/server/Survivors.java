@@ -226,7 +226,7 @@ public final class Survivors {
      * @throws IllegalStateException if {@link #obstacle} reports a reason not to recover
      */
     public void recover(List<ByteString> commands) {
-        Check.state(obstacle() == null, "this server must not recover the cluster");
+        Check.state(obstacle() == null, "this server cannot start a cluster recovery now");
         Configuration old = node.configuration();
         List<Integer> survivors = reachable();
         List<Integer> voters =

@@ -70,7 +70,7 @@ public final class BootstrapRecord {
     public static void check(
             Disk disk, Path directory, String cluster, Configuration configured, RaftNode node)
             throws IOException {
-        Check.argument(cluster.indexOf('\n') < 0, "the name of a cluster must be a single line");
+        Check.argument(cluster.indexOf('\n') < 0, "the cluster name must be a single line");
         Path file = directory.resolve(NAME);
         boolean isConfigured = !configured.voters().isEmpty();
         String members =

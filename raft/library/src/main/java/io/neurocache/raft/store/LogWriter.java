@@ -217,7 +217,10 @@ final class LogWriter implements Disk.Writer {
         roomBytes = appender.roomBytes();
         PersistRequest last = writes.getLast();
         queue.written(bytes);
-        Check.invariant(last.ticket() > persistedTicket, "the ticket decreases to", last.ticket());
+        Check.invariant(
+                last.ticket() > persistedTicket,
+                "write tickets must increase, but got",
+                last.ticket());
         persistedTicket = last.ticket();
         listener.persisted(last.ticket());
         growSpareInStep(bytes);

@@ -425,7 +425,7 @@ public final class RaftStorage implements AutoCloseable {
         if (owner == null) {
             owner = Thread.currentThread();
         }
-        Check.thread(owner, "storage was called on a thread other than the core's");
+        Check.thread(owner, "storage must only be used on the Raft thread");
     }
 
     /**

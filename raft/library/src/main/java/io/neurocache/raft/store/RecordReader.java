@@ -45,7 +45,7 @@ final class RecordReader {
     /** Allocates a direct buffer for use with a reader. */
     static ByteBuffer newWindow(int bytes) {
         Check.argument(
-                bytes >= LogRecord.HEAD_BYTES, "a window must hold at least a record header");
+                bytes >= LogRecord.HEAD_BYTES, "the read buffer is too small for a record header");
         return ByteBuffer.allocateDirect(bytes).order(ByteOrder.LITTLE_ENDIAN);
     }
 
@@ -171,6 +171,7 @@ final class RecordReader {
         }
         window.flip();
         windowStart = position;
-        Check.invariant(window.limit() >= bytes, "the window is too small for", bytes);
+        Check.invariant(
+                window.limit() >= bytes, "the requested length exceeds the read buffer", bytes);
     }
 }

@@ -184,7 +184,8 @@ final class SpareSegments implements Closeable {
     Disk.DiskFile makeSegment(SegmentHeader header, DiskFullRetry diskFullRetry)
             throws IOException {
         Check.argument(
-                header.segmentBytes() == config.segmentBytes(), "spares have a different size");
+                header.segmentBytes() == config.segmentBytes(),
+                "the segment size differs from the preallocated size");
         diskFullRetry.untilSpaceIsAvailable(this::fillWhole);
         Path spare = ready.getFirst();
         Path segment = segments.path(header.generation());

@@ -132,7 +132,7 @@ final class SparseLogIndex {
         run.add(offset);
         long lastTerm = terms.isEmpty() ? -1 : terms.lastEntry().getValue();
         if (term != lastTerm) {
-            Check.invariant(term > lastTerm, "the term decreases to", term);
+            Check.invariant(term > lastTerm, "the term must not decrease to", term);
             terms.put(index, term);
         }
         lastIndex = index;
