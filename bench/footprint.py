@@ -157,7 +157,7 @@ def restart(node, options):
         with node.running():
             rounds.append((time.monotonic() - began, node.cpu_seconds()))
             time.sleep(1)  # Let the node finish starting, so that it stops gracefully.
-    print_table(["until the first hit, s", "least", "median", "most"],
+    print_table(["time to first hit, s", "min", "median", "max"],
                 [[name, *(f"{pick(values):.2f}" for pick in (min, statistics.median, max))]
                  for name, values in zip(["elapsed time", "CPU time"], zip(*rounds))])
 
@@ -208,8 +208,8 @@ def main():
     parser.add_argument("--rate", type=int, default=101_000, help="load: puts per second (default: 101000)")
     parser.add_argument("--writers", type=int, default=100, help="load: how many of the clients send puts (default: 100)")
     parser.add_argument("--warm-up", type=int, default=20, metavar="SECONDS", help="load: the length of each of two warm-ups (default: 20)")
-    parser.add_argument("--seconds", type=int, default=30, help="load: the measured time (default: 30)")
-    parser.add_argument("--owners", action="store_true", help="load: list memory by owner, which itself costs memory and time")
+    parser.add_argument("--seconds", type=int, default=30, help="load: how many seconds to measure for (default: 30)")
+    parser.add_argument("--owners", action="store_true", help="load: break memory usage down by component, which adds some overhead")
     options = parser.parse_args()
     signal.signal(signal.SIGTERM, lambda *_: sys.exit(143))
     origin = http.server.ThreadingHTTPServer(("127.0.0.1", 0), Origin)

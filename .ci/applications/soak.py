@@ -26,7 +26,7 @@ APPLICATIONS = [WordPress, Django]
 NETWORK_ERRORS = (OSError, http.client.HTTPException)
 VIOLATIONS = ["failed responses", "leaked responses", "purged responses"]
 GUESTS_PER_SITE = 3
-# A JVM keeps growing while it warms up, so shorter runs report the memory without judging it.
+# A JVM keeps growing while it warms up, so shorter runs report its memory usage but do not check it.
 MIN_MINUTES_FOR_MEMORY = 60
 MAX_MEMORY_GROWTH = 1.1
 
@@ -53,7 +53,7 @@ def check(minutes, logs):
     expect(not any(soak.counts[name] for name in VIOLATIONS), f"some responses were wrong; see the logs in {logs}")
     for name in ("hits", "edits purged automatically", "purges confirmed", "purges pending"):
         expect(soak.counts[name], f"the run is inconclusive, because it had no {name}")
-    expect(minutes < MIN_MINUTES_FOR_MEMORY or late <= early * MAX_MEMORY_GROWTH, "the memory of n1 keeps growing")
+    expect(minutes < MIN_MINUTES_FOR_MEMORY or late <= early * MAX_MEMORY_GROWTH, "n1's memory usage keeps growing")
 
 
 class Server:
@@ -140,7 +140,7 @@ class OriginVisitor(Browser):
 
 
 class Site:
-    """The guests and the editor of one application. Each edit puts the next edition number on the pages."""
+    """The guests and the editor of one application. Each edit increments an edition number on the pages."""
 
     def __init__(self, soak, application):
         self.soak = soak
@@ -271,7 +271,7 @@ class Soak(ExitStack):
                 self.count("failed responses", repr(failure))
 
     def _kill_nodes(self, seconds):
-        """Kills leaders and followers in turn. Node 1 is spared, so that a memory leak has time to show."""
+        """Kills leaders and followers in turn. Node 1 is spared, so that a memory leak has time to show up."""
         end, interval = time.monotonic() + seconds, min(300, seconds / 5)
         for is_leader in itertools.cycle([True, False]):
             self._watch(min(interval, end - time.monotonic()))
@@ -303,7 +303,7 @@ class Soak(ExitStack):
             time.sleep(5)
 
     def _watch(self, seconds):
-        """Lets time pass, and records the memory of node 1 every second."""
+        """Waits, recording node 1's memory usage every second."""
         with open(self.logs / "memory.csv", "a") as log:
             end = time.monotonic() + seconds
             while time.monotonic() < end:

@@ -17,7 +17,7 @@ recognize:
 
 # The lifetime is short, because Django views often show live data without any caching headers.
 default-ttl: 10s
-# Changes made outside the admin site do not purge the site, so expired pages must not be served.
+# Changes made outside Django's admin do not trigger a purge, so expired pages must not be served.
 stale-while-revalidate: off
 # The usual list of tracking parameters includes pk_*, which in Django often means a primary key.
 ignore-query: [utm_*, gclid, gbraid, wbraid, gad_*, fbclid, msclkid, srsltid]

@@ -204,7 +204,6 @@ public final class Edge extends EdgeCore {
      * @param challenges supplies the responses to ACME challenges
      * @return the bound addresses, such as {@code https://0.0.0.0:443}
      * @throws IOException if a port cannot be bound, in which case all of the listeners are closed
-     *     again
      */
     public List<String> listenForSites(
             List<Listener> listeners, ServerCertificates certificates, ChallengeSource challenges)

@@ -49,9 +49,9 @@ record SiteHandler(EdgeHandler pages, int httpsPort, ChallengeSource challenges)
     }
 
     /**
-     * Directs an HTTP/1.0 request without a Host header to the default site, by giving it a host
-     * (RFC 9112 §3.3). Load balancers send such requests as health checks. A purge is left
-     * unchanged, because its host determines which sites it applies to.
+     * Supplies a host for an HTTP/1.0 request that has no Host header, so that the default site
+     * handles it (RFC 9112 §3.3). Load balancers send such requests as health checks. A purge is
+     * left unchanged, because its host determines which sites it applies to.
      */
     private RequestHead withDefaultHost(RequestHead request) {
         if (PurgeMethod.matches(request)

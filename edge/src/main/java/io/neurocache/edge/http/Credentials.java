@@ -94,9 +94,9 @@ public final class Credentials {
     }
 
     /**
-     * Returns whether the origin receives credentials if a request bypasses the cache. Harmless
-     * cookies do not count. Secret headers such as {@code api_key} do, although the underscore
-     * keeps them out of cacheable requests.
+     * Returns whether a request would carry credentials to the origin if it bypassed the cache.
+     * Harmless cookies do not count. Secret headers such as {@code api_key} do count, even though
+     * headers with an underscore in their name are removed from cacheable requests.
      */
     public static boolean areForwarded(Fields request) {
         return find(withoutHarmlessCookies(request)) != null

@@ -57,8 +57,9 @@ final class Http2RequestStream extends RequestStream {
 
     @Override
     boolean waitsForSocket() {
-        // A writable socket does not prove that flow control is blocking the stream. The socket may
-        // have just drained, and is not refilled until the client's next turn.
+        // A stream can be waiting for the socket even though the socket is writable, because a
+        // drained socket is not refilled until the client's next turn. Check the flow-control
+        // windows too.
         var windows = connection.encoder().flowController();
         return windows.windowSize(stream) > 0
                 && (!ctx.channel().isWritable()

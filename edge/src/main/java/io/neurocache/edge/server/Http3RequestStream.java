@@ -116,9 +116,9 @@ final class Http3RequestStream extends RequestStream {
     }
 
     /**
-     * Writes a HEADERS frame. If the codec has encoded the same headers before, it receives only
-     * the status, which it needs to track the stream's state. {@link RawBytes} then replaces the
-     * codec's output with the earlier frame.
+     * Writes a HEADERS frame. If the same headers have been encoded before, this method passes only
+     * the status to the codec, which needs it to track the stream's state. {@link RawBytes} then
+     * replaces the codec's output with the previously encoded frame.
      */
     @Override
     ChannelFuture head(Head head, boolean end) {

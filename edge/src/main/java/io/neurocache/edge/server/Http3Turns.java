@@ -12,8 +12,8 @@ import java.util.SequencedSet;
 
 /**
  * Delays the requests of an HTTP/3 connection until it is the client's {@linkplain Turns turn}.
- * Delaying datagrams is not enough, because a single datagram can complete the requests on all
- * streams. This class is confined to the connection's event loop.
+ * Delaying datagrams is not enough, because a single datagram can deliver the last bytes of a
+ * request on every stream. This class is confined to the connection's event loop.
  *
  * <p>Netty combines a connection's writes only while it is reading that connection's datagrams. At
  * any other time, each frame costs a packet and a system call. Each turn therefore begins by

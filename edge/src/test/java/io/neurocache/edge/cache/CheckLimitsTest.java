@@ -113,7 +113,10 @@ class CheckLimitsTest {
         return new Witness(new Network(network, false), 0, 1);
     }
 
-    /** Has members in three networks take turns viewing their own versions of many pages. */
+    /**
+     * Simulates signed-in visitors in three networks who take turns viewing many personalized
+     * pages.
+     */
     private static List<String> personalize(PersonalizedPages pages, String path, int count) {
         List<String> urls =
                 IntStream.range(0, count).mapToObj(i -> "https://example.com/" + path + i).toList();

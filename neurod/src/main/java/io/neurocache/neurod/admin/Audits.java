@@ -89,8 +89,8 @@ record Audits(
         String state =
                 "Observe mode is on. Requests on the observed routes go to the origin instead of"
                         + " the cache.";
-        // A request that was in progress when the log was cleared can add savings without being
-        // counted itself.
+        // A request that was in progress when the log was cleared can be included in the savings
+        // but missing from the total.
         if (all.requests() == 0 || (saved.requests() <= 0 && saved.waitMicros() == 0)) {
             return List.of(state, "So far, caching would not have saved any requests.");
         }

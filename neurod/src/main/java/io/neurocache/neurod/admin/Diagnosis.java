@@ -199,7 +199,7 @@ record Diagnosis(
         }
         return otherwise.verdict == Verdict.NOT_CACHED && !otherwise.code.equals(observed.code)
                 ? otherwise.followedBy(
-                        " The site is being observed, but this would also apply with caching on.")
+                        " The site is being observed, but this also applies outside observe mode.")
                 : otherwise;
     }
 

@@ -528,8 +528,8 @@ public final class CatalogReporter {
                     } else {
                         lost.forEach(this::copyLost);
                         expired.forEach(each -> uploadExpired(each.key().text(), each.index()));
-                        // Queue the keys again. Keep their hits only if no leader received the
-                        // report, because a leader may already have counted them.
+                        // Queue the keys again. Keep their hit counts only if the report did not
+                        // reach a leader, because the hits could otherwise be counted twice.
                         boolean isUndelivered =
                                 reply instanceof Reply.NotLeader
                                         || reply.hasCode(ErrorCode.NO_LEADER);

@@ -170,7 +170,8 @@ class PurgeTortureSlowIT {
     }
 
     /**
-     * Makes a node serve purged content, so that the check of 202 responses has a case to judge.
+     * Makes a node serve purged content, so that the test exercises the guarantee for 202
+     * responses.
      */
     private static void isolateWarmNode(
             NeurodCluster cluster, NetworkNamespaces network, PurgeTraffic traffic, int victim)

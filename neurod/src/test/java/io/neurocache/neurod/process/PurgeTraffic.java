@@ -133,7 +133,9 @@ final class PurgeTraffic {
         troubles.incrementAndGet();
     }
 
-    /** Stops or resumes the changes. Without a pause, purges keep the caches almost empty. */
+    /**
+     * Pauses or resumes the content updates. Without a pause, purges keep the caches almost empty.
+     */
     void setPublishing(boolean isPublishing) {
         this.isPublishing = isPublishing;
     }

@@ -1,9 +1,9 @@
 package io.neurocache.base.staleness;
 
 /**
- * What the refetches of one object have revealed about how often it changes. The history fits in a
- * {@code long} so that it can be stored with the object. It contains no timestamps, so it remains
- * valid on a node with a different clock.
+ * A record of how often an object has changed between fetches. The history fits in a {@code long}
+ * so that it can be stored with the object. It contains no timestamps, so it remains valid on a
+ * node with a different clock.
  *
  * @param bits the encoded history. The low 48 bits hold {@link #unchangedMillis}, and each of the
  *     high 16 bits is set if one of the last 16 refetches found a change. Every value is valid.

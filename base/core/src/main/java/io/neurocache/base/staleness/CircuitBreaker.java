@@ -47,7 +47,7 @@ final class CircuitBreaker {
     /** Records the outcome of a stale response that looked safe but was not served. */
     void withheld(boolean wasOutdated, double tolerance) {
         // Once the excess has reached the limit, an outdated copy that no client received does not
-        // increase it further, so that the breaker can close soon after the changes end.
+        // increase it further, so that the breaker can close soon after the content stops changing.
         if (!wasOutdated || excess < limit(tolerance)) {
             add(1, wasOutdated, tolerance);
         }

@@ -88,8 +88,8 @@ public final class StaleRule {
 
     /**
      * Records the result of refetching an expired copy. Call this method even if the copy was not
-     * served stale, because these results are what allows stale responses to resume after they have
-     * been suspended.
+     * served stale, because the rule needs these results to decide when to resume stale responses
+     * after suspending them.
      *
      * @param hasWaited whether a client waited for the refetch
      * @param tolerance the share of stale responses that may be outdated, from 0 to 1

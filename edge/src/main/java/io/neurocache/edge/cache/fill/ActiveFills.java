@@ -297,7 +297,7 @@ public final class ActiveFills {
                 end -> {
                     Route route = request.client().route();
                     if (route != null && route.isObserved() && end.outcome() == Outcome.MISS) {
-                        // The origin would also get this extra request with caching on, so it is
+                        // The edge would send this extra request even with caching on, so it is
                         // subtracted from the predicted savings.
                         counters.audit.observed(
                                 route.site(),

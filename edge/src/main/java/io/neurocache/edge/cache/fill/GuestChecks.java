@@ -62,9 +62,9 @@ final class GuestChecks {
     private final UncacheableKeys openToStrangers = new UncacheableKeys();
 
     /**
-     * The sizes that pages had when they passed an address check. Each page has one entry under its
-     * own name and one for each size class. The entries outlive those in {@link #openToStrangers},
-     * so that they are still available for the next check.
+     * The sizes that pages had when they passed an address check. Each page has one entry that
+     * marks it as checked, and one for each size class in which it has passed. The entries outlive
+     * those in {@link #openToStrangers}, so that they are still available for the next check.
      */
     private final UncacheableKeys checkedSizes = new UncacheableKeys();
 

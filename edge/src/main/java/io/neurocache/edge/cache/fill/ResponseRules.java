@@ -114,8 +114,8 @@ final class ResponseRules {
     }
 
     /**
-     * Returns whether a response varies by the Referer header, which the edge withholds together
-     * with the client's address.
+     * Returns whether a response varies by the Referer header, which the edge omits whenever it
+     * hides the client's address from the origin.
      */
     private static boolean needsReferer(FillRequest request, ResponseHead response) {
         return request.hasUnkeyedReferer() && Tokens.has(response.fields(), "Vary", "Referer");

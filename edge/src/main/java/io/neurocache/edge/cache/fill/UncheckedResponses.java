@@ -75,7 +75,8 @@ final class UncheckedResponses {
     }
 
     /**
-     * Stops serving a copy that has been served stale, but keeps its count for a later check.
+     * Prevents further stale responses from a copy. The number of stale responses so far is kept,
+     * so that a later refetch can show whether they were outdated.
      *
      * @param isInDoubt whether the origin failed to confirm the copy, in which case it must not be
      *     served stale from now on, even if it has not been served stale before

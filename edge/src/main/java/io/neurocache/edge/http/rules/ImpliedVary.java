@@ -9,9 +9,9 @@ import java.util.List;
 import java.util.regex.Pattern;
 
 /**
- * Completes the Vary header of a response whose lifetime comes from the route rather than from the
- * origin. Such an origin may not expect a cache, so it has no reason to list the request headers
- * that it uses.
+ * Adds header names to a response's Vary header if the response's lifetime comes from the route
+ * rather than from the origin. Such an origin may not expect a cache, so it has no reason to list
+ * the request headers that it uses.
  *
  * <p>Pages often echo a request header, for example the referrer in a "back" link. Varying by these
  * headers all the time would defeat caching, so a page varies by one of them only if the value
@@ -58,7 +58,8 @@ final class ImpliedVary {
 
     /**
      * Returns the request to pass to {@link #addTo} after a 304. The stored body cannot echo the
-     * request that merely revalidated it, so this removes the headers that would extend its Vary.
+     * request that merely revalidated it, so this method removes the request headers that might
+     * otherwise be added to Vary.
      */
     static RequestHead forRevalidation(RequestHead request, ResponseHead stored) {
         RequestHead result = request;

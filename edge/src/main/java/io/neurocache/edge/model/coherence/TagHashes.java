@@ -20,7 +20,7 @@ import java.util.stream.LongStream;
  */
 public final class TagHashes {
     /**
-     * The header in which a peer sends the tag hashes. It is needed because the peer may not have
+     * The header that carries tag hashes between peers. It is needed because the peer may not have
      * kept the original tag headers.
      */
     public static final String FIELD = "NeuroCache-Tags";

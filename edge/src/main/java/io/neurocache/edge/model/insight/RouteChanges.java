@@ -4,7 +4,8 @@ import io.neurocache.base.staleness.ContentKind;
 import io.neurocache.base.staleness.StaleRule;
 
 /**
- * What one edge has learned by refetching a route's expired responses of one kind.
+ * One edge's statistics on how often a route's expired responses had changed, for one kind of
+ * content.
  *
  * @param route the name of the route, as it appears in the metrics
  */

@@ -14,9 +14,9 @@ import java.util.stream.Stream;
 
 /**
  * Reduces a preset to the parts that are safe to apply without the operator's consent. These parts
- * may cache additional responses for anonymous requests. They do not make any more cached responses
- * available to requests with credentials, nor do they allow the responses to such requests to be
- * shared. A setting is left out unless this class lists it as safe.
+ * may cache additional responses for anonymous requests. They do not relax the rules for requests
+ * with credentials, either for serving them from the cache or for sharing their responses. A
+ * setting is left out unless this class lists it as safe.
  *
  * <p>The resulting rules go after all of the operator's rules, so that the operator's settings take
  * precedence.

@@ -3,7 +3,8 @@ package io.neurocache.neurod.monitoring.health;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Tells a frequent task when one of its less frequent steps is due. This class is not thread-safe.
+ * A timer that a periodic task can poll in order to run one of its steps less often than the
+ * others. This class is not thread-safe.
  */
 public final class Interval {
     private boolean hasStarted;

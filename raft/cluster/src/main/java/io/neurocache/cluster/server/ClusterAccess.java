@@ -23,8 +23,8 @@ public interface ClusterAccess {
 
     /**
      * Sends a request to the current leader, retrying until the request timeout expires. Use this
-     * method only for requests that are safe to execute twice, such as purges. The exception is a
-     * catalog report that contains hit counts, which is sent only once.
+     * method only for requests that are safe to execute twice, such as purges. A catalog report
+     * that contains hit counts is also allowed, because it is not retried.
      *
      * @param request a function that creates the request from a given request ID
      * @param callback called exactly once with the reply
