@@ -21,15 +21,16 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Main code has no method that nothing calls, or only tests. This module is built last, so the test
- * can read the class files of all others. Error Prone finds only private ones.
+ * Checks that production code has no methods that are unused or are called only by tests. This
+ * module is built last, so the test can read the class files of all others. Error Prone finds only
+ * unused private methods.
  *
  * <p>The rule looks for a caller, so it misses unused methods that call each other, and it tells
  * overloads apart only by the number of their parameters.
  */
 @Tag("long")
 class UnusedMethodsTest {
-    /** Methods for tests that cannot check the same in another way. */
+    /** The methods that may exist only for tests, because those tests have no alternative. */
     private static final Set<String> EXCEPTIONS =
             Set.of(
                     // Each test of an edge ends with a check for leaked fills and slab objects.

@@ -111,7 +111,7 @@ class FillSimulationTest {
         }
     }
 
-    /** Lets nothing unusual happen. */
+    /** A source of random numbers that never triggers a fault. */
     private static final class Calm extends Random {
         @Override
         public int nextInt(int bound) {

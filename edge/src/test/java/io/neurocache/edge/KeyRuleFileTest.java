@@ -52,7 +52,10 @@ class KeyRuleFileTest {
         assertThat(rules.asStored(Purges.key("//a/p")).names()).contains("//a:8001/p");
     }
 
-    /** The log takes names that no parser has seen, and a node that cannot apply one stops. */
+    /**
+     * The Raft log may contain unvalidated purge names, and a node stops if it cannot apply a
+     * purge.
+     */
     @Test
     void handlesAnyPurgeName(@TempDir Path folder) {
         Rule rule = Rules.of(Glob.of("**"), List.of(OriginAddress.parse("http://localhost:1")));

@@ -69,7 +69,7 @@ class NodeCommandsIT {
     /** By path without the query. */
     private final Map<String, String> pages = new ConcurrentHashMap<>();
 
-    /** Pages with another status than 200. */
+    /** The pages whose status is not 200. */
     private final Map<String, Integer> statuses = new ConcurrentHashMap<>();
 
     private final List<String> methods = new ArrayList<>();

@@ -18,7 +18,10 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Measures the CPU time of a start, which a busy machine changes less than its duration. */
+/**
+ * Measures the CPU time used at startup, which depends less on the machine's load than elapsed time
+ * does.
+ */
 class StartupSlowIT {
     private static final int RUNS = 20;
     private static final Pattern TIME = Pattern.compile("(\\d+)m([0-9.]+)s (\\d+)m([0-9.]+)s");

@@ -88,7 +88,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.slf4j.LoggerFactory;
 
-/** The life of a node in this process: its start, reloads, the cluster's configuration, its end. */
+/**
+ * Tests the lifecycle of an in-process node, including startup, reloads, shared configuration and
+ * shutdown.
+ */
 @Order(1)
 @ResourceLock(DaemonIT.NODES_IN_THIS_JVM)
 @Timeout(TestTimeouts.TEST_SECONDS)

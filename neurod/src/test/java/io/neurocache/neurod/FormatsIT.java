@@ -52,9 +52,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Starts nodes on recorded data directories, one for each cluster version. That of a released
- * version never changes. Each has a key in its snapshot, one in its log, a configuration and an
- * upload, and lacks secrets and {@code raft/state/}.
+ * Starts nodes on recorded data directories, one for each cluster version. The directory for a
+ * released version never changes. Each has a key in its snapshot, one in its log, a configuration
+ * and an upload, and lacks secrets and {@code raft/state/}.
  */
 @ResourceLock(DaemonIT.NODES_IN_THIS_JVM)
 @Timeout(TestTimeouts.TEST_SECONDS)
@@ -175,7 +175,10 @@ final class FormatsIT {
         return bytes;
     }
 
-    /** Changes the number of the format, and the bytes after it so that it is no single error. */
+    /**
+     * Changes the format number and expects an error. The following bytes are changed too, so that
+     * the file does not look as if just that number were corrupt.
+     */
     private void assertRejected(String message, int offset, int format, String... files)
             throws Exception {
         Map<String, Long> original = new TreeMap<>();

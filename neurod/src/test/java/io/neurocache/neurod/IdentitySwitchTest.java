@@ -27,7 +27,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What a start does with the identity in the data directory. */
+/** Tests how a starting node handles the identity in its data directory. */
 final class IdentitySwitchTest {
     private static final String SECRET = "s".repeat(32);
     private static final List<String> PEERS = List.of("a:7000");

@@ -147,7 +147,7 @@ class InterleavingTest {
         }
         long entry = store.geometry.pageTable + last * (long) Geometry.PAGE_ENTRY_BYTES;
         long hint = hintWordOf(SizeClasses.UNASSIGNED, last);
-        // Another thread is faster and frees the page again before the hint is cleared.
+        // Another thread allocates and frees the page before the hint is cleared.
         tables.beforeNextChange(
                 entry,
                 () -> {

@@ -352,7 +352,7 @@ class VolumesTest {
         }
     }
 
-    /** A disk that is frozen or shut down still tells the size and permissions of a file. */
+    /** A disk that is frozen or shut down still reports a file's size and permissions. */
     @Test
     void aCheckWritesToTheDiskAndChangesNothing() throws IOException {
         Path file = directory.resolve("a");

@@ -33,7 +33,9 @@ class CrawlersTest {
         assertFalse(Crawlers.matches(userAgent));
     }
 
-    /** Prediction keeps only these, and must agree with the edge. */
+    /**
+     * Prediction sees only the first 256 characters, and must reach the same result as the edge.
+     */
     @ParameterizedTest
     @ValueSource(ints = {253, 254, 256})
     void onlyTheFirst256CharactersCount(int padding) {

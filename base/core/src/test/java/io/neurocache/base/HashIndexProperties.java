@@ -10,7 +10,7 @@ import net.jqwik.api.Property;
 import net.jqwik.api.constraints.IntRange;
 import net.jqwik.api.constraints.Size;
 
-/** Compares the index with a map of the JDK. */
+/** Compares the index with a JDK map. */
 class HashIndexProperties {
     @Property(tries = 50)
     void behavesLikeAMap(

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The bugs of Netty that the loops work around. */
+/** Tests the event loops' workarounds for Netty bugs. */
 @Timeout(TestTimeouts.TEST_SECONDS)
 class EventLoopsIT {
     private final Bootstrap sockets = new Bootstrap();
@@ -98,7 +98,7 @@ class EventLoopsIT {
         connect(onRead(replace)).sync();
         try (Socket ofOld = server.accept();
                 Socket trigger = server.accept()) {
-            // On the loop, so that one call of epoll reports both.
+            // Run this on the event loop, so that a single epoll call reports both events.
             loops.submit(
                             () -> {
                                 trigger.getOutputStream().write(1);

@@ -42,7 +42,7 @@ class AllocationIT {
     private ResourceLeakDetector.Level level = ResourceLeakDetector.getLevel();
 
     /**
-     * The tests' leak detector notes down where each buffer goes, which is what would be counted.
+     * The leak detector records each buffer access, and its allocations would distort the result.
      */
     @BeforeEach
     void withoutLeakDetector() {

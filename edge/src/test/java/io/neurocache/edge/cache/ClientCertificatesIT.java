@@ -56,7 +56,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A site for clients with a certificate, beside one for all clients. */
+/** Tests a site that requires client certificates alongside a site that does not. */
 class ClientCertificatesIT {
     private static final String OPEN = "www.example.com";
     private static final String PRIVATE = "api.example.com";
@@ -202,7 +202,9 @@ class ClientCertificatesIT {
         assertEquals(1, origin.requests().size());
     }
 
-    /** With OpenSSL, because Java resumes a session only with the name for which it was made. */
+    /**
+     * This test uses OpenSSL, because Java resumes a session only under its original server name.
+     */
     @ParameterizedTest
     @ValueSource(strings = {"-tls1_2", "-tls1_3"})
     @Tag("programs")

@@ -90,7 +90,7 @@ class CompressionTest {
         return response.headers().firstValue(name).orElse("");
     }
 
-    /** Requests a page until it comes compressed. */
+    /** Requests a page until the response is compressed. */
     private static HttpResponse<byte[]> compressed(VirtualEdge rig, String path) {
         get(rig, path, BROWSER);
         rig.passUntil(
@@ -246,7 +246,7 @@ class CompressionTest {
         return send(rig, "GET", "/", "Accept-Encoding", BROWSER, "Range", "bytes=5-9", name, value);
     }
 
-    /** An encoded response is only for clients that accept it, even if its origin omits that. */
+    /** An encoded response is only for clients that accept it, even if the origin omits Vary. */
     @ParameterizedTest
     @CsvSource({
         "Content-Type: image/png, ''",

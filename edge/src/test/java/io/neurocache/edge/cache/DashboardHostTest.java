@@ -20,7 +20,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Origins and their pages stay apart from the dashboard. */
+/** Checks that the dashboard is isolated from origins and their pages. */
 class DashboardHostTest {
     private static final String HOST = "neurocache-ui.localhost";
     private static final String PAGE = "of the origin";

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** A real browser loads a redeployed script as the difference to the version that it has. */
+/** A real browser loads a redeployed script as a delta against its cached version. */
 class DictionaryBrowserSlowIT {
     private static final String OLD = "/assets/app.3f2a1.js";
     private static final String NEW = "/assets/app.9b1c0.js";
@@ -154,7 +154,7 @@ class DictionaryBrowserSlowIT {
                 .orElse("");
     }
 
-    /** Finds Chromium in the same way as the tests of the dashboard. */
+    /** Finds Chromium in the same way as the dashboard's tests. */
     private static @Nullable Path browser() {
         String named = System.getenv("CHROMIUM");
         return named != null

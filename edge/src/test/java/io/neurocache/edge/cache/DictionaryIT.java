@@ -32,7 +32,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A redeployed script is sent as the difference to the version that the browser has. */
+/** A redeployed script is sent as a delta against the browser's cached version. */
 class DictionaryIT {
     private static final String OLD = "/assets/app.3f2a1.js";
     private static final String NEW = "/assets/app.9b1c0.js";

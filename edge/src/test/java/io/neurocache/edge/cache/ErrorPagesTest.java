@@ -12,7 +12,7 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What visitors see of errors. */
+/** Tests the error responses that visitors see. */
 class ErrorPagesTest {
     private static final String BROWSER = "text/html,application/xhtml+xml,*/*;q=0.8";
 

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Values of the request in {@code headers} and {@code request-headers}. */
+/** Tests request variables in {@code headers} and {@code request-headers}. */
 class FieldRulesTest {
     @TempDir Path folder;
     private VirtualEdge rig;

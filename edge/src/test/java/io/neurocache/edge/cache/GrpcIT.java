@@ -19,7 +19,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Calls of gRPC between a client and an origin without TLS, frame by frame. */
+/** Tests gRPC calls between a client and an origin without TLS, frame by frame. */
 class GrpcIT {
     private static final int CANCEL = 8;
     private static final String[] HEAD = {":status", "200", "content-type", "application/grpc"};
@@ -142,7 +142,7 @@ class GrpcIT {
         }
     }
 
-    /** An error before the first message has its status in the only head. */
+    /** An error before the first message produces a trailers-only response. */
     @Test
     void forwardsAStatusWithoutMessages() throws IOException {
         run(

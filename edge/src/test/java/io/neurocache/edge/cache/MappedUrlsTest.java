@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** URLs in fields are mapped on every way through the edge. */
+/** Checks that URLs in headers are rewritten on every path through the edge. */
 class MappedUrlsTest {
     private static final Glob API = Glob.of("api/**");
 

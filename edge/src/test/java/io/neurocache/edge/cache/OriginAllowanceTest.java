@@ -34,7 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What a client can make an origin send without taking it, with the limits of production. */
+/** Tests how much origin traffic a client can cause without reading it, under production limits. */
 class OriginAllowanceTest {
     private static final long MIB = 1 << 20;
     private static final long SLICE = 2 * MIB;

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What takes a server out, and what happens to idle connections. */
+/** Tests when an origin server is marked as failing, and how idle connections are handled. */
 class OriginHealthTest {
     private static final int RESET = 0;
 
@@ -219,7 +219,9 @@ class OriginHealthTest {
         }
     }
 
-    /** Creates a server that ends each connection with these bytes, as its second request comes. */
+    /**
+     * Creates a server that ends each connection with these bytes, when its second request arrives.
+     */
     private static FakeOrigin closing(String last) {
         return FakeOrigin.inMemory(with -> {
             with.next();

@@ -439,7 +439,7 @@ class PeersIT {
         assertEquals("v2", edge(requester).get("/cache/site/a").body());
     }
 
-    /** A sweep gives the stale object the index of the purge, so that a peer takes it for fresh. */
+    /** A sweep gives the stale object the index of the purge, so that a peer considers it fresh. */
     @Test
     void peersGetNoStaleIfErrorAfterASoftPurge() throws Exception {
         int fetcher = fetcher("site/a");
@@ -668,7 +668,7 @@ class PeersIT {
         assertEquals(1, origin.requests().size());
     }
 
-    /** As while a new origins.yaml is rolled out, one edge after the other. */
+    /** This happens while a new origins.yaml is being rolled out to one edge at a time. */
     @Test
     void aPeerWithOtherOriginsIsNotUsed() throws Exception {
         FakeOrigin.Script fresh =
@@ -679,7 +679,7 @@ class PeersIT {
                                 + "v2");
         try (FakeOrigin next = FakeOrigin.start(fresh)) {
             edge(1).edge().replaceRoutes(new Routes(List.of(route(next))));
-            // Those that edge 2 fetches itself, so that no other edge holds them.
+            // Use keys that edge 2 fetches itself, so that no other edge holds them.
             List<String> keys =
                     IntStream.range(0, 100)
                             .mapToObj(i -> "site/" + i)

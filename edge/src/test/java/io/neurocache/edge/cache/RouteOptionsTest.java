@@ -38,7 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What the rules of a route change for clients and origins. */
+/** Tests how a route's rules affect clients and origins. */
 class RouteOptionsTest {
     private static final KeyNormalizer IGNORING =
             new KeyNormalizer(List.of(Parameters.parse("utm_*")), true, "");
@@ -307,7 +307,7 @@ class RouteOptionsTest {
                 String response = rig.ask("GET", "a", "/old/x?y=1");
                 assertEquals(301, status(response));
                 assertThat(response).contains("Location: http://a/x?y=1\r\n");
-                // Browsers would take //evil.example for another host.
+                // Browsers would interpret //evil.example as another host.
                 String evil = rig.ask("GET", "a", "/old//evil.example");
                 assertThat(evil).contains("Location: http://a//evil.example\r\n");
                 String peer = "NeuroCache-Peer: member=2, ordered=0, origins=1";

@@ -19,7 +19,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The response to one client reaches only those for whom the origin would have sent it, too. */
+/**
+ * Checks that a response is shared only with clients that would have received it from the origin.
+ */
 class SharingTest {
     private static final String OLD = "Last-Modified: Mon, 05 Jan 2015 10:00:00 GMT";
     private static final String STALE = "Cache-Control: max-age=0\r\nETag: \"1\"";

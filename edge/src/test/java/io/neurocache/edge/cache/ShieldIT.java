@@ -447,7 +447,7 @@ class ShieldIT {
 
         String response = front.ask("GET", "a", "/p");
 
-        // Date has whole seconds, which may add one.
+        // The Date header is truncated to whole seconds, which can add a second to the age.
         long max = Duration.between(start, Instant.now()).toSeconds() + 1;
         Matcher age = Pattern.compile("\r\nAge: (\\d+)").matcher(response);
         assertTrue(age.find() && Long.parseLong(age.group(1)) <= max, response);

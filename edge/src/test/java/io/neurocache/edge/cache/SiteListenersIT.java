@@ -40,7 +40,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The public listeners of sites, beside the node's own. */
+/** Tests the sites' public listeners, which are separate from the node's own port. */
 class SiteListenersIT {
     private static final String HOST = "shop.example";
     private static final HostPort ANY_PORT = new HostPort("127.0.0.1", 0);

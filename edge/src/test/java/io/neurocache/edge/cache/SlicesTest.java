@@ -51,7 +51,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class SlicesTest {
     private static final int MIB = 1 << 20;
 
-    /** With this {@code max-body}, it is the size of a slice. */
+    /** The slice size, which the tests set through {@code max-body}. */
     private static final int SLICE = 32 << 10;
 
     private static final int LENGTH = 10 * SLICE + 7;

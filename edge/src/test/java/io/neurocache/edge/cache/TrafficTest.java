@@ -31,7 +31,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What the edge counts of its requests. */
+/** Tests the edge's request counters. */
 class TrafficTest {
     @TempDir Path folder;
 

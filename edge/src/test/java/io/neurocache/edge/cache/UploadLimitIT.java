@@ -31,7 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** What reaches the origin of a body whose length is not declared. */
+/** Tests how much of a request body reaches the origin if its length is not declared. */
 class UploadLimitIT {
     /** More than the edge collects before it calls the origin. */
     private static final int LIMIT = 200_000;

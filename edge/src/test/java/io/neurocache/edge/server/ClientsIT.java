@@ -132,7 +132,10 @@ final class ClientsIT {
         }
     }
 
-    /** gRPC has its status there, and asks for them. Chromium does not, and often fails on them. */
+    /**
+     * gRPC clients ask for trailers, which carry the call's status. Chromium does not ask for them,
+     * and often fails if it receives them.
+     */
     @ParameterizedTest
     @CsvSource({"te, trailers, 2", "neurocache-peer, a, 2", "accept, a, 1"})
     void sendsTrailersOverHttp3OnlyToClientsThatAcceptThem(String name, String value, int count)

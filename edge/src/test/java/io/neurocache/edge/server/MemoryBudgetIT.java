@@ -19,7 +19,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /**
- * What is charged to the memory budget, and who loses. {@link TestServer} checks that it empties.
+ * Tests what is charged to the memory budget, and which clients are dropped when it runs out.
+ * {@link TestServer} checks that all of the memory is released.
  */
 final class MemoryBudgetIT {
     private static final int BUDGET_BYTES = 2 << 20;

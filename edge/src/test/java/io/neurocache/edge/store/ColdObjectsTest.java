@@ -223,7 +223,7 @@ class ColdObjectsTest {
         }
     }
 
-    /** Names every object as surplus. */
+    /** A policy that offers every object for eviction. */
     private static class KeepsNone implements EvictionPolicy {
         private final List<Integer> ids = new ArrayList<>();
 

@@ -47,7 +47,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The outcome of a staged upload, also if its holder is never notified. */
+/** Tests how a staged upload is resolved, even if the edge that holds it is never notified. */
 @SuppressWarnings("NullAway.Init") // by open
 class StagedPutsTest {
     private static final String KEY = "img/k";

@@ -27,7 +27,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A disk takes no writes: no background thread runs, and nothing else may change the file. */
+/**
+ * Simulates a disk whose writes hang: no background thread runs, and nothing else may change the
+ * file.
+ */
 class StalledDiskTest {
     @TempDir Path folder;
     private final TaggedOrigin origin = TaggedOrigin.inMemory();

@@ -271,8 +271,8 @@ public final class EdgeRig implements AutoCloseable {
     }
 
     /**
-     * Makes this edge accept requests of another one, and returns the field line with which that
-     * one sends them.
+     * Makes this edge accept requests from another edge, and returns the header line that the other
+     * edge must send.
      *
      * @param routeIdentity that of its route
      */

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 
 /** Compares the policy with a simple model. */
 class LruPolicyProperties {
-    /** Words on the heap. */
+    /** Stores the policy's per-object data in a map on the heap. */
     private static final class MapWords implements ObjectWords {
         private final Map<Integer, long[]> words = new HashMap<>();
 

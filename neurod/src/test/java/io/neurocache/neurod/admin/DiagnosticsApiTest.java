@@ -81,7 +81,7 @@ class DiagnosticsApiTest {
         assertThat(text(api.logs(7, 0, Level.WARN))).doesNotContain("first");
         long last = AdminJson.read(all, JsonNode.class).get("last").asLong();
         assertThat(text(api.logs(7, last, Level.INFO))).doesNotContain("second");
-        // A client that knows a later number has seen another process.
+        // A sequence number that is too high must come from an earlier process.
         assertThat(text(api.logs(7, last + 1000, Level.INFO))).contains("second");
     }
 

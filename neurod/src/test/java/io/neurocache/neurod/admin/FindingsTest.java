@@ -115,7 +115,7 @@ class FindingsTest {
         return rig.ask("GET", "shop.example", target, all);
     }
 
-    /** Sends requests in which # is their number. */
+    /** Sends a series of requests, replacing # with each request's number. */
     private void repeat(int count, String client, String target, String... more)
             throws IOException {
         for (int i = 0; i < count; i++) {

@@ -52,7 +52,9 @@ final class PurgedNode implements LocalCache, AutoCloseable {
     final RaftCluster cluster;
     final CacheListener updates;
 
-    /** What a miss would have demanded of a peer while each purge was applied. */
+    /**
+     * The log index that a miss would have required of a peer while each purge was being applied.
+     */
     final List<Long> demandedOfPeers = new ArrayList<>();
 
     private final EmbeddedChannel time = new EmbeddedChannel();

@@ -753,7 +753,7 @@ class EdgeWarmerTest implements PredictionListener {
         assertEquals(List.of(), prefetches());
 
         rig.pass(Duration.ofHours(1));
-        // After an hour without visits, a rate needs more of them.
+        // After an hour without visits, it takes more requests to raise the estimated rate.
         for (int i = 0; i < 40; i++) {
             get("/new");
             pass(1);

@@ -68,7 +68,7 @@ class EventRingTest {
         AtomicLong nanos = new AtomicLong();
         RingObserver requests = new RingObserver((_, _, _) -> {}, nanos::incrementAndGet);
         List<String> sent = new ArrayList<>();
-        // One ring cannot hold them. Threads with odd and even ids never share one.
+        // These events do not fit in one ring. Threads with odd and even IDs use different rings.
         while (sent.size() < 6_000) {
             Thread thread =
                     Thread.ofPlatform()

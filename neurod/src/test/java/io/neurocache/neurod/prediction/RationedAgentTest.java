@@ -11,7 +11,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class RationedAgentTest {
-    /** Finds everything worthless, unlike the rule. */
+    /** An agent that predicts no visits at all, which distinguishes it from the rule. */
     private static final class Models implements Agent {
         @Override
         public float[] expectedVisitsIfRefreshed(List<Expiry> batch, double now) {

@@ -37,7 +37,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Sends a request for every kind of path, from near and far, with every scope of token. */
+/**
+ * Sends a request for every kind of path, from local and remote clients, with every token scope.
+ */
 @Order(5)
 class AccessIT {
     private static final List<String> SCOPES = List.of("read", "purge", "admin");
@@ -283,7 +285,7 @@ class AccessIT {
         assertEquals(401, status("GET", "/metrics.json", true, "extra"));
     }
 
-    /** Whoever had an earlier secret could write any line. */
+    /** Anyone who knew a previous cluster secret could have added a token. */
     @ParameterizedTest
     @ValueSource(strings = {"0123456789abcdef0123456789abcdef", ""})
     void aTokenOfAnotherAuthorityIsNotValid(String authority) throws Exception {

@@ -46,7 +46,8 @@ class BadClientIT {
                         "--origins",
                         NeurodProcess.origins(folder, origin.address()).toString(),
                         "--limit",
-                        // It also applies to the ordinary client, whose first request is slow.
+                        // This timeout also applies to the ordinary client, whose first request is
+                        // slow.
                         "header-timeout=5s");
         assertArrayEquals(BIG, node.get("/warm-up").body());
     }

@@ -37,7 +37,7 @@ class BadOriginIT {
     @BeforeAll
     static void start() throws IOException {
         origin = FakeOrigin.start(FakeOrigin.each(BadOriginIT::respond));
-        // Only the requests that are to time out have a short time.
+        // Only the requests that are expected to time out have a short timeout.
         Path origins =
                 Files.writeString(
                         folder.resolve("origins.yaml"),

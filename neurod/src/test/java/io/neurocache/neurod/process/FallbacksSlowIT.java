@@ -14,7 +14,7 @@ import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Real nodes that have to carry on with less must say so. */
+/** Checks that real nodes report it when they fall back to a degraded mode. */
 class FallbacksSlowIT {
     @TempDir Path folder;
 

@@ -12,7 +12,7 @@ import java.nio.file.StandardOpenOption;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A node on a disk of which another program takes every block that becomes free. */
+/** Tests a node on a full disk, where another program immediately uses any space that is freed. */
 class FullDiskSlowIT {
     private static final byte[] BODY = Bytes.of(1, 10_000);
 

@@ -50,7 +50,10 @@ final class HostileHttp1 extends Traffic {
                             + "Content-Length: 99999999999999999999\r\n\r\n",
                     "OPTIONS * HTTP/1.1\r\nHost: a\r\nMax-Forwards: -1\r\n\r\n");
 
-    /** In each round: enough that one leaked descriptor for each is noticed. */
+    /**
+     * The connections per round, which are enough to reveal a leak of one descriptor per
+     * connection.
+     */
     private static final int CONNECTIONS = 5;
 
     private final InetSocketAddress server;

@@ -11,7 +11,10 @@ import java.util.regex.Pattern;
 
 /** Valid and invalid operations, with fields at their limits, and invalid frames. */
 final class HostileRaftClient extends Traffic {
-    /** What would be an operator's decision about the nodes of the test, and not an attack. */
+    /**
+     * Matches requests that administer the test's real members, and therefore do not count as
+     * attacks.
+     */
     private static final Pattern OF_MEMBERS =
             Pattern.compile("\"(member|members|found)\":\\[?[1-3]\\b|\"addMember\"");
 

@@ -34,8 +34,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Attacks that multiply the limits on connections, streams and heads, on all HTTP versions, from
- * one address and from a thousand. The node lives, a client on another address gets every response,
- * and afterwards the memory budget is empty again.
+ * one address and from a thousand. The node survives, a client on another address gets every
+ * response, and afterwards the memory budget is empty again.
  *
  * <p>The node has the heap of a machine with 1 GiB. With {@code -Dattack.scale=10} it has the
  * largest default heap, and there are ten times as many connections. {@code -Dattack.only=REGEX}
@@ -301,7 +301,7 @@ final class MemoryAttackSlowIT {
         }
     }
 
-    /** Returns the connections and streams that were closed because something was short. */
+    /** Returns the number of connections and streams that were closed for lack of resources. */
     private static long losers(NeurodProcess node) {
         try {
             String metrics = new String(node.get("/metrics").body(), ISO_8859_1);

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What a node reports of its traffic, to Prometheus and to the dashboard. */
+/** Tests the traffic metrics that a node reports to Prometheus and the dashboard. */
 class MetricsIT {
     private static final int ROUTES = 50;
     private static final int MAX_SERIES = 5_000;

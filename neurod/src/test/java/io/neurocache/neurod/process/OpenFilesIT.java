@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A node with the limit on open files that many shells have. */
+/** Tests a node under the low open file limit that many shells have by default. */
 class OpenFilesIT {
     @TempDir Path folder;
 

@@ -28,8 +28,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Compares all that two nodes report of their requests with what a client has counted itself, on
- * two sites and through an outage of one origin.
+ * Compares two nodes' request statistics with a client's own counts, on two sites and through an
+ * outage of one origin.
  */
 class RequestViewsSlowIT {
     private static final ObjectMapper JSON = new ObjectMapper();

@@ -21,8 +21,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 /**
  * Fuzzes the reader of model files, which operators upload and every node of a cluster loads.
  *
- * <p>An input is a model file. It is read as it is, and again with a correct checksum, because
- * whoever makes a file can compute that.
+ * <p>An input is a model file. It is read once unchanged and once with a corrected checksum,
+ * because an attacker can compute the checksum too.
  */
 final class ModelFileFuzzTest {
     private static final ParserLimits LIMITS = new ParserLimits(64 << 10, 10);
@@ -53,7 +53,7 @@ final class ModelFileFuzzTest {
         }
     }
 
-    /** The writer computes the checksum anew, so this also fails if a wrong one is accepted. */
+    /** The writer recomputes the checksum, so this also fails if a wrong one is accepted. */
     private static void checkRoundTrip(byte[] file) throws Exception {
         LIMITS.check(file.length, () -> parse(file));
         ModelFile model = parse(file);

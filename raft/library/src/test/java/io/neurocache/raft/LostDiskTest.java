@@ -10,7 +10,7 @@ import java.util.TreeSet;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** A voter that returns with an empty disk must not help to lose what it had acknowledged. */
+/** A voter that returns with an empty disk must not cause acknowledged entries to be lost. */
 class LostDiskTest {
     private static final int LONG = 20 * Driver.CONFIG.electionTimeoutTicks();
 

@@ -109,7 +109,7 @@ class RaftMembersTest {
         assertEquals(Set.of(leader.id, up), leader.node.configuration().voters());
     }
 
-    /** A new leader has no replies of the others yet, whether they are up or not. */
+    /** A new leader has not heard from the others yet, whether they are up or not. */
     @Test
     void aNewLeaderWaitsForRepliesBeforeAChange() {
         Cluster cluster = Cluster.of(3);
@@ -152,8 +152,7 @@ class RaftMembersTest {
         cluster.run(old.id, request(members(rest, Set.of())));
         assertEquals(
                 StepDownCause.REMOVED, only(Effect.SteppedDown.class, old.effects).get(0).cause());
-        // The old leader announced a successor to campaign, so the cluster does not wait for a
-        // timeout.
+        // The old leader told a successor to campaign, so the cluster does not wait for a timeout.
         Driver leader = cluster.leaders().get(0);
         assertThat(rest).contains(leader.id);
         cluster.propose(1, "x");

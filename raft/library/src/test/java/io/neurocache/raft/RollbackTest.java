@@ -9,7 +9,7 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** A voter that returns with an older copy of its data must not help to lose later writes. */
+/** A voter that returns with an older copy of its data must not cause later writes to be lost. */
 class RollbackTest {
     private static final int LONG = 20 * Driver.CONFIG.electionTimeoutTicks();
 

@@ -25,7 +25,7 @@ import java.util.List;
 import java.util.Queue;
 import org.junit.jupiter.api.Test;
 
-/** All orders of events, without sockets. */
+/** Tests the possible orderings of events, without using sockets. */
 class ResumingCallTest {
     private static final String BODY = "0123456789";
     private static final Fields TAG = Fields.of("ETag", "\"v1\"");

@@ -11,7 +11,7 @@ import net.jqwik.api.Property;
 import net.jqwik.api.constraints.CharRange;
 import net.jqwik.api.constraints.Size;
 
-/** Every encoded request is a single one with exactly the given number of lines. */
+/** Checks that encoding a request cannot inject additional requests or header lines. */
 class RequestWriterProperties {
     @Property(tries = 500)
     void noInputCanInjectALine(

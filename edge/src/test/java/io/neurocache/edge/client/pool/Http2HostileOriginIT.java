@@ -37,7 +37,10 @@ class Http2HostileOriginIT {
 
     private OriginRig rig = pingingAfter(Duration.ofMinutes(1));
 
-    /** The origin has as long again to respond. */
+    /**
+     * Returns a rig that pings a silent origin after the given time, and waits equally long for a
+     * reply.
+     */
     private static OriginRig pingingAfter(Duration silence) {
         return OriginRig.with(
                 ClientOptions.with(

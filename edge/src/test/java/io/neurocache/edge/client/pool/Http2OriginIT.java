@@ -132,7 +132,7 @@ class Http2OriginIT {
         assertEquals("GET HTTP_1_1 https site.example /x", call.text());
     }
 
-    /** The idle time and the age are limited, so that changes of DNS are followed. */
+    /** The idle time and the age are limited, so that DNS changes take effect. */
     @Test
     void connectionsAreReplaced() {
         Duration brief = Duration.ofMillis(100);
@@ -163,7 +163,7 @@ class Http2OriginIT {
         return from.send(OriginRig.group(to.address()), head, -1);
     }
 
-    /** Servers of gRPC close a connection after three PINGs without data. */
+    /** gRPC servers close a connection after three PINGs without data. */
     @Test
     void aQuietGrpcCallIsNotProbed() {
         Duration brief = Duration.ofMillis(50);

@@ -383,7 +383,7 @@ class OriginFailoverIT {
             Socket ofWinner = held.take();
             RecordedCall waiting = own.send(group, OriginRig.request("POST", "/next"));
 
-            // On the loop, so that one call of epoll reports both.
+            // Run this on the event loop, so that a single epoll call reports both events.
             own.loop()
                     .submit(() -> {
                         ofWinner.getOutputStream()

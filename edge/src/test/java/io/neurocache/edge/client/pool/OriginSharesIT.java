@@ -95,7 +95,7 @@ class OriginSharesIT {
         }
 
         assertEquals("ok", send("visitor", "/page").await().text());
-        // Its place in the queue, and perhaps its connection.
+        // The greedy client loses one queued call, and possibly a running call too.
         assertTrue(overloaded() >= 1 && overloaded() <= 2, "failed: " + overloaded());
     }
 
@@ -115,7 +115,7 @@ class OriginSharesIT {
             send(i / 4, "/work");
         }
         awaitArrived(CONNECTIONS);
-        // Longer than a call is safe from losing its slot.
+        // Wait beyond the grace period during which a call cannot lose its slot.
         var _ = rig.loop().schedule(() -> finish.release(10_000), 1500, TimeUnit.MILLISECONDS);
 
         calls.forEach(call -> assertEquals("ok", call.await().text()));

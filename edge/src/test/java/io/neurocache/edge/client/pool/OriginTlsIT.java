@@ -58,7 +58,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Origins with TLS, with certificates of a private authority for localhost and 127.0.0.1. */
+/** Tests TLS origins that have certificates from a private CA for localhost and 127.0.0.1. */
 class OriginTlsIT {
     private static final String UNTIL_CLOSE = "HTTP/1.1 200 OK\r\n\r\nhello";
 
@@ -98,7 +98,7 @@ class OriginTlsIT {
         }
     }
 
-    /** Some servers select their certificate by it, and have none without it. */
+    /** Some servers use SNI to select a certificate, and have no default certificate. */
     @Test
     void sendsSniForASingleLabelName() {
         Set<String> names = ConcurrentHashMap.newKeySet();

@@ -46,7 +46,7 @@ class PurgeBodyTest {
         assertEquals(new Purge(Target.ALL, List.of(), false), accepted("{\"all\":true}"));
     }
 
-    /** The parser would keep it. */
+    /** The JSON parser would otherwise keep the long name in memory. */
     @Test
     void aLongFieldNameIsNotRead() {
         assertThat(rejected("{\"" + "a".repeat(600) + "\":1}")).contains("Name length");

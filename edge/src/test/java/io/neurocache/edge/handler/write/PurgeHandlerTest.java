@@ -173,7 +173,8 @@ class PurgeHandlerTest {
     void namesThatGrowTooLargeAreRejected() throws Exception {
         try (TaggedOrigin origin = TaggedOrigin.inMemory();
                 VirtualEdge rig = rig(origin)) {
-            // Each becomes two names of six times as many characters.
+            // Each entry expands to two names, which are six times as long once they are
+            // percent-encoded.
             String many =
                     IntStream.range(0, 404)
                             .mapToObj(i -> i + "\\u00e9".repeat(430))

@@ -38,7 +38,7 @@ class UploadCopiesIT {
     private static final long SMALL = 8L << 20;
     private static final long LARGE = 32L << 20;
 
-    /** More than a small slab takes. */
+    /** A body that is too large for a small slab. */
     private static final String LONG = "x".repeat(3 << 20);
 
     @TempDir Path folder;
@@ -148,7 +148,7 @@ class UploadCopiesIT {
     void anUploadIsRejectedIfNoPeerCanBeReached() throws Exception {
         start(SMALL, SMALL);
         kill(2);
-        // With a lease it would try for some seconds.
+        // With a lease, the edge would keep retrying for several seconds.
         edge(1).cluster().loseLease(0);
 
         HttpResponse<String> put = edge(1).send("PUT", PATH, "new");

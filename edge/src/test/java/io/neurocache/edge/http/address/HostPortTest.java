@@ -78,7 +78,9 @@ final class HostPortTest {
         assertFalse(new HostPort(host, 1).isLoopback());
     }
 
-    /** Each request asks this. The stack trace of an exception would take kilobytes here. */
+    /**
+     * This check runs for every request, and an exception's stack trace would allocate kilobytes.
+     */
     @Test
     void distinguishesNamesFromAddressesWithoutThrowing() {
         ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();

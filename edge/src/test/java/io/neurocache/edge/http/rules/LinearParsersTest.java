@@ -39,7 +39,7 @@ class LinearParsersTest {
             new Routes(
                     new HostMap<>(Map.of()), List.of(), List.of(AddressRange.parse("0.0.0.0/0")));
 
-    /** What is repeated, after what comes first. */
+    /** The inputs, each given as a prefix and a fragment to repeat. */
     private static final List<List<String>> SHAPES =
             List.of(
                     List.of("\"", "\\\""),

@@ -21,7 +21,7 @@ class Rfc9111ReuseTest {
         return CacheControl.ofRequest(Fields.of("Cache-Control", value));
     }
 
-    /** Decides about a response with these directives after some seconds. */
+    /** Decides whether a response with the given directives can be reused after the given time. */
     private static Reuse after10(String requestValue, String responseValue) {
         return Reuse.honoring(
                 directives(requestValue), freshness("Cache-Control", responseValue), after(10));

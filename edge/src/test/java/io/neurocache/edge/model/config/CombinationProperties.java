@@ -35,7 +35,7 @@ import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
 import net.jqwik.api.constraints.IntRange;
 
-/** Neither a further rule nor another spelling opens what was closed. */
+/** Checks that neither an additional rule nor an equivalent URL can bypass a restriction. */
 class CombinationProperties {
     private static final Rule SITE =
             new Rule(Glob.of("**"), Conditions.NONE, new Rule.Source(1, "", true))

@@ -16,9 +16,11 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** How surely the spellings of a request match a rule. */
+/**
+ * Tests whether equivalent forms of a request are possible, literal or certain matches for a rule.
+ */
 final class EquivalentUrlsTest {
-    /** Returns a rule that both restricts and shares, and so needs all degrees. */
+    /** Returns a rule that both restricts and shares, so that all match levels are relevant. */
     private static Rule rule(String path, Conditions conditions) {
         return new Rule(Glob.of(path), conditions, Rule.Source.NONE)
                 .with(RouteKey.PREFETCH, false)

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 final class MappedCopyTest {
     private static final int BODY_BYTES = 512 << 10;
 
-    /** As the codec of HTTP/3 joins the header of a frame with its payload. */
+    /** The HTTP/3 codec joins a frame's header and payload in the same way. */
     @Test
     void copiesACompositeBufferOffHeap() {
         var threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();

@@ -13,7 +13,10 @@ import org.junit.jupiter.api.parallel.Isolated;
 final class NativeHeapTest {
     private static final int TABLE_BYTES = 256 << 20;
 
-    /** Half of the table is far more than the JVM's compilers take in that time. */
+    /**
+     * The tolerance of half the table's size is far more than the JIT compilers allocate during the
+     * test.
+     */
     @Test
     void cacheTablesDoNotCountAsQuicMemory() {
         long before = NativeHeap.usedBytes();

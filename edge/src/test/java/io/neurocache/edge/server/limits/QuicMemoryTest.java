@@ -217,7 +217,7 @@ final class QuicMemoryTest {
         stream.runPendingTasks();
     }
 
-    /** Implements those methods of a large interface that a function knows by name. */
+    /** Fakes a large interface with a function that maps method names to return values. */
     private static <T> T fake(Class<T> type, Function<String, Object> results) {
         return type.cast(
                 Proxy.newProxyInstance(

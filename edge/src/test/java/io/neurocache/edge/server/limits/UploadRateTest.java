@@ -16,7 +16,7 @@ final class UploadRateTest {
                     TestOptions.TIMEOUTS.uploadGrace().toNanos(),
                     TestOptions.LIMITS.uploadBytesPerSecond());
 
-    /** Returns for how many seconds of an hour a client may go on. */
+    /** Returns how many seconds a client may keep uploading, up to an hour. */
     private int secondsAllowed(IntUnaryOperator bytesInSecond) {
         for (int second = 0; second <= HOUR; second++) {
             rate.received(bytesInSecond.applyAsInt(second));

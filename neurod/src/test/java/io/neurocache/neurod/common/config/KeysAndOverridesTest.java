@@ -34,7 +34,7 @@ class KeysAndOverridesTest {
         origin.close();
     }
 
-    /** Responds with what the origin has seen of the visitor, and omits it in Vary. */
+    /** Echoes the visitor's headers without listing them in Vary. */
     private String echo(Conversation.Request request) {
         String body = request.field("Cookie") + " " + request.field("X-Device");
         return request.field("If-None-Match") != null

@@ -20,13 +20,15 @@ import org.junit.jupiter.params.provider.EnumSource;
  *
  * <ul>
  *   <li>WordPress: the VCL of Varnish Software's tutorial, and the plugin Proxy Cache Purge. Unlike
- *       there, products are cached, and files that a plugin may protect keep their cookies.
- *   <li>Drupal: the VCL of Drupal VM, and the module Purge. Unlike there, private files keep their
- *       cookies. Its lifetimes are the operator's choice; see {@link MigratingGuideTest}.
+ *       in those rules, products are cached, and files that a plugin may protect keep their
+ *       cookies.
+ *   <li>Drupal: the VCL of Drupal VM, and the module Purge. Unlike in those rules, private files
+ *       keep their cookies. Its lifetimes are the operator's choice; see {@link
+ *       MigratingGuideTest}.
  *   <li>Next.js: its guide "Using a CDN with Next.js", and its security advisories.
  * </ul>
  *
- * <p>The origin calls every response public, so only the preset keeps one from being shared.
+ * <p>The origin marks every response as public, so only the preset keeps one from being shared.
  */
 class PresetTest {
     private static final String PUBLIC = "Cache-Control: public, s-maxage=600";

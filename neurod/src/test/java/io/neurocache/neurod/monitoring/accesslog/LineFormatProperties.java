@@ -17,7 +17,7 @@ import net.jqwik.api.Property;
 import net.jqwik.api.constraints.CharRange;
 import net.jqwik.api.constraints.StringLength;
 
-/** Whatever a client sends, it gets one line, which programs can read. */
+/** Checks that any request produces exactly one machine-readable log line. */
 class LineFormatProperties {
     private static final JsonMapper MAPPER = new JsonMapper();
 

@@ -38,7 +38,7 @@ class ModelsTest {
         return new Content.Value(ByteString.wrap(file));
     }
 
-    /** Returns a valid file with other weights than the shipped ones. */
+    /** Returns a valid file whose weights differ from the bundled ones. */
     private static byte[] ownFile() throws ModelException {
         float[] weights = OnnxAgent.shippedFile().weights().clone();
         for (int i = 0; i < weights.length; i++) {

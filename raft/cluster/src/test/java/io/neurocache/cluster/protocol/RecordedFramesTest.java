@@ -13,7 +13,10 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Frames as each cluster version has them. The file of a released version never changes. */
+/**
+ * Tests the frames that were recorded for each cluster version. The file of a released version
+ * never changes.
+ */
 class RecordedFramesTest {
     static IntStream versions() {
         return IntStream.rangeClosed(VersionRange.OF_BUILD.min(), VersionRange.OF_BUILD.max());

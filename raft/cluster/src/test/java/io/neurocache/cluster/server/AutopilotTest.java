@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The decisions of the leader n1, with the times of production. */
+/** Tests the decisions of the leader, n1, with production timeouts. */
 class AutopilotTest {
     private final Map<Integer, Peer> peers = new HashMap<>();
     private final Map<Integer, String> zones = new HashMap<>();

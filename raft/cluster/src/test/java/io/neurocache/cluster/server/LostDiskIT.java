@@ -113,7 +113,7 @@ class LostDiskIT {
             wipe(servers.directory(restored));
             Files.move(backup, servers.directory(restored));
 
-            // Neither has the write, and neither knows that the other one was further.
+            // Neither has the write, and neither knows that the other used to have a longer log.
             servers.start(absent);
             servers.start(restored);
             Servers.await(

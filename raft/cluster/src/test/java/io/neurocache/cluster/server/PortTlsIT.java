@@ -38,7 +38,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A port that requires certificates, and clients without them or with others. */
+/** Tests how a port that requires certificates treats clients with missing or untrusted ones. */
 class PortTlsIT {
     private static final String HELLO =
             "{\"rpc\":\"Hello\",\"protocol\":1,\"cluster\":\"test\",\"from\":2,\"to\":1,\"directory\":3}";

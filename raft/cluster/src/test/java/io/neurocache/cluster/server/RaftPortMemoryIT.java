@@ -76,7 +76,7 @@ class RaftPortMemoryIT {
         }
     }
 
-    /** Returns a request that white space brings to a size. */
+    /** Returns a request that is padded with whitespace to the given size. */
     private static byte[] padded(int bytes) {
         String start = "{\"id\":1,\"op\":\"get\",\"key\":\"big\"";
         return Client.frame(start + " ".repeat(bytes - start.length() - 1) + "}");
@@ -167,7 +167,10 @@ class RaftPortMemoryIT {
         }
     }
 
-    /** Returns whether the server accepts the hello of another one, with so much white space. */
+    /**
+     * Returns whether the server accepts a peer's Hello that is padded with the given amount of
+     * whitespace.
+     */
     private static boolean greets(Client from, int id, int padding) throws IOException {
         String hello =
                 "{\"rpc\":\"Hello\",\"protocol\":1,\"cluster\":\"%s\",\"from\":%d,\"to\":1,%s\"directory\":3}"

@@ -19,7 +19,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** No request of a client stops a server, neither at once nor when the log is replayed. */
+/**
+ * Checks that client requests cannot crash a server, either immediately or when the log is
+ * replayed.
+ */
 @Timeout(120)
 class RandomRequestsSlowIT {
     private static final int REQUESTS = 1_000;

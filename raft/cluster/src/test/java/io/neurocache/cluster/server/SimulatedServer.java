@@ -83,7 +83,7 @@ public final class SimulatedServer {
         boolean await(Future<?> future);
     }
 
-    /** What a machine keeps for the next process of its server until it loses power. */
+    /** The state that survives a server restart but not a power loss. */
     public static final class Machine {
         private final MemoryLeaseStore store = new MemoryLeaseStore();
     }

@@ -13,10 +13,10 @@ public interface Edges {
     }
 
     /**
-     * What a run with edges may choose.
+     * The parameters of a simulation run that includes edges.
      *
      * @param leaseMillis a process gets a lease of one to two times this length
-     * @param longLeasePermille how often it gets that of production instead
+     * @param longLeasePermille how often a process gets the production lease length instead
      * @param slowdown divides the rate of requests on the Raft port, which cost most of the time
      * @param clockOffsetNanos added to the clocks of all hosts, so that they may overflow
      */

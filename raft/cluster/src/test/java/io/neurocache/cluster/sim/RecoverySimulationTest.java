@@ -550,7 +550,7 @@ class RecoverySimulationTest {
             simulation.world().after(World.MILLI, () -> keepReportingLost(id));
         }
 
-        /** Sends purges through a voter until that one is lost. */
+        /** Sends purges through a voter until that voter is lost. */
         void keepPurging() {
             SimHost host = simulation.host(lost.getFirst());
             if (host.isUp()) {

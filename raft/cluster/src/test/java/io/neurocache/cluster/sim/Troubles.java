@@ -277,7 +277,7 @@ public final class Troubles {
         Map<String, SimFile> backup = host.disk().backUp();
         long lastIndex = simulation.member(host.id()).lastIndex();
         boolean isImage = random.nextBoolean();
-        // The others hear once a second how far it is.
+        // The server reports its progress to the others once a second.
         world.after(1_200 * World.MILLI, () -> restore(host, backup, isImage ? lastIndex : -1));
     }
 

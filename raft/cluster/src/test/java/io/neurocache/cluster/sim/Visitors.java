@@ -185,7 +185,8 @@ final class Visitors {
             names.add(ByteString.utf8(LONG_NAME + i));
         }
         boolean[] isAnswered = new boolean[1];
-        // What counts is the measurement when the server takes the request, maybe after a pause.
+        // Use the timeout that applies when the server handles the request, which may be after a
+        // pause.
         Duration[] timeout = {server.electionTimeout()};
         host.run(() ->
                 server.sendToLeader(

@@ -32,7 +32,10 @@ class SharedSecretTest {
 
     private final SharedSecret secret = SharedSecret.of(List.of(OLD));
 
-    /** Computed by an independent implementation. A change locks every cluster out of itself. */
+    /**
+     * Computed by an independent implementation. If the derivation changed, upgraded nodes could
+     * not authenticate with their clusters.
+     */
     @ParameterizedTest
     @CsvSource({
         "example-secret-of-32-characters-or-more, "

@@ -24,7 +24,7 @@ import java.util.TreeSet;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** Changes of the members and transfers of leadership, as the leader sees them. */
+/** Tests membership changes and leadership transfers from the leader's point of view. */
 class MemberChangesTest {
     private final List<Event> events = new ArrayList<>();
     private final List<Outcome> outcomes = new ArrayList<>();

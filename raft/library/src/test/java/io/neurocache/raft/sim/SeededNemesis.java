@@ -84,8 +84,8 @@ public final class SeededNemesis implements Nemesis {
         int leader = cluster.leader();
         int id = leader > 0 && random.chance(500) ? leader : anyone();
         if (id == leader) {
-            // A client that still uses an old leader shows whether that one knows that it was
-            // replaced.
+            // A client that still uses an old leader shows whether that leader knows that it has
+            // been replaced.
             cluster.workload.settleAt(leader);
         }
         long now = now();

@@ -147,7 +147,7 @@ class CorruptionTest {
         }
     }
 
-    /** Any part of a log may be lost, but not the memory of how far it went. */
+    /** Any part of a log may be lost, but the server must still know where the log ended. */
     @Test
     void repairableLogRestartsAfterTheSnapshot() throws IOException {
         int repaired = 0;

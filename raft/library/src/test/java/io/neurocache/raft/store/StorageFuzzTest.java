@@ -39,9 +39,9 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Fuzzes the start of a server whose log, hard state and snapshot have suffered {@link Damage}.
  *
  * <p>The server may refuse to start, or ask a leader for what it has lost. It must never start with
- * other entries or another vote than it had, because Raft's safety rests on those. Forged checksums
- * make that impossible to guarantee, but even then the server must either report the damage or
- * start with a log that is internally consistent.
+ * altered entries or a different vote, because Raft's safety depends on them. Forged checksums make
+ * that impossible to guarantee, but even then the server must either report the damage or start
+ * with a log that is internally consistent.
  */
 final class StorageFuzzTest {
     private static final ParserLimits LIMITS = new ParserLimits(4 << 20, 0);

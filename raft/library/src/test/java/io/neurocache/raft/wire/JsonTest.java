@@ -10,7 +10,7 @@ import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.api.Test;
 
 class JsonTest {
-    /** The factory would keep it, outside of every budget. */
+    /** Jackson's factory would keep the name in memory without charging it to any budget. */
     @Test
     void aLongFieldNameIsNotRead() throws IOException {
         byte[] json = ("{\"" + "a".repeat(600) + "\":1}").getBytes(StandardCharsets.UTF_8);
