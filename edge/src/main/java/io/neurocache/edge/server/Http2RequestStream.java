@@ -215,16 +215,4 @@ final class Http2RequestStream extends RequestStream {
     void closeLater() {
         ctx.executor().execute(this::closed);
     }
-
-    /**
-     * Runs an event callback and catches any exception, so that a failing handler ends only this
-     * stream rather than the whole connection.
-     */
-    private void contain(Runnable event) {
-        try {
-            event.run();
-        } catch (Throwable e) {
-            failed(e);
-        }
-    }
 }

@@ -3,6 +3,8 @@ package io.neurocache.edge.server;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.ChannelPipeline;
+import io.netty.handler.codec.ByteToMessageDecoder;
 import io.netty.handler.codec.http3.DefaultHttp3GoAwayFrame;
 import io.netty.handler.codec.http3.DefaultHttp3SettingsFrame;
 import io.netty.handler.codec.http3.Http3;
@@ -11,6 +13,7 @@ import io.netty.handler.codec.http3.Http3Exception;
 import io.netty.handler.codec.http3.Http3ServerConnectionHandler;
 import io.netty.handler.codec.http3.Http3Settings;
 import io.netty.handler.codec.quic.QuicChannel;
+import io.netty.handler.codec.quic.QuicException;
 import io.netty.handler.codec.quic.QuicStreamChannel;
 import io.netty.handler.codec.quic.QuicStreamType;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
@@ -22,6 +25,7 @@ import io.neurocache.edge.server.limits.QuicBuffers;
 import io.neurocache.edge.server.limits.QuicStreamCredit;
 import io.neurocache.edge.server.limits.RejectReason;
 import io.neurocache.loops.Handlers;
+import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.Objects;
 import org.slf4j.Logger;
@@ -108,7 +112,7 @@ final class Http3Connection extends ChannelInboundHandlerAdapter {
         var frame = new DefaultHttp3SettingsFrame(settings);
         var codec =
                 new Http3ServerConnectionHandler(requests, new ControlFrames(), null, frame, true);
-        channel.pipeline().addLast(this, codec);
+        channel.pipeline().addLast(this, codec, Handlers.onRead(this::watchForErrors));
     }
 
     private void opened(QuicStreamChannel stream) {
@@ -162,13 +166,9 @@ final class Http3Connection extends ChannelInboundHandlerAdapter {
             floodLimit.count();
         }
 
-        /**
-         * Counts the error. No further action is needed, because the codec has already closed the
-         * connection.
-         */
         @Override
         public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
-            client.count(RejectReason.MALFORMED);
+            unidirectionalStreamFailed(ctx.pipeline(), cause);
         }
     }
 
@@ -208,18 +208,40 @@ final class Http3Connection extends ChannelInboundHandlerAdapter {
         ctx.fireChannelRead(msg);
         if (msg instanceof QuicStreamChannel stream
                 && stream.type() == QuicStreamType.UNIDIRECTIONAL) {
-            stream.pipeline().addLast(Handlers.onError(this::unidirectionalStreamFailed));
             floodLimit.count();
         }
     }
 
     /**
-     * Handles an error on a stream that carries no request. Netty would otherwise log a warning
-     * with a stack trace, which would let any client flood the log.
+     * Adds an error handler to a new unidirectional stream before its first bytes are read. Netty
+     * would otherwise log each error with a stack trace, which would let any client flood the log.
      */
-    private void unidirectionalStreamFailed(Throwable cause) {
+    private void watchForErrors(Object message) {
+        if (message instanceof QuicStreamChannel stream
+                && stream.type() == QuicStreamType.UNIDIRECTIONAL) {
+            ChannelPipeline pipeline = stream.pipeline();
+            pipeline.addLast(
+                    Handlers.onError(cause -> unidirectionalStreamFailed(pipeline, cause)));
+        }
+    }
+
+    /**
+     * Closes the connection after an error on a unidirectional stream, unless the stream was only
+     * reset or closed. The stream's decoder is removed, because it could otherwise report another
+     * error for every remaining byte.
+     */
+    private void unidirectionalStreamFailed(ChannelPipeline stream, Throwable cause) {
         LOG.debug("a unidirectional HTTP/3 stream failed", cause);
-        if (cause instanceof Http3Exception) {
+        if (cause instanceof QuicException || cause instanceof IOException) {
+            return;
+        }
+        end(
+                cause instanceof Http3Exception known
+                        ? known.errorCode()
+                        : Http3ErrorCode.H3_GENERAL_PROTOCOL_ERROR);
+        ByteToMessageDecoder decoder = stream.get(ByteToMessageDecoder.class);
+        if (decoder != null) {
+            stream.remove(decoder);
             client.count(RejectReason.MALFORMED);
         }
     }

@@ -13,10 +13,8 @@ import io.netty.handler.codec.http3.DefaultHttp3Headers;
 import io.netty.handler.codec.http3.DefaultHttp3HeadersFrame;
 import io.netty.handler.codec.http3.Http3DataFrame;
 import io.netty.handler.codec.http3.Http3ErrorCode;
-import io.netty.handler.codec.http3.Http3Exception;
 import io.netty.handler.codec.http3.Http3Headers;
 import io.netty.handler.codec.http3.Http3HeadersFrame;
-import io.netty.handler.codec.http3.Http3HeadersValidationException;
 import io.netty.handler.codec.http3.Http3RequestStreamInboundHandler;
 import io.netty.handler.codec.http3.Http3UnknownFrame;
 import io.netty.handler.codec.quic.DefaultQuicStreamFrame;
@@ -30,6 +28,8 @@ import io.neurocache.edge.server.limits.InputMeter;
 import io.neurocache.edge.server.limits.QuicBuffers;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The server side of one HTTP/3 request stream. It receives the request's frames and writes the
@@ -40,6 +40,8 @@ import org.jspecify.annotations.Nullable;
  * delivered its headers has completed.
  */
 final class Http3RequestStream extends RequestStream {
+    private static final Logger LOG = LoggerFactory.getLogger(Http3RequestStream.class);
+
     /**
      * The size of the hash table in Netty's header collections. It is kept minimal because response
      * headers are never looked up by name.
@@ -51,6 +53,7 @@ final class Http3RequestStream extends RequestStream {
     private final ReadingTime reading;
     private final Http3Turns turns;
     private final Http3FrameBoundaries boundaries = new Http3FrameBoundaries();
+    private final InputMeter meter = new InputMeter();
 
     private boolean hadEmptyFrame;
 
@@ -88,12 +91,8 @@ final class Http3RequestStream extends RequestStream {
         }
         Runnable later =
                 () -> {
-                    try {
-                        if (!started.ended()) {
-                            super.handle(started);
-                        }
-                    } catch (RuntimeException | Error e) {
-                        failed(e);
+                    if (!started.ended()) {
+                        contain(() -> super.handle(started));
                     }
                 };
         turns.await(later);
@@ -200,9 +199,8 @@ final class Http3RequestStream extends RequestStream {
     /** Starts serving the stream. The channel's pipeline must already contain the HTTP/3 codec. */
     void start() {
         opened();
-        var raw = new RawBytes();
-        channel.pipeline().get(ByteToMessageDecoder.class).setCumulator(raw.meter);
-        channel.pipeline().addFirst(raw).addLast(new Frames());
+        channel.pipeline().get(ByteToMessageDecoder.class).setCumulator(meter);
+        channel.pipeline().addFirst(new RawBytes()).addLast(new Frames());
     }
 
     /**
@@ -210,7 +208,6 @@ final class Http3RequestStream extends RequestStream {
      * in each direction.
      */
     private final class RawBytes extends ChannelDuplexHandler {
-        private final InputMeter meter = new InputMeter();
         private long takenBytes;
 
         @Override
@@ -269,11 +266,14 @@ final class Http3RequestStream extends RequestStream {
         }
     }
 
-    /** Handles the frames that the HTTP/3 codec has decoded. */
+    /**
+     * Handles the frames that the HTTP/3 codec has decoded. Calls that can reach the request
+     * handler go through {@link #contain}, so that its exceptions are not mistaken for the codec's.
+     */
     private final class Frames extends Http3RequestStreamInboundHandler {
         @Override
         protected void channelRead(ChannelHandlerContext ctx, Http3HeadersFrame frame) {
-            headers(frame.headers());
+            contain(() -> headers(frame.headers()));
         }
 
         @Override
@@ -281,7 +281,7 @@ final class Http3RequestStream extends RequestStream {
             if (!frame.content().isReadable()) {
                 countEmptyFrame();
             }
-            bodyRead(frame.content());
+            contain(() -> bodyRead(frame.content()));
         }
 
         @Override
@@ -304,23 +304,23 @@ final class Http3RequestStream extends RequestStream {
 
         @Override
         public void channelReadComplete(ChannelHandlerContext ctx) {
-            headRead(channel.isInputShutdown() && !boundaries.isInsideFrame());
+            contain(() -> headRead(channel.isInputShutdown() && !boundaries.isInsideFrame()));
             ctx.fireChannelReadComplete();
         }
 
         @Override
         protected void channelInputClosed(ChannelHandlerContext ctx) {
             if (boundaries.isInsideFrame()) {
-                truncated();
+                contain(Http3RequestStream.this::truncated);
             } else {
-                ended();
+                contain(Http3RequestStream.this::ended);
             }
         }
 
         @Override
         public void channelWritabilityChanged(ChannelHandlerContext ctx) {
             if (channel.isWritable()) {
-                writable();
+                contain(Http3RequestStream.this::writable);
             }
             ctx.fireChannelWritabilityChanged();
         }
@@ -330,30 +330,21 @@ final class Http3RequestStream extends RequestStream {
             if (!isInputEnded()) {
                 buffers.streamAbandoned();
             }
-            cancelled();
+            contain(Http3RequestStream.this::cancelled);
             ctx.fireChannelInactive();
         }
 
         @Override
-        protected void handleQuicException(ChannelHandlerContext ctx, QuicException exception) {
-            cancelled();
-            var _ = ctx.close();
-        }
-
-        @Override
-        protected void handleHttp3Exception(ChannelHandlerContext ctx, Http3Exception exception) {
-            malformed();
-        }
-
-        @Override
         public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
-            if (cause instanceof QuicException || cause instanceof Http3Exception) {
-                super.exceptionCaught(ctx, cause);
-            } else if (cause instanceof Http3HeadersValidationException) {
-                malformed();
-            } else if (cause instanceof IOException) {
+            if (cause instanceof QuicException || cause instanceof IOException) {
                 cancelled();
                 var _ = ctx.close();
+            } else if (cause instanceof Exception) {
+                // The codec reports some invalid input with arbitrary runtime exceptions. It also
+                // keeps decoding after an error, and would report another one for every frame.
+                LOG.debug("cannot decode an HTTP/3 request", cause);
+                meter.discard();
+                malformed();
             } else {
                 failed(cause);
             }

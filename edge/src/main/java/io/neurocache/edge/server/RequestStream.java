@@ -74,6 +74,7 @@ abstract class RequestStream extends DeadlineCheck {
 
     private boolean headSeen;
     private boolean inputEnded;
+    private boolean isMalformed;
     private boolean done;
 
     RequestStream(ClientConnection client, FrequencyLimit floodLimit) {
@@ -373,6 +374,18 @@ abstract class RequestStream extends DeadlineCheck {
         closeExchange(400, "the request is malformed");
     }
 
+    /**
+     * Runs an event callback and catches any exception, so that a failing handler ends only this
+     * stream rather than the whole connection.
+     */
+    void contain(Runnable event) {
+        try {
+            event.run();
+        } catch (Throwable e) {
+            failed(e);
+        }
+    }
+
     /** Handles an exception from the handler. */
     void failed(Throwable cause) {
         LOG.error("request handling failed", cause);
@@ -383,8 +396,12 @@ abstract class RequestStream extends DeadlineCheck {
         }
     }
 
-    /** Resets the stream of a malformed request (RFC 9113 §8.1.1). */
+    /** Resets the stream of a malformed request (RFC 9113 §8.1.1). Further calls are ignored. */
     void malformed() {
+        if (isMalformed) {
+            return;
+        }
+        isMalformed = true;
         client.count(RejectReason.MALFORMED);
         end(End.MALFORMED, 400, "the request is malformed");
     }

@@ -37,6 +37,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.LoggerFactory;
 
@@ -139,6 +140,30 @@ final class Http3LimitsIT {
             }
         }
         assertThat(warnings).isEmpty();
+    }
+
+    @ParameterizedTest(name = "{0}")
+    @CsvSource({
+        "a truncated header section, BIDIRECTIONAL, 010100, 00",
+        "a Content-Length of x, BIDIRECTIONAL, 010b0000d4d7c1500161540178, 0000",
+        "DATA before HEADERS, BIDIRECTIONAL, '', 0000",
+        "DATA beyond Content-Length, BIDIRECTIONAL, 010b0000d4d7c1500161540131, 00026161",
+        "increments of an empty QPACK table, UNIDIRECTIONAL, 03, 01",
+        "an oversized QPACK integer, UNIDIRECTIONAL, 03, 3fffffffff7f",
+    })
+    void invalidInputIsRejectedOnce(String name, QuicStreamType type, String start, String repeated)
+            throws Exception {
+        TestServer server = server();
+        var rejected = server.server.counters().rejected;
+        try (server;
+                Http3RawClient client = Http3RawClient.connect(server.secure("/"), GROUP)) {
+            client.sendOnNewStream(type, HexFormat.of().parseHex(start + repeated.repeat(100)));
+            TestServer.await("the rejection", () -> rejected.of(RejectReason.MALFORMED) > 0);
+            if (type == QuicStreamType.UNIDIRECTIONAL) {
+                TestServer.await("the end", () -> !client.connection.isActive());
+            }
+        }
+        assertEquals(1, rejected.of(RejectReason.MALFORMED), name);
     }
 
     @Test

@@ -32,6 +32,7 @@ import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
 import io.netty.util.AsciiString;
 import io.netty.util.ReferenceCountUtil;
 import io.netty.util.concurrent.Future;
+import io.neurocache.loops.Handlers;
 import io.neurocache.testing.TestTimeouts;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -356,6 +357,13 @@ public final class Http3RawClient implements AutoCloseable {
             stream.writeAndFlush(head).await(TestTimeouts.SECONDS, TimeUnit.SECONDS);
         }
         return stream;
+    }
+
+    /** Opens a stream without an HTTP/3 codec, and sends bytes without ending the stream. */
+    void sendOnNewStream(QuicStreamType type, byte[] bytes) throws Exception {
+        var _ =
+                done(connection.createStream(type, Handlers.onError(_ -> {})))
+                        .writeAndFlush(Unpooled.wrappedBuffer(bytes));
     }
 
     /** Opens a unidirectional stream of an unknown type, and ends it. */

@@ -86,6 +86,24 @@ class NettyQuicTest {
     }
 
     @Test
+    void invalidHttp3InputCausesArbitraryOrRepeatedErrors() {
+        List<Throwable> errors = new ArrayList<>();
+        var streams =
+                Handlers.onInit(stream -> stream.pipeline().addLast(Handlers.onError(errors::add)));
+        QuicChannel client =
+                pair.connect(pair.server().handler(new Http3ServerConnectionHandler(streams)));
+        // These are the headers of a POST with a Content-Length of 1, and three larger DATA frames.
+        String tooLong = "010b0000d4d7c1500161540131" + "00026161".repeat(3);
+        // This HEADERS frame ends in the middle of the QPACK prefix.
+        byte[] request = HexFormat.of().parseHex(tooLong + "010100");
+        pair.open(client, new DefaultQuicStreamFrame(Unpooled.wrappedBuffer(request), false));
+
+        assertThat(errors)
+                .hasSizeGreaterThan(3)
+                .anyMatch(error -> error.getCause() instanceof IndexOutOfBoundsException);
+    }
+
+    @Test
     void stopSendingIsNotReportedAndTheNextWriteNeverCompletes() {
         Ends stream = pair.open(pair.connect(pair.server()), last("request"));
         pair.serverEvents.clear();

@@ -40,6 +40,13 @@ public final class InputMeter implements ByteToMessageDecoder.Cumulator {
         }
     }
 
+    /** Makes the decoder skip the rest of its input. This has no effect between reads. */
+    public void discard() {
+        if (buffer != null) {
+            buffer.skipBytes(buffer.readableBytes());
+        }
+    }
+
     /** Returns the size of the buffer that the decoder kept after the last read. */
     public int bytes() {
         return bytes;
