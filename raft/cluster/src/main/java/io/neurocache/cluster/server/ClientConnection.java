@@ -17,12 +17,20 @@ import java.util.Arrays;
 /**
  * Receives the requests on one client connection and sends their replies.
  *
- * <p>To apply backpressure, the connection stops reading while the client has {@link #MAX_REQUESTS}
- * requests in flight or is not reading its replies. When memory is low, reading stops much earlier,
- * so that busy clients are slowed down before their connections have to be closed.
+ * <p>To apply backpressure, the connection stops reading while the server has {@link #MAX_REQUESTS}
+ * requests in flight or the client is not reading its replies. When memory is low, reading stops
+ * much earlier, so that busy clients are slowed down before their connections have to be closed.
  */
 final class ClientConnection implements ClientReceiver, PendingRequest.ReplySink {
+    /**
+     * The number of requests in flight, from all clients together, at which backpressure begins. A
+     * longer queue would keep requests alive until they are promoted to the old generation, which
+     * would then fill up with garbage.
+     */
     static final int MAX_REQUESTS = 4096;
+
+    /** The number of requests that a client may have in flight even if other clients are busy. */
+    static final int MIN_REQUESTS = 16;
 
     private static final int RESUME_REQUESTS = MAX_REQUESTS / 2;
 
@@ -168,8 +176,13 @@ final class ClientConnection implements ClientReceiver, PendingRequest.ReplySink
         boolean mustWait =
                 pending > MAX_PENDING_BYTES
                         || (inFlightBytes > LOW_MEMORY_BYTES && connection.memory().isShort());
-        boolean tooMuch = inFlight >= MAX_REQUESTS || mustWait;
-        boolean little = inFlight <= RESUME_REQUESTS && !mustWait;
+        boolean tooMuch =
+                (inFlight >= MIN_REQUESTS && handler.inFlight() >= MAX_REQUESTS) || mustWait;
+        // A paused client is checked again only when it gets a reply, so it must be resumed before
+        // it runs out of requests, no matter how busy the other clients are.
+        boolean little =
+                (inFlight <= MIN_REQUESTS / 2 || handler.inFlight() <= RESUME_REQUESTS)
+                        && !mustWait;
         if (!isPaused && tooMuch && !connection.isPeer()) {
             isPaused = true;
             connection.setReading(false);

@@ -128,6 +128,11 @@ final class RequestHandler implements RaftListener {
         return reader.read(frame, 0, frame.length);
     }
 
+    /** Returns the number of requests in flight across all clients. */
+    int inFlight() {
+        return inFlight;
+    }
+
     /**
      * Counts a new request as in flight, or returns false if the limit on in-flight requests has
      * been reached.

@@ -2,6 +2,7 @@ package io.neurocache.cluster.server;
 
 import static io.neurocache.cluster.server.Client.frame;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -9,10 +10,12 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.neurocache.base.OpenFiles;
 import io.neurocache.cluster.protocol.Consistency;
 import io.neurocache.cluster.protocol.KvRequest;
+import io.neurocache.cluster.protocol.LeaseRequest;
 import io.neurocache.cluster.protocol.Reply;
 import io.neurocache.cluster.protocol.ReplyFrame;
 import io.neurocache.cluster.protocol.Request;
 import io.neurocache.raft.ByteString;
+import io.neurocache.raft.wire.ByteSink;
 import io.neurocache.testing.TestSize;
 import io.neurocache.testing.TestTimeouts;
 import java.io.DataInputStream;
@@ -24,12 +27,16 @@ import java.nio.ByteBuffer;
 import java.nio.channels.SocketChannel;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.IntFunction;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -80,6 +87,51 @@ class RaftPortLoadIT {
             assertEquals(requests, replies.size());
             sending.get();
         }
+    }
+
+    @Test
+    void theLimitOnRequestsIsSharedByAllConnections() throws IOException {
+        // A request to fence a node stays in flight until its probe has a result.
+        var result = new CompletableFuture<Fences.Liveness>();
+        var probes = new AtomicInteger();
+        servers.running(1)
+                .fences()
+                .probeWith((_, callback) -> {
+                    var _ = result.thenAccept(callback);
+                    probes.incrementAndGet();
+                });
+        int shared = ClientConnection.MAX_REQUESTS;
+        int allowed = shared + ClientConnection.MIN_REQUESTS;
+        try (Client first = servers.client(1);
+                Client second = servers.client(1);
+                Client writer = servers.client(1)) {
+            sendAtOnce(first, shared, id -> new LeaseRequest.Fence(id, 2));
+            Servers.await(() -> probes.get() == shared, servers::states);
+            sendAtOnce(second, 100, id -> new LeaseRequest.Fence(id, 2));
+            Servers.await(() -> probes.get() >= allowed, servers::states);
+
+            // This client is paused and resumed many times, but none of its requests is rejected.
+            sendAtOnce(writer, 300, RaftPortLoadIT::request);
+            Set<Long> replies = new HashSet<>();
+            for (int i = 0; i < 300; i++) {
+                ReplyFrame frame = writer.receiveFrame();
+                assertFalse(frame.reply() instanceof Reply.Failed, frame::toString);
+                assertTrue(replies.add(frame.id()), () -> "duplicate reply: " + frame);
+            }
+            assertEquals(allowed, probes.get());
+
+            result.complete(Fences.Liveness.RESPONDS);
+            Servers.await(() -> probes.get() == shared + 100, servers::states);
+        }
+    }
+
+    private static void sendAtOnce(Client client, int count, IntFunction<Request> requests)
+            throws IOException {
+        ByteSink sink = new ByteSink();
+        for (int id = 0; id < count; id++) {
+            sink.frame(requests.apply(id)::write);
+        }
+        client.sendRaw(Arrays.copyOf(sink.array(), sink.length()));
     }
 
     private static Request request(int id) {

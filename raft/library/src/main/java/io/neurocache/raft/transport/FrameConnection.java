@@ -49,6 +49,10 @@ public abstract class FrameConnection extends ChannelInboundHandlerAdapter {
     private @Nullable ByteBuf out;
     private byte[] partial = EMPTY;
     private int partialLength;
+
+    /** The number of bytes at the start of {@link #partial} that have already been delivered. */
+    private int deliveredBytes;
+
     private int maxFrameBytes = Frames.MAX_BYTES;
     private boolean isPaused;
     private boolean isInputClosed;
@@ -142,6 +146,9 @@ public abstract class FrameConnection extends ChannelInboundHandlerAdapter {
     public void channelRead(ChannelHandlerContext ctx, Object message) {
         ByteBuf in = (ByteBuf) message;
         try {
+            if (deliveredBytes > 0) {
+                keepPartial(partial, deliveredBytes, partialLength);
+            }
             if (isInputClosed) {
                 return;
             }
@@ -153,7 +160,7 @@ public abstract class FrameConnection extends ChannelInboundHandlerAdapter {
                 byte[] bytes = buffers.ofLength(all);
                 System.arraycopy(partial, 0, bytes, 0, partialLength);
                 in.readBytes(bytes, partialLength, length);
-                int end = deliver(bytes, all);
+                int end = deliver(bytes, 0, all);
                 keepPartial(bytes, end, all);
             } else if (growPartial(partialLength + length)) {
                 in.readBytes(partial, partialLength, length);
@@ -166,10 +173,15 @@ public abstract class FrameConnection extends ChannelInboundHandlerAdapter {
     }
 
     private void deliverPartial() {
-        int end = deliver(partial, partialLength);
-        if (end > 0 || isInputClosed) {
+        int end = deliver(partial, deliveredBytes, partialLength);
+        // Unless memory is low, do not compact the input of a paused connection. It may deliver
+        // only a few frames at a time, and the remaining frames would be copied again and again.
+        boolean keepsArray = end == 0 || (isPaused && end < partialLength && !memory.isShort());
+        if (!keepsArray || isInputClosed) {
             keepPartial(partial, end, partialLength);
-        } else if (!memory.setPartial(partial.length)) {
+        } else if (memory.setPartial(partial.length)) {
+            deliveredBytes = end;
+        } else {
             rejectPartial();
         }
     }
@@ -178,11 +190,11 @@ public abstract class FrameConnection extends ChannelInboundHandlerAdapter {
      * Delivers the complete frames in the array, and returns the offset of the first byte that was
      * not consumed.
      */
-    private int deliver(byte[] bytes, int end) {
+    private int deliver(byte[] bytes, int start, int end) {
         // Release the charge for buffered input, because each request is charged separately.
         // Keeping both charges would count a large frame twice.
         memory.setPartial(0);
-        int at = 0;
+        int at = start;
         while (!isInputClosed && !isPaused) {
             int length;
             try {
@@ -243,6 +255,7 @@ public abstract class FrameConnection extends ChannelInboundHandlerAdapter {
     private void setPartial(byte[] array, int length) {
         partial = array;
         partialLength = length;
+        deliveredBytes = 0;
     }
 
     @Override
