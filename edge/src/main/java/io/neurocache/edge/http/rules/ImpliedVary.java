@@ -85,6 +85,8 @@ final class ImpliedVary {
             return false;
         }
         String target = url.substring(site.length());
-        return !target.contains("//") && !target.contains(" ") && !UrlText.mayContainToken(target);
+        return !target.contains("//")
+                && target.chars().noneMatch(Character::isWhitespace)
+                && !UrlText.mayContainToken(target);
     }
 }

@@ -94,6 +94,7 @@ class PresetPoisoningTest {
         "default-ttl: 1m, Referer, http://example.com.example.com/",
         "default-ttl: 1m, Referer, http://example.com//other.example.com",
         "default-ttl: 1m, Referer, http://example.com/a onclick=alert(1)",
+        "default-ttl: 1m, Referer, http://example.com/a\tonclick=alert(1)",
         "default-ttl: 1m, Referer, http://example.com/?q=%3cscript%3e",
         "default-ttl: 1m, Referer, http://example.com/reset?token=abc",
         "ttl: 1m, Accept-Language, <script>",
