@@ -88,6 +88,7 @@ import java.util.stream.Stream;
 public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
 
     private final EdgeCounters counters = new EdgeCounters();
+    private final Cluster cluster;
     private final ResponseStore store;
     private final StoredObjects objects;
     private final AccessControl accessControl;
@@ -209,6 +210,7 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
                         changes,
                         hints,
                         allowance);
+        this.cluster = context.cluster();
         var invalidator = new Invalidator(context, objects.variants(), upstreams);
         personalizedPages =
                 new PersonalizedPages(
@@ -309,6 +311,7 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
 
     @Override
     public long attach(long owner, long appliedIndex, long lastIndex, long droppedIndex) {
+        personalizedPages.attach(owner, Math.max(appliedIndex, lastIndex));
         return objects.attach(owner, appliedIndex, lastIndex, droppedIndex);
     }
 
@@ -335,8 +338,18 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
         if (purge.isSoft()) {
             cache.softPurged();
         }
-        personalizedPages.apply(purge);
+        applyNotices(index, purge);
         return objects.apply(index, keyRules.asStored(purge));
+    }
+
+    @Override
+    public void applyNotices(long index, Purge purge) {
+        List<String> notices = purge.notices();
+        if (!notices.isEmpty()) {
+            // An edge that has never held a lease is still catching up on old log entries.
+            boolean mayBeOld = cluster.lostForNanos() == Long.MAX_VALUE;
+            personalizedPages.apply(index, notices, mayBeOld);
+        }
     }
 
     /** Adds {@code observe: on} to all routes that are activated from now on. */

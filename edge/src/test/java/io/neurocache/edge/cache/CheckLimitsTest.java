@@ -109,6 +109,27 @@ class CheckLimitsTest {
         return new PersonalizedPages(clock, environment.worker("audit"), folder.resolve("pages"));
     }
 
+    @ParameterizedTest
+    @CsvSource({"-7, 50, false", "8, 50, true", "-7, 49, true"})
+    void aNoticeIsAppliedAgainOnlyIfTheLogWasReplaced(
+            long log, long lastIndex, boolean isApplied, @TempDir Path folder) {
+        String url = "https://example.com/";
+        List<String> notices = List.of("neurocache/unshared/1/*/" + url);
+        PersonalizedPages pages = pagesIn(folder);
+        pages.attach(-7, 0);
+        pages.apply(50, notices, true);
+        assertThat(pages.list())
+                .singleElement()
+                .matches(each -> !each.isShared() && !each.isRecent());
+        IntStream.range(0, 20).forEach(network -> pages.agreed(url, member(network), SIZE, true));
+        time.runPendingTasks();
+
+        PersonalizedPages restarted = pagesIn(folder);
+        restarted.attach(log, lastIndex);
+        restarted.apply(50, notices, true);
+        assertThat(restarted.contains(url)).isEqualTo(isApplied);
+    }
+
     private static Witness member(int network) {
         return new Witness(new Network(network, false), 0, 1);
     }
@@ -152,11 +173,11 @@ class CheckLimitsTest {
     void theOldestNoticeIsDroppedWhenTheNoticesExceedTheirMemoryLimit(@TempDir Path folder) {
         PersonalizedPages pages = pagesIn(folder);
         List<String> urls = new ArrayList<>();
-        for (int i = 0; i < 16; i++) {
+        for (int i = 0; i < 24; i++) {
             urls.addAll(personalize(pages, i + "/" + "x".repeat(1 << 20), 1));
             time.advanceTimeBy(1, TimeUnit.SECONDS);
         }
-        assertThat(IntStream.range(0, 16).filter(i -> !pages.contains(urls.get(i))))
+        assertThat(IntStream.range(0, 24).filter(i -> !pages.contains(urls.get(i))))
                 .containsExactly(0);
     }
 }

@@ -59,6 +59,17 @@ class CacheUpdatesTest {
     }
 
     @Test
+    void aNewNodeSkipsOldPurgesButNotTheirNotices() throws IOException {
+        String notice = "neurocache/unshared/1/*/https://example.com/";
+        PurgedNode.commit(machine, "'keys':['a','" + notice + "']");
+        PurgedNode.commit(machine, "'keys':['b']");
+        try (PurgedNode node = start()) {
+            assertEquals(List.of(notice), node.restoredNotices);
+            assertEquals(0, node.counters.purgesApplied.sum());
+        }
+    }
+
+    @Test
     void aPurgeReportsWhetherItRemovedAnything() throws IOException {
         try (PurgedNode node = start()) {
             node.store("a", "t");

@@ -82,6 +82,7 @@ class AuditSimulationTest {
                         leak(detector);
                         provoke(detector % 3 + 1);
                         repair();
+                        restart(detector);
                     }
                     NodeSimulation.unchecked(() -> ServerSimulation.delete(directory));
                 });
@@ -167,6 +168,14 @@ class AuditSimulationTest {
             visit(id, LIVE, PERSONAL, 1);
             assertIsShared(id, PERSONAL);
         }
+    }
+
+    /** A restarted node applies its log again, including the notice for the repaired page. */
+    private void restart(int node) {
+        cluster.kill(node);
+        cluster.start(node);
+        cluster.runFor(15);
+        assertThat(pages(node, PERSONAL)).isEmpty();
     }
 
     /** Asserts that a signed-in visitor gets a hit, after at most one check. */

@@ -16,10 +16,13 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.HexFormat;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.SequencedSet;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
@@ -37,8 +40,9 @@ import org.slf4j.LoggerFactory;
  *
  * <p>When an edge stops sharing a page, it purges the page together with a <i>notice</i>, a
  * reserved key that names the page and the kinds of visitors who got their own version. The notice
- * thereby reaches every edge, with the same guarantees as any purge. Each edge saves its notices in
- * a file, and uses its own checks to decide when to resume sharing.
+ * thereby reaches every edge, with the same guarantees as any purge. An edge that joins later finds
+ * it in the cluster's purge history. Each edge saves its notices in a file, and uses its own checks
+ * to decide when to resume sharing.
  *
  * <p>Notices are much smaller than evidence, so many more of them are kept. A page stays unshared
  * as long as it has a notice. If its evidence was dropped to make room, the next check rebuilds it
@@ -48,17 +52,18 @@ import org.slf4j.LoggerFactory;
  */
 public final class PersonalizedPages {
     private static final Logger LOG = LoggerFactory.getLogger(PersonalizedPages.class);
-    private static final String NOTICE_PREFIX = "neurocache/unshared/";
     private static final Pattern NOTICE =
             Pattern.compile(
-                    NOTICE_PREFIX
+                    Purge.NOTICE_PREFIX
                             + "(%1$s(?:-%1$s){0,2})/([^/]+)/(https?://[!-~]+)"
                                     .formatted(Evidence.Summary.SYNTAX));
+    private static final Pattern POSITION =
+            Pattern.compile("log ([0-9a-f]{1,16}) index ([0-9a-f]{1,16})");
     private static final int MAX_PAGES = 1_024;
-    private static final int MAX_NOTICE_BYTES = 16 << 20;
+    private static final int MAX_NOTICE_BYTES = 24 << 20;
 
     /** The estimated heap usage of a notice, not counting its URL. */
-    private static final int NOTICE_OVERHEAD_BYTES = 256;
+    private static final int NOTICE_OVERHEAD_BYTES = 400;
 
     /**
      * The minimum times before checks of other visitors can override a detected difference. The
@@ -81,6 +86,9 @@ public final class PersonalizedPages {
     /** The notice for each URL that is not shared. The locking rules for {@link #pages} apply. */
     private final Map<String, Notice> notices = new ConcurrentHashMap<>();
 
+    /** The URLs that have a notice, least recently updated first. Guarded by this. */
+    private final SequencedSet<String> noticeOrder = new LinkedHashSet<>();
+
     /** The estimated heap usage of all notices. Guarded by this. */
     private int noticeBytes;
 
@@ -88,6 +96,16 @@ public final class PersonalizedPages {
     private final LruTable<Integer> resumptions = new LruTable<>(256 << 10);
 
     private final AtomicBoolean isSaveQueued = new AtomicBoolean();
+
+    /** The last log entry whose notices have been applied. */
+    private volatile Position position = new Position(0, 0);
+
+    /** Identifies a log entry by the ID of its log and its index. */
+    private record Position(long log, long index) {
+        String toLine() {
+            return "log %x index %x".formatted(log, index);
+        }
+    }
 
     /**
      * A record indicating that a page is not shared.
@@ -97,7 +115,7 @@ public final class PersonalizedPages {
      */
     private record Notice(String site, List<Evidence.Summary> witnesses, long nanos) {
         String toKey(String url) {
-            return NOTICE_PREFIX
+            return Purge.NOTICE_PREFIX
                     + witnesses.stream()
                             .map(Evidence.Summary::format)
                             .collect(Collectors.joining("-"))
@@ -119,7 +137,7 @@ public final class PersonalizedPages {
                 // since been made private.
                 long nanos = clock.nanoTime() - Evidence.RECENT_NANOS;
                 Files.readAllLines(file, StandardCharsets.ISO_8859_1)
-                        .forEach(line -> adopt(line, nanos));
+                        .forEach(line -> restore(line, nanos));
             }
         } catch (IOException e) {
             LOG.warn(
@@ -210,15 +228,47 @@ public final class PersonalizedPages {
         }
     }
 
-    /** Stops sharing the pages for which a purge contains notices. This method does not block. */
-    public void apply(Purge purge) {
-        if (purge.target() == Purge.Target.KEYS) {
-            for (String name : purge.names()) {
-                if (name.startsWith(NOTICE_PREFIX)) {
-                    adopt(name, clock.nanoTime());
-                    saveLater();
-                }
-            }
+    /**
+     * Associates the notices with a cluster log. The saved position is discarded if it belongs to
+     * another log, and moved back if it lies beyond the end of this one.
+     *
+     * @param log the ID of the log
+     * @param lastIndex the index of the last entry in the log
+     */
+    public synchronized void attach(long log, long lastIndex) {
+        Position saved = position;
+        position = new Position(log, log == saved.log() ? Math.min(saved.index(), lastIndex) : 0);
+        if (position.index() != saved.index()) {
+            saveLater();
+        }
+    }
+
+    /**
+     * Stops sharing the pages that a log entry's notices name. An entry that has been applied
+     * before is ignored, because its pages may have been fixed since then. This method does not
+     * block.
+     *
+     * @param mayBeOld whether the entry may have been written long ago, in which case its pages are
+     *     not reported as a problem until a check confirms the difference
+     */
+    public synchronized void apply(long index, List<String> keys, boolean mayBeOld) {
+        if (index > position.index()) {
+            long nanos = clock.nanoTime() - (mayBeOld ? Evidence.RECENT_NANOS : 0);
+            keys.forEach(key -> adopt(key, nanos));
+            position = new Position(position.log(), index);
+            saveLater();
+        }
+    }
+
+    private void restore(String line, long nanos) {
+        Matcher saved = POSITION.matcher(line);
+        if (saved.matches()) {
+            position =
+                    new Position(
+                            HexFormat.fromHexDigitsToLong(saved.group(1)),
+                            HexFormat.fromHexDigitsToLong(saved.group(2)));
+        } else {
+            adopt(line, nanos);
         }
     }
 
@@ -239,15 +289,12 @@ public final class PersonalizedPages {
     }
 
     private void putNotice(String url, Notice notice) {
+        noticeOrder.addLast(url);
         if (notices.put(url, notice) == null) {
             noticeBytes += NOTICE_OVERHEAD_BYTES + url.length();
         }
         while (noticeBytes > MAX_NOTICE_BYTES) {
-            String oldest =
-                    Collections.min(
-                                    notices.entrySet(),
-                                    Comparator.comparingLong(each -> each.getValue().nanos()))
-                            .getKey();
+            String oldest = noticeOrder.getFirst();
             LOG.warn(
                     "sharing {} again although it may still differ between visitors, because the"
                             + " list of personalized pages is full. {}",
@@ -260,6 +307,7 @@ public final class PersonalizedPages {
     private void shareAgain(String url) {
         pages.remove(url);
         notices.remove(url);
+        noticeOrder.remove(url);
         noticeBytes -= NOTICE_OVERHEAD_BYTES + url.length();
     }
 
@@ -338,7 +386,8 @@ public final class PersonalizedPages {
 
     private void save() {
         isSaveQueued.set(false);
-        StringBuilder text = new StringBuilder();
+        // Read the position first, so that the file contains all notices up to that position.
+        StringBuilder text = new StringBuilder(position.toLine()).append('\n');
         notices.forEach((url, notice) -> text.append(notice.toKey(url)).append('\n'));
         try {
             AtomicFiles.writeSecret(file, text.toString().getBytes(StandardCharsets.ISO_8859_1));

@@ -19,6 +19,12 @@ public record Purge(Target target, List<String> names, boolean isSoft) {
     public static final int MAX_NAMES = 1000;
 
     /**
+     * The prefix of a <i>notice</i>, a reserved key that is purged to tell all edges to stop
+     * sharing a personalized page.
+     */
+    public static final String NOTICE_PREFIX = "neurocache/unshared/";
+
+    /**
      * Specifies whether a purge selects objects by key, by key prefix or by tag, or selects all
      * objects.
      */
@@ -44,6 +50,13 @@ public record Purge(Target target, List<String> names, boolean isSoft) {
             throw new IllegalArgumentException(
                     "a purge of " + target + " cannot have " + names.size() + " names");
         }
+    }
+
+    /** Returns the {@linkplain #NOTICE_PREFIX notices} among the purged keys. */
+    public List<String> notices() {
+        return target == Target.KEYS
+                ? names.stream().filter(name -> name.startsWith(NOTICE_PREFIX)).toList()
+                : List.of();
     }
 
     /**

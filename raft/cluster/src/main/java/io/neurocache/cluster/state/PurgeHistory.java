@@ -74,6 +74,22 @@ public final class PurgeHistory {
                 });
     }
 
+    /**
+     * Visits the purges in which a name contains the given text, oldest first. The other purges are
+     * not parsed. The visitor must not modify the table.
+     */
+    public void forEachContaining(String text, Consumer<KvPurge> visitor) {
+        table.scan(
+                PREFIX,
+                ByteString.EMPTY,
+                cell -> {
+                    if (cell.value().text().contains(text)) {
+                        visitor.accept(purge(cell));
+                    }
+                    return true;
+                });
+    }
+
     /** Returns the number of purges in the history. */
     long count() {
         return count;
