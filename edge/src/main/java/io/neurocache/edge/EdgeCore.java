@@ -28,8 +28,11 @@ import io.neurocache.edge.handler.write.ApplicationPurges;
 import io.neurocache.edge.handler.write.ObjectApi;
 import io.neurocache.edge.handler.write.UploadLocator;
 import io.neurocache.edge.handler.write.UploadRepair;
+import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.RequestHead;
+import io.neurocache.edge.http.UrlPath;
 import io.neurocache.edge.http.address.OriginAddress;
+import io.neurocache.edge.http.rules.CacheKey;
 import io.neurocache.edge.model.coherence.Cluster;
 import io.neurocache.edge.model.coherence.LocalCache;
 import io.neurocache.edge.model.coherence.ObjectCatalog;
@@ -37,6 +40,8 @@ import io.neurocache.edge.model.coherence.Purge;
 import io.neurocache.edge.model.config.Limit;
 import io.neurocache.edge.model.config.Limits;
 import io.neurocache.edge.model.config.NameParser;
+import io.neurocache.edge.model.config.Route;
+import io.neurocache.edge.model.config.RouteKey;
 import io.neurocache.edge.model.config.Routes;
 import io.neurocache.edge.model.environment.EdgeClock;
 import io.neurocache.edge.model.environment.EdgeContext;
@@ -434,9 +439,24 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
         return repair.status();
     }
 
-    /** Returns the pages that are currently known to differ between visitors. */
+    /**
+     * Returns the pages that are currently known to differ between visitors, except for those that
+     * the operator shares on purpose with {@code check-hits: off}.
+     */
     public List<PersonalizedPage> personalizedPages() {
-        return personalizedPages.list();
+        return personalizedPages.list(this::checksHits);
+    }
+
+    private boolean checksHits(String url) {
+        var request =
+                new RequestHead(
+                        "GET",
+                        CacheKey.scheme(url),
+                        CacheKey.authority(url),
+                        CacheKey.target(url),
+                        Fields.EMPTY);
+        Route route = routes().match(request.authority(), UrlPath.of(request.target()), request);
+        return route == null || route.get(RouteKey.CHECK_HITS);
     }
 
     /** Returns how often the expired responses of each route turned out to have changed. */

@@ -762,6 +762,18 @@ class AuditTest {
     }
 
     @Test
+    void aPageThatIsSharedOnPurposeIsNotReportedAsUnshared() throws IOException {
+        startWithThreeWitnesses();
+        edge.edge().activate(routes(rule -> rule.with(RouteKey.CHECK_HITS, false)));
+        visit(1);
+        assertThat(EdgeRig.status(visit(2))).contains("hit");
+        assertThat(edge.edge().personalizedPages()).isEmpty();
+
+        edge.edge().activate(routes(rule -> rule));
+        assertThatGreetingsDoNotLeak();
+    }
+
+    @Test
     void sharingResumesDespiteMaxRequests() throws IOException {
         startUnshared(rule -> rule.with(RouteKey.MAX_REQUESTS, 1));
         visitAsMembers(30);

@@ -99,7 +99,7 @@ class CheckLimitsTest {
                                     SIZE))
                     .isEmpty();
         }
-        assertThat(pages.list()).hasSize(1_024);
+        assertThat(pages.list(_ -> true)).hasSize(1_024);
         for (int i = 0; i < 500; i++) {
             assertThat(pages.excludes("https://example.com/" + i, honest)).isTrue();
         }
@@ -118,7 +118,7 @@ class CheckLimitsTest {
         PersonalizedPages pages = pagesIn(folder);
         pages.attach(-7, 0);
         pages.apply(50, notices, true);
-        assertThat(pages.list())
+        assertThat(pages.list(_ -> true))
                 .singleElement()
                 .matches(each -> !each.isShared() && !each.isRecent());
         IntStream.range(0, 20).forEach(network -> pages.agreed(url, member(network), SIZE, true));

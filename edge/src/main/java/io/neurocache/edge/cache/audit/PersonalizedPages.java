@@ -27,6 +27,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -363,18 +364,21 @@ public final class PersonalizedPages {
     /**
      * Returns the pages that have evidence, sorted by URL, after dropping any evidence that has
      * become obsolete.
+     *
+     * @param isWanted selects the pages by their unredacted URLs
      */
-    public synchronized List<PersonalizedPage> list() {
+    public synchronized List<PersonalizedPage> list(Predicate<String> isWanted) {
         pages.values().removeIf(this::isObsolete);
         List<PersonalizedPage> list = new ArrayList<>();
-        new TreeMap<>(pages)
-                .forEach((url, each) ->
-                        list.add(
-                                new PersonalizedPage(
-                                        each.site(),
-                                        AuditLog.urlOf(url),
-                                        each.isShared(),
-                                        each.isRecent(clock.nanoTime()))));
+        var sorted = new TreeMap<>(pages);
+        sorted.keySet().removeIf(isWanted.negate());
+        sorted.forEach((url, each) ->
+                list.add(
+                        new PersonalizedPage(
+                                each.site(),
+                                AuditLog.urlOf(url),
+                                each.isShared(),
+                                each.isRecent(clock.nanoTime()))));
         return list;
     }
 
