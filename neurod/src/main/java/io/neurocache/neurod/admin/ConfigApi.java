@@ -8,6 +8,7 @@ import io.neurocache.cluster.admin.AdminReply.ConfigVersion;
 import io.neurocache.cluster.protocol.Reply;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.RequestHead;
+import io.neurocache.edge.model.config.Units;
 import io.neurocache.edge.model.exchange.BodyAggregator;
 import io.neurocache.edge.model.exchange.Exchange;
 import io.neurocache.neurod.cluster.ClusterConfig;
@@ -77,14 +78,19 @@ record ConfigApi(
      *
      * @param file the path of the file that the node follows, or an empty string if it has none
      * @param sha256 the hash of the configuration's text, in hexadecimal
+     * @param observesAll whether the node was started with {@code --observe}
      */
-    record Source(int node, String file, String sha256) {}
+    record Source(int node, String file, String sha256, boolean observesAll) {}
 
     Source source() throws IOException, InterruptedException {
         Path file = settings.originsFile();
         // Resolve symbolic links, because the patch command refuses to follow them.
         String path = file == null ? "" : file.toRealPath().toString();
-        return new Source(settings.id(), path, Sha256.hex(currentText(config.current())));
+        return new Source(
+                settings.id(),
+                path,
+                Sha256.hex(currentText(config.current())),
+                settings.isObserving());
     }
 
     /**
@@ -178,8 +184,33 @@ record ConfigApi(
         } catch (IllegalArgumentException e) {
             throw new RequestException(String.valueOf(e.getMessage()));
         }
+        if (isEdit && turnsObserveOff(query)) {
+            requireNoObserveFlag();
+        }
         Fields tag = Fields.of("ETag", "\"" + found.number() + "\"");
         Responses.send(exchange, 200, "application/yaml", text.getBytes(UTF_8), tag);
+    }
+
+    private static boolean turnsObserveOff(Query query) {
+        String prefix = "observe=";
+        return Stream.of(query.text("set").split(" ", -1))
+                .filter(setting -> setting.startsWith(prefix))
+                .anyMatch(setting ->
+                        Units.asOnOrOff(setting.substring(prefix.length())).equals("off"));
+    }
+
+    /** Rejects the request if any node runs with {@code --observe}, which overrides the setting. */
+    private void requireNoObserveFlag() throws RequestException, IOException, InterruptedException {
+        for (Source each : settings.isObserving() ? List.of(source()) : otherSources()) {
+            if (each.observesAll()) {
+                throw new RequestException(
+                        409,
+                        "Node n"
+                                + each.node()
+                                + " was started with --observe or NEURO_OBSERVE, which overrides"
+                                + " observe=off. Restart the node without that option.");
+            }
+        }
     }
 
     /** Returns the text of this node's configuration, given the cluster's current version. */

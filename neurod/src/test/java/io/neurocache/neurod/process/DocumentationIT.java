@@ -194,6 +194,25 @@ class DocumentationIT {
 
     @Test
     @Tag("long")
+    void siteSetCannotTurnOffTheObserveFlag() throws Exception {
+        Path data = folder.resolve("observed");
+        String server = "127.0.0.1:" + origin.getAddress().getPort();
+        try (NeurodProcess trial =
+                NeurodProcess.start(
+                        data,
+                        server,
+                        "--listen",
+                        "127.0.0.1:0",
+                        "--log-level",
+                        "info",
+                        "--observe")) {
+            assertThat(trial.neuroctl(data, 1, "site", "set", "*", "ttl=7h", "observe=off"))
+                    .contains("n1 was started with --observe", "no node was changed");
+        }
+    }
+
+    @Test
+    @Tag("long")
     void configChangesOverrideArgumentsUntilRollback() throws Exception {
         Path data = folder.resolve("changed");
         String server = "127.0.0.1:" + origin.getAddress().getPort();
