@@ -88,8 +88,8 @@ final class Auditor {
     private static final int MAX_QUEUED_BYTES = 8 << 20;
 
     /**
-     * The minimum charge for a queued response. It keeps the queue short, because even a small
-     * compressed body can be slow to compare.
+     * The number of bytes that each queued response counts for, in addition to its own size. It
+     * keeps the queue short, because even a small compressed body can be slow to compare.
      */
     private static final int CHECK_OVERHEAD_BYTES = 32 << 10;
 
@@ -123,7 +123,8 @@ final class Auditor {
      * A page whose cached response seemed outdated, but may actually have been personalized for a
      * signed-in visitor. To find out, the auditor checks the next few hits that have credentials.
      *
-     * @param checked the networks of the visitors who have been checked since then
+     * @param checked the networks of the visitors who have been checked since the page became a
+     *     suspect
      */
     private record Suspect(String key, Set<Network> checked) {
         private static final int CHECKS = 4;
@@ -167,7 +168,8 @@ final class Auditor {
     }
 
     /**
-     * Reports a hit, and occasionally starts a check. The reference is only borrowed.
+     * Counts a hit toward the next check, and occasionally selects it for that check. The caller
+     * remains responsible for closing {@code object}.
      *
      * @param isStale whether serving the hit would start a revalidation
      * @return true if the caller must pass the request to {@link Observer#diverted} instead of
@@ -652,7 +654,9 @@ final class Auditor {
         @Override
         public void agreed(ResponseHead own, PageSize size, Freshness.Source source) {
             if (isShareablePage(own, source)) {
-                // Vary: Cookie protects signed-in visitors too, so this check also covers them.
+                // A guest's check normally says nothing about signed-in visitors. With Vary:
+                // Cookie, however, the cache keeps a separate copy for each session, so their pages
+                // cannot leak either.
                 boolean coversMembers =
                         witness.isMember()
                                 || Tokens.list(own.fields(), "Vary").stream()

@@ -16,10 +16,13 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>One routine check is allowed per thousand hits, so a site with little traffic gets no extra
  * requests. All requests also share a rate limit, which is lower while the origin's prefetch budget
- * is exhausted. Investigating a difference may exceed that rate in a burst, which postpones the
- * next routine check. Pages that take more requests to check are therefore checked less often.
+ * is exhausted. If a check finds a difference, it starts an <i>investigation</i>, which requests
+ * the page several more times to find the cause. An investigation may exceed the rate in a burst,
+ * which postpones the next routine check. Pages that take more requests to check are therefore
+ * checked less often.
  *
- * <p>An observed site has a fixed allowance instead, because its operator is waiting for results.
+ * <p>A site in observe mode is not rate-limited, because its operator is waiting for results. It
+ * has an <i>allowance</i> of requests instead, which is replenished as its responses are compared.
  * This class is thread-safe.
  */
 final class CheckBudget {
@@ -47,9 +50,10 @@ final class CheckBudget {
     private static final double REQUESTS_PER_OBSERVED_RESPONSE = 0.25;
 
     /**
-     * One network's part of the allowance. It is less than half, because a client may have both an
-     * IPv4 and an IPv6 address. It is enough for an operator testing from a single address to find
-     * about a hundred personalized pages.
+     * The number of requests that one network may take from an observed site's allowance. It is
+     * less than half of the total, because a client may have both an IPv4 and an IPv6 address. It
+     * is enough for an operator testing from a single address to find about a hundred personalized
+     * pages.
      */
     private static final int OBSERVED_REQUESTS_PER_NETWORK = 1_000;
 
@@ -139,7 +143,10 @@ final class CheckBudget {
                 && allowsRoutineRequest(network);
     }
 
-    /** Returns whether the check of a forwarded response may send its first request. */
+    /**
+     * Returns whether enough of the budget is left to start investigating a response that a visitor
+     * has received from the origin. Each of the investigation's requests must still be paid for.
+     */
     boolean allowsInvestigation(Route route, Network network) {
         return route.isObserved()
                 ? allowanceOf(network) >= OBSERVED_RESERVE
@@ -186,8 +193,8 @@ final class CheckBudget {
     }
 
     /**
-     * Starts a prepaid request as soon as a slot is free. Returns false if too many requests are
-     * already waiting.
+     * Starts a request that has been paid for, as soon as few enough requests are in flight.
+     * Returns false if too many requests are already waiting.
      *
      * @param isLimited whether the origin has {@code max-requests}, in which case the request waits
      *     until no other request is in flight

@@ -70,9 +70,13 @@ public final class Comparisons {
      */
     private static final int SAMPLES_FOR_CREDENTIALS = 8;
 
+    /** The maximum number of differences per page that may be waiting for confirmation. */
     private static final int MAX_UNCONFIRMED = 4;
 
-    /** The memory limit, which applies separately to idle pages and to waiting comparisons. */
+    /**
+     * The memory limit for the samples that are kept for later comparisons. The comparisons that
+     * are waiting have a separate limit of the same size.
+     */
     private static final int MAX_BYTES = 8 << 20;
 
     /** The estimated size of a page or a comparison without its words. */
@@ -372,12 +376,16 @@ public final class Comparisons {
             if (current.cached() == null
                     && lifetimeSource == Freshness.Source.NONE
                     && !current.isCacheable()) {
-                // The page is private for now, so it neither leaks nor shows that sharing is safe.
+                // Neither the visitor's response nor the anonymous one is cacheable, so nothing can
+                // leak. The check does not pass either, because the origin may be sending a
+                // maintenance page in place of the personalized one.
                 finish();
             } else if (isOrdinary && (!isCopyWrong || known.isSettled())) {
                 unconfirmed.values().forEach(Runnable::run);
                 unconfirmed.clear();
-                // The visitor's response may be uncacheable merely because it renews a session.
+                // The visitor's response may be uncacheable merely because it renews a session
+                // cookie. In that case, the anonymous response shows whether the page can be
+                // cached.
                 Freshness.Source own = current.subject().lifetimeSource(current.head());
                 current.subject()
                         .agreed(

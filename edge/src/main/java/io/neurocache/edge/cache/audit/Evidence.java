@@ -56,8 +56,8 @@ final class Evidence {
     /**
      * The time after which checks count toward dismissing a witness even if the kind of visitor or
      * the size of the page is different. Without this limit, the witness would remain forever if no
-     * similar visitor came back, or if the page was redesigned. Even then, a guest's check normally
-     * says nothing about a member.
+     * similar visitor came back, or if the page was redesigned. Even then, a check of a visitor
+     * without credentials normally does not count for a witness who had them.
      */
     private static final long OLD_NANOS = Duration.ofDays(1).toNanos();
 

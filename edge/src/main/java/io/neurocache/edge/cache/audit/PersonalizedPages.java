@@ -282,7 +282,9 @@ public final class PersonalizedPages {
         String url = parts.group(3);
         List<Evidence.Summary> witnesses =
                 Stream.of(parts.group(1).split("-")).map(Evidence.Summary::parse).toList();
-        // Evicting evidence is too slow to repeat for every notice in a large file.
+        // If the evidence table is full, store only the notice, which is enough to stop sharing the
+        // page. Making room takes a scan of the table, and thousands of notices may be loaded at
+        // startup.
         if (pages.size() < MAX_PAGES || pages.containsKey(url)) {
             open(site, url).adopt(witnesses, nanos);
         }
@@ -327,11 +329,11 @@ public final class PersonalizedPages {
     }
 
     /**
-     * Chooses the evidence to drop from a full table. If unshared pages take up more than half of
-     * the table, the least recently checked one is dropped to leave room for newly detected pages.
-     * Otherwise, pages that are still shared are dropped first, starting with the pages whose
-     * witnesses' networks account for the most entries. A client that floods the table therefore
-     * displaces its own entries.
+     * Returns the URL whose evidence should be dropped from a full table. If unshared pages take up
+     * more than half of the table, the least recently checked one is dropped to leave room for
+     * newly detected pages. Otherwise, pages that are still shared are dropped first, starting with
+     * the pages whose witnesses' networks account for the most entries. A client that floods the
+     * table therefore displaces its own entries.
      */
     private String leastImportantUrl() {
         var unshared =
