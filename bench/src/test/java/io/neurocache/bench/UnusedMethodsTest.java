@@ -33,7 +33,7 @@ class UnusedMethodsTest {
     /** The methods that may exist only for tests, because those tests have no alternative. */
     private static final Set<String> EXCEPTIONS =
             Set.of(
-                    // Each test of an edge ends with a check for leaked fills and slab objects.
+                    // Every edge test ends with a check for leaked fills and slab objects.
                     "CacheInspector.inUse",
                     // The simulations check Raft's invariants after each step.
                     "RaftNode.persistedIndex",
@@ -44,7 +44,7 @@ class UnusedMethodsTest {
                     // Audits walk the internal structures.
                     "BPlusTree.root",
                     "Pages.inUse",
-                    // Limits on memory, which have no other visible effect.
+                    // These expose memory limits that tests cannot observe in any other way.
                     "LogTail.capacity",
                     "PendingHandshakes.size",
                     "PendingWrites.waiting",
@@ -84,7 +84,10 @@ class UnusedMethodsTest {
         return owner.getName() + "." + name + "/" + method.getRawParameterTypes().size();
     }
 
-    /** A call may name any related type, and a library may call the methods that it declares. */
+    /**
+     * Returns whether a method is called. Calls through a supertype or subtype count, and a library
+     * is assumed to call the methods that it declares.
+     */
     private static boolean isCalled(JavaMethod method, Set<String> calls) {
         JavaClass owner = method.getOwner();
         return Stream.concat(Stream.of(owner), owner.getAllSubclasses().stream())
@@ -116,7 +119,8 @@ class UnusedMethodsTest {
     }
 
     /**
-     * Only {@code -Pfull} builds the trainer. Otherwise each name in its sources counts as a call.
+     * Only {@code -Pfull} builds the trainer. In other builds, every name in the trainer's source
+     * files counts as a call.
      */
     private static Set<String> namesInUnbuiltTrainer() throws IOException {
         Set<String> names = new HashSet<>();

@@ -63,13 +63,15 @@ class ArchitectureTest {
                     .whereLayer("handler")
                     .mayOnlyAccessLayers("http", "model", "client", "store", "cache");
 
-    /** The packages in which ownership has one direction. Subpackages must be listed separately. */
+    /**
+     * The packages whose dependency cycles must stay small. Subpackages must be listed separately.
+     */
     private static final List<String> PACKAGES_WITH_SMALL_CYCLES =
             List.of("cache", "cache.fill", "client.pool");
 
     private static final int MAX_CLASSES_IN_A_CYCLE = 5;
 
-    /** The classes of a cycle can only be understood together, so there must be few of them. */
+    /** Classes in a dependency cycle can only be understood together, so cycles must be small. */
     @ArchTest
     static void noCycleHasMoreThanFiveClasses(JavaClasses classes) {
         for (String name : PACKAGES_WITH_SMALL_CYCLES) {
@@ -170,7 +172,7 @@ class ArchitectureTest {
         classes().should().haveOnlyFinalFields().check(rules);
     }
 
-    /** Sockets and certificates live in real time. */
+    /** The packages that are exempt because sockets and certificates depend on the real clock. */
     private static final String[] OUTSIDE = {
         ROOT + ".model.environment", ROOT + ".server..", ROOT + ".client..", ROOT + ".model.tls"
     };
@@ -198,7 +200,7 @@ class ArchitectureTest {
                     .should()
                     .accessTargetWhere(matches(SYSTEM_TIME_OR_THREAD));
 
-    /** The exceptions draw a hash seed and a multipart boundary. */
+    /** The two exempt classes need randomness for a hash seed and a multipart boundary. */
     @ArchTest
     static final ArchRule randomnessComesFromTheEnvironment =
             noClasses()

@@ -47,11 +47,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Runs a whole edge without sockets. Clients, an origin, a peer, purges, prefetches and time make
- * random steps, so that fetches end in every state and in every way. At the end nothing may be left
- * over, and each client must have got a correct response or an error with a reason.
+ * Runs a whole edge without sockets. The test randomly interleaves clients, an origin, a peer,
+ * purges, prefetches and clock advances, so that fetches end in every state and in every way.
+ * Afterwards, nothing may have leaked, and each client must have received a correct response or a
+ * justified error.
  *
- * <p>A seed determines the run: {@code -Dseed=N} repeats one.
+ * <p>Each run is determined by its seed, and {@code -Dseed=N} repeats it.
  */
 class FillSimulationTest {
     private static final int SEEDS = TestSize.of(20, 100);
@@ -80,8 +81,8 @@ class FillSimulationTest {
     @Test
     void doesNotRefetchAnObjectStoredAfterLookup() throws IOException {
         try (Run run = new Run(new Calm(), folder.resolve("slab"), new TreeSet<>())) {
-            // The first request has found nothing. Before it looks for a running fill, the second
-            // one fetches the object.
+            // The first request has missed the cache. Before it looks for a running fill, the
+            // second one fetches the object.
             run.cluster.beforeNextLeaseCheck(() -> {
                 run.get("/a");
                 run.respond();
@@ -221,7 +222,8 @@ class FillSimulationTest {
                 case 8 -> pass(random.nextInt(5_000));
                 case 9 -> {
                     if (random.nextInt(10) == 0) {
-                        // Past all deadlines for the head, and sometimes for the body.
+                        // Advance past all timeouts for the response head, and sometimes past those
+                        // for the body.
                         SimulatedSite.PATHS.forEach(site::trouble);
                         pass(random.nextBoolean() ? 100_000 : 4_000_000);
                     }
@@ -287,7 +289,7 @@ class FillSimulationTest {
             handler.handle(client);
         }
 
-        /** Changes a page and purges it, alone or with all others. */
+        /** Changes a page, and then purges either that page or the whole site. */
         private void purge() {
             String path = path();
             site.edit(path);
@@ -300,14 +302,14 @@ class FillSimulationTest {
             }
         }
 
-        /** Lets the upstreams send all that was requested. */
+        /** Lets the upstreams finish all pending responses. */
         void respond() {
             do {
                 channel.runPendingTasks();
             } while (upstreams.step(false) || channel.hasPendingTasks());
         }
 
-        /** Lets everything end by itself, within a limited number of steps. */
+        /** Lets all remaining work finish within a limited number of steps. */
         private void finish() {
             cluster.grant();
             clients.forEach(client -> client.setStuck(false));

@@ -20,7 +20,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class KeyRuleFileTest {
-    /** A node applies the purges that it has missed before it has routes or listens. */
+    /**
+     * A restarted node applies the purges that it has missed before it loads its routes or opens
+     * its listeners.
+     */
     @ParameterizedTest
     @CsvSource({
         "//a/p?z&b, //a/p?z&b //a/p?b&z //a:8081/p?z&b //a:8081/p?b&z",

@@ -25,7 +25,7 @@ import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** A client that reads at its own pace, may leave, and checks the response that it gets. */
+/** A client that reads at its own pace, may disconnect early, and verifies its response. */
 final class SimulatedClient implements Exchange {
     private final EventLoop loop;
     private final SimulatedSite site;
@@ -73,7 +73,7 @@ final class SimulatedClient implements Exchange {
         }
     }
 
-    // ---- The check.
+    // ---- Response verification.
 
     private void check() {
         ResponseHead got = head;
@@ -109,7 +109,7 @@ final class SimulatedClient implements Exchange {
                 whole, Integer.parseInt(numbers[0]), Integer.parseInt(numbers[1]) + 1);
     }
 
-    // ---- For the edge.
+    // ---- Methods that the edge calls.
 
     @Override
     public RequestHead request() {

@@ -13,11 +13,12 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The pages of a site: their versions and what its origin responds. A page's entity tag names its
- * version and language, and its body follows from both, so that any response can be checked.
+ * Tracks the versions of a site's pages and produces the origin's responses. A page's ETag contains
+ * its version and language, and its body is derived from both, so that any response can be
+ * verified.
  */
 final class SimulatedSite {
-    /** The page of this name is too large for the slab. */
+    /** The name of the page that is too large for the slab. */
     static final String LARGE = "/large";
 
     static final List<String> PATHS = List.of("/a", "/b", "/c", "/d", LARGE);
@@ -60,11 +61,11 @@ final class SimulatedSite {
         return troubled.contains(path);
     }
 
-    /** What an origin sends. The body is empty if it sends no body. */
+    /** An origin response. The array is empty if the response has no body. */
     @SuppressWarnings("ArrayRecordComponent") // Never compared.
     record Response(ResponseHead head, byte[] body, boolean hasLength, boolean isStorable) {}
 
-    /** Returns the response to a request, of any kind that fits. */
+    /** Returns one of the valid responses to a request. */
     Response respond(RequestHead request) {
         Response full = respondToGet(request);
         return request.method().equals("HEAD")

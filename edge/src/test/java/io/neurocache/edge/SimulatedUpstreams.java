@@ -50,7 +50,7 @@ final class SimulatedUpstreams implements OriginClient, PeerClient {
     /**
      * Creates upstreams.
      *
-     * @param endings gets in which state and how each call ended
+     * @param endings receives the final state and the outcome of each call
      */
     SimulatedUpstreams(Random random, SimulatedSite site, Set<String> endings) {
         this.random = random;
@@ -68,7 +68,7 @@ final class SimulatedUpstreams implements OriginClient, PeerClient {
         return true;
     }
 
-    /** Returns how many requests they got. */
+    /** Returns the number of requests that the upstreams have received. */
     int requests() {
         return requests;
     }
@@ -134,7 +134,9 @@ final class SimulatedUpstreams implements OriginClient, PeerClient {
         private boolean isPaused;
         private int sent;
 
-        /** The response is that of now, even if the page changes before it is sent. */
+        /**
+         * Captures the response immediately, even if the page changes before the response is sent.
+         */
         Call(RequestHead request, OriginListener listener, boolean isPeer) {
             this.request = request;
             this.listener = listener;
@@ -171,7 +173,7 @@ final class SimulatedUpstreams implements OriginClient, PeerClient {
                 return;
             }
             if ("only-if-cached".equals(request.fields().first("Cache-Control"))) {
-                // Without its own field a peer says that it does not have the object.
+                // A 504 without the peer header means that the peer does not have the object.
                 listener.head(new ResponseHead(504, Fields.EMPTY), 0);
                 return;
             }

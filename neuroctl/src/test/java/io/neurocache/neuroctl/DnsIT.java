@@ -21,7 +21,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What {@code dns} prints and rejects. A test of neurod runs its output in gdnsd. */
+/**
+ * Tests the output and errors of the {@code dns} command. A test in neurod loads the output into
+ * gdnsd.
+ */
 class DnsIT {
     @TempDir Path folder;
 

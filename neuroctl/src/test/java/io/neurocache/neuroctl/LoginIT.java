@@ -52,7 +52,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Logs in to nodes that have a certificate of their cluster, and sends commands through them. */
+/**
+ * Tests logging in to nodes whose certificates come from the cluster's CA, and sending commands
+ * through them.
+ */
 class LoginIT {
     @TempDir Path folder;
 
@@ -64,7 +67,10 @@ class LoginIT {
 
     private final List<Request> relayed = new CopyOnWriteArrayList<>();
 
-    /** The replies, or statuses of the relay, for the next requests. */
+    /**
+     * The results for upcoming requests. Each is either a reply or an HTTP status for the relay to
+     * return.
+     */
     private final Queue<Object> replies = new ConcurrentLinkedQueue<>();
 
     private SharedSecret secret;

@@ -66,7 +66,7 @@ class NodeCommandsIT {
     private final ByteArrayOutputStream err = new ByteArrayOutputStream();
     private final Map<String, String> environment = new HashMap<>();
 
-    /** By path without the query. */
+    /** The response bodies, keyed by path without the query string. */
     private final Map<String, String> pages = new ConcurrentHashMap<>();
 
     /** The pages whose status is not 200. */
@@ -190,7 +190,8 @@ class NodeCommandsIT {
 
     @Test
     void theJournalIsPrintedForAPeriod() {
-        // Half an hour before and after now: the end is still to come today, or was yesterday.
+        // The period runs from half an hour ago to half an hour from now, so its end time could
+        // mean either today or yesterday.
         LocalTime now = LocalTime.now(ZoneId.systemDefault());
         long millis = System.currentTimeMillis();
         pages.put(
@@ -425,7 +426,8 @@ class NodeCommandsIT {
     @Test
     void reportsAWrongPort() throws IOException {
         pages.put("/health/live", "{}");
-        // The probe waits half a second, which the first response of a JVM may take.
+        // Warm up the server, because its first response may exceed the probe's half-second
+        // timeout.
         URI.create("http://" + address() + "/health/live").toURL().openStream().close();
         String[] get = {"get", "a", "--timeout", "300ms", "--endpoints", address()};
         Neuroctl program =
@@ -448,7 +450,7 @@ class NodeCommandsIT {
         assertThat(err.toString(UTF_8)).as(err::toString).contains("use the HTTP port");
     }
 
-    /** Does what a Raft port does with a request that is too long for it. */
+    /** Closes connections, as a Raft port does when a request is too long. */
     private static void closeAll(ServerSocket server) {
         while (!server.isClosed()) {
             try (Socket socket = server.accept()) {
@@ -652,7 +654,7 @@ class NodeCommandsIT {
         Files.createSymbolicLink(links.resolve("a"), own);
         environment.put("XDG_STATE_HOME", folder.resolve("state").toString());
         int port = edge.getAddress().getPort();
-        // Another user may listen at every address to which the node is not bound.
+        // Another user could be listening on any address that the node has not bound.
         for (String bound : List.of("127.0.0.1:1", "127.0.0.2:" + port, "127.0.0.1:" + port)) {
             Files.writeString(own.resolve("bound"), bound + ",127.0.0.1:2\n");
             assertEquals(0, run("logs"));

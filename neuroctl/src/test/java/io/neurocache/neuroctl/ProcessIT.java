@@ -125,8 +125,8 @@ class ProcessIT {
     }
 
     /**
-     * With its AOT cache, a start loads no class from a jar but picocli's, whose class files are
-     * too old for the cache.
+     * With the AOT cache, only picocli's classes are loaded from a jar at startup. Their class file
+     * version is too old for the cache.
      */
     @Test
     @Tag("long")

@@ -41,7 +41,7 @@ class StartupSlowIT {
                             ProcessIT.java() + " -version");
             double get = seconds[0];
             double jvm = seconds[1];
-            // 400 ms on a machine where java -version takes 30 ms.
+            // The limit is about 400 ms on a machine where java -version takes 30 ms.
             assertTrue(get <= 13 * jvm, "get " + get / RUNS + " s, java -version " + jvm / RUNS);
         }
     }

@@ -20,7 +20,10 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What {@code status} says about endpoints that are not members of the first one's cluster. */
+/**
+ * Tests how {@code status} reports endpoints that are not in the same cluster as the first
+ * endpoint.
+ */
 class StatusIT {
     private static final long RESTORED = 7;
     private static final long OLD = 8;

@@ -94,8 +94,8 @@ class ArchitectureTest {
     }
 
     /**
-     * Returns the packages that are part of an import cycle or between two, by removing all others
-     * step by step.
+     * Returns the packages that are part of an import cycle or lie between two cycles. It finds
+     * them by repeatedly removing all other packages.
      */
     private static Set<String> inCycles(Map<String, Set<String>> imports) {
         Map<String, Set<String>> left = new TreeMap<>(imports);

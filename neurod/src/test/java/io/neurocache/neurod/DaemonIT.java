@@ -162,7 +162,10 @@ final class DaemonIT {
         return new Running(Node::start, Clock.systemUTC());
     }
 
-    /** Starts a new node whose log has a configuration before the daemon looks at it. */
+    /**
+     * Starts a new node, and commits a cluster configuration before the daemon first checks for
+     * one.
+     */
     private Running startWithClusterConfig(String text) throws Exception {
         options.remove("--origins");
         Daemon.Starter starter =
@@ -181,7 +184,7 @@ final class DaemonIT {
                         .orElseThrow());
     }
 
-    /** A daemon on a thread of its own, which has started. */
+    /** A daemon that is running on its own thread. */
     private final class Running implements AutoCloseable {
         final Daemon daemon;
         final Node node;
@@ -262,7 +265,7 @@ final class DaemonIT {
             return node.metrics.health().reload().error();
         }
 
-        /** Waits until node 1 has reported what it did with a version. */
+        /** Waits until node 1 has reported the result of applying a configuration version. */
         void awaitReport(long version, String problem) {
             Await.until(
                     () -> Map.of(1, problem).equals(reports(version)),

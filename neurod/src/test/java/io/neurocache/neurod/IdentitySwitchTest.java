@@ -128,7 +128,9 @@ final class IdentitySwitchTest {
         }
     }
 
-    /** A server whose settings name only itself would refuse to have damaged data replaced. */
+    /**
+     * A server that is configured as the only member would refuse to repair its data from peers.
+     */
     @Test
     void bootstrapNodeWithPeersHasNoConfiguredMembers() throws Exception {
         fill();

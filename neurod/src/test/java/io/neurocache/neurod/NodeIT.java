@@ -45,7 +45,7 @@ import org.junit.jupiter.api.parallel.ResourceLock;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** The order in which a node starts and closes its parts. */
+/** Tests the order in which a node starts and closes its parts. */
 @Order(1)
 @ResourceLock(DaemonIT.NODES_IN_THIS_JVM)
 @Timeout(TestTimeouts.TEST_SECONDS)
@@ -109,7 +109,7 @@ class NodeIT {
         options.put(option, List.of(value.toString()));
     }
 
-    /** Runs a node that is to stop as soon as it has started. */
+    /** Runs a node and stops it as soon as it has started. */
     private void run() throws Exception {
         run(Node::start);
     }
@@ -247,7 +247,7 @@ class NodeIT {
         });
     }
 
-    /** What prevents a start, and how many parts are open by then. */
+    /** A cause of a startup failure, and the number of components that are open when it occurs. */
     enum Fault {
         UNREADABLE_CERTIFICATE(0, "cannot load the certificate: "),
         DAMAGED_EVENT_ARCHIVE(0, "cannot open the event archive: "),

@@ -85,7 +85,7 @@ final class ReloadProperties {
             (Logger) LoggerFactory.getLogger(Daemon.class.getPackageName());
     private static final BlockingQueue<ILoggingEvent> OUTCOMES = new ArrayBlockingQueue<>(1000);
 
-    // Set before the first try.
+    // This field is set before the property's first try.
     @SuppressWarnings("NullAway.Init")
     private static Path folder;
 

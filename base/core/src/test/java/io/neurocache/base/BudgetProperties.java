@@ -23,7 +23,7 @@ class BudgetProperties {
     private int charging = -1;
     private long amount;
 
-    /** An account, and what it should hold. */
+    /** An account together with its expected balance. */
     private final class User {
         final int client;
         final Budget.Account account;

@@ -19,7 +19,7 @@ class HashIndexProperties {
         Map<Integer, Integer> map = new HashMap<>();
         for (int i = 0; i < keys.size(); i++) {
             int key = keys.get(i);
-            // Few distinct hashes, so that there are many collisions.
+            // Use only a few distinct hashes, so that there are many collisions.
             long hash = (long) key % 5 + 60 + ((long) key << 40 | (long) key << 8);
             Integer node = map.remove(key);
             if (node != null) {

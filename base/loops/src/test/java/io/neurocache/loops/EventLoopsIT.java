@@ -84,7 +84,10 @@ class EventLoopsIT {
         assertTrue(channel.pipeline().toMap().isEmpty(), "the handlers were not notified");
     }
 
-    /** A new socket gets the lowest free descriptor, here one with a pending hang-up. */
+    /**
+     * A new socket gets the lowest free file descriptor, which in this test has a pending hang-up
+     * event.
+     */
     @Test
     void newChannelGetsNoStaleEvents() throws Exception {
         EventLoops loops = start(true);

@@ -12,7 +12,7 @@ import org.openjdk.jmh.runner.options.Options;
 import org.openjdk.jmh.runner.options.OptionsBuilder;
 import org.openjdk.jmh.runner.options.TimeValue;
 
-/** Runs each benchmark once, briefly and with little data. The times mean nothing. */
+/** Runs each benchmark once, briefly and with little data. The timings are not meaningful. */
 class BenchmarksSlowIT {
     @Test
     void everyBenchmarkRuns() throws RunnerException {

@@ -10,8 +10,8 @@ import org.openjdk.jmh.annotations.Param;
 import org.openjdk.jmh.annotations.Setup;
 
 /**
- * What does an eviction policy cost per request? Popularity follows Zipf's law, and the cache is
- * full with a tenth of the keys. For hit ratios, use {@code neurod replay}.
+ * Measures the cost of an eviction policy per request. Popularity follows Zipf's law, and the cache
+ * holds a tenth of the keys. To measure hit ratios, use {@code neurod replay}.
  */
 public class EvictionBenchmark extends Measured {
     private static final int OBJECT_BYTES = 10_000;

@@ -14,9 +14,9 @@ import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.TearDown;
 
 /**
- * What does a hit of 1 KB cost over HTTP/1.1, with a browser's fields? Requests are pipelined on
- * one loopback connection, so that the time is the edge's work rather than a round trip. The client
- * does not allocate: {@code -prof gc} shows the edge's allocation.
+ * Measures the cost of a 1 KB cache hit over HTTP/1.1, with typical browser headers. Requests are
+ * pipelined on one loopback connection, so that the result reflects the edge's work rather than a
+ * round trip. The client does not allocate: {@code -prof gc} shows the edge's allocation.
  */
 public class HitBenchmark extends Measured {
     private static final int PIPELINED = 16;

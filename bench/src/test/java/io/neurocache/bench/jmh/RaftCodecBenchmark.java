@@ -23,7 +23,7 @@ import org.openjdk.jmh.annotations.OperationsPerInvocation;
 import org.openjdk.jmh.annotations.Param;
 import org.openjdk.jmh.annotations.Setup;
 
-/** What do the frequent frames of the Raft port cost to read and to write? */
+/** Measures the cost of reading and writing the most common frames on the Raft port. */
 public class RaftCodecBenchmark extends Measured {
     private static final int ENTRIES = 100;
 

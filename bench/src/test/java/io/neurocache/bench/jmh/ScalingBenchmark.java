@@ -26,8 +26,8 @@ import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.TearDown;
 
 /**
- * Do threads slow each other down in one cache, with the default eviction policy? If not, an
- * operation takes as long with {@code -Djmh='Scaling -t 2'} as with {@code -t 1}.
+ * Measures contention between threads that share a cache with the default eviction policy. Without
+ * contention, an operation takes as long with {@code -Djmh='Scaling -t 2'} as with {@code -t 1}.
  */
 public class ScalingBenchmark extends Measured {
     private static final int BODY_BYTES = 1024;
@@ -96,7 +96,9 @@ public class ScalingBenchmark extends Measured {
         store(cache.store, random.nextInt(cache.objects));
     }
 
-    /** Adds a new object, for which another is evicted once the first iteration has filled all. */
+    /**
+     * Adds a new object. Once the first iteration has filled the cache, this also evicts an object.
+     */
     @Benchmark
     public void evict(Cache cache) {
         store(cache.store, random.nextLong());

@@ -17,7 +17,7 @@ import org.openjdk.jmh.annotations.Param;
 import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.TearDown;
 
-/** What does it cost to find an object of 1 KB in the slab, and to replace one? Keys are random. */
+/** Measures the cost of looking up and replacing 1 KB objects in the slab, using random keys. */
 public class SlabBenchmark extends Measured {
     private static final int BODY_BYTES = 1024;
 

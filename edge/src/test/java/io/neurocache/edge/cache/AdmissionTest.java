@@ -17,7 +17,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Objects that the eviction policy does not admit. */
+/** Tests objects that the eviction policy does not admit. */
 class AdmissionTest {
     private static final String BODY = "b".repeat(50_000);
     private static final String ANSWER =

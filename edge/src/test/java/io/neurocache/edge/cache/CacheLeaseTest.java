@@ -31,7 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** What an edge serves with and without a lease. */
+/** Tests what an edge serves with and without a lease. */
 class CacheLeaseTest {
     private static final String PATH = "/cache/img/a";
     private static final String BEARER = "Bearer " + EdgeRig.TOKEN;
@@ -98,7 +98,10 @@ class CacheLeaseTest {
         }
     }
 
-    /** The purge completed while the lease was lost; the next grant has its index. */
+    /**
+     * The purge completes while the edge has no lease, and the next lease carries the purge's log
+     * index.
+     */
     @ParameterizedTest
     @EnumSource
     void leaseRenewalAfterLookupDoesNotServePurgedObjects(Purge.Target target) throws Exception {

@@ -17,7 +17,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The cache as clients see it: hits, validation, variants and errors. */
+/** Tests hits, revalidation, variants and errors from a client's point of view. */
 class CacheTest {
     @TempDir Path folder;
 

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Compressed copies of stored responses, as clients see them. */
+/** Tests compressed copies of stored responses, as clients see them. */
 class CompressionTest {
     private static final String BROWSER = "gzip, deflate, br, zstd";
     private static final String SCRIPT = script(5000);

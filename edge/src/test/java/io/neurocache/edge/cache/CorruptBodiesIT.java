@@ -39,7 +39,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A byte changes in the slab of the edge that has fetched an object. */
+/** Tests what happens when an object is corrupted in the slab of the edge that fetched it. */
 @SuppressWarnings("NullAway.Init") // by start
 class CorruptBodiesIT {
     private static final String MARK = "the start of the body;";
@@ -151,7 +151,7 @@ class CorruptBodiesIT {
         Await.until(() -> sent.bodyBytesSent.sum() > 100, () -> "no body");
         damage();
         var second = request(other);
-        // The first client can have only the half that the origin has sent.
+        // The first client can only have received the half of the body that the origin has sent.
         Await.until(() -> sent.bodyBytesSent.sum() > body.length() / 2 + 100, () -> "no peer");
 
         rest.complete(null);

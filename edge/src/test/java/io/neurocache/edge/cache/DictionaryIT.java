@@ -43,7 +43,9 @@ class DictionaryIT {
     private EdgeRig rig;
     private HttpClient client;
 
-    /** A script of 300 KB that compresses like real ones, with some lines changed per version. */
+    /**
+     * Returns a 300 KB script that compresses like a real one. A few lines differ between versions.
+     */
     static String bundle(int version) {
         Random random = new Random(1);
         StringBuilder text = new StringBuilder("var bundleVersion = " + version + ";\n");

@@ -27,9 +27,10 @@ import net.jqwik.api.lifecycle.AfterContainer;
 import net.jqwik.api.lifecycle.BeforeContainer;
 
 /**
- * Equal keys imply equal requests to the origin. This origin responds with the lines that it got
- * for the fields in Vary, and confirms every stored response. So if two requests that differ at the
- * origin shared a response on one of two edges, the second would get the lines of the first.
+ * Checks that requests with the same cache key look the same to the origin. The origin echoes the
+ * request headers that are listed in Vary, and confirms every revalidation. If two requests that
+ * look different to the origin shared a response on either edge, the second would receive the
+ * headers of the first.
  */
 class EqualRequestsProperties {
     private static final List<String> VARY =
@@ -118,7 +119,7 @@ class EqualRequestsProperties {
                 .toList();
     }
 
-    /** Two requests with the same list in a field, each in its own spelling. */
+    /** Generates two requests that have the same list in a header but format it differently. */
     @Provide
     Arbitrary<List<Visit>> twoSpellings() {
         Arbitrary<List<String>> elements =

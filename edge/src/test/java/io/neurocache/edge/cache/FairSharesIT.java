@@ -39,7 +39,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What one client can take from others: connections to the origin, fills, and the slab. */
+/** Checks that one client cannot monopolize origin connections, fills or the slab. */
 @Order(5)
 class FairSharesIT {
     private static final int MAX_FILLS = 8;
@@ -74,7 +74,10 @@ class FairSharesIT {
         }
     }
 
-    /** An origin that reads bodies only at /form, and signs connections in as NTLM does. */
+    /**
+     * Acts as an origin that reads request bodies only at /form and, like NTLM, authenticates whole
+     * connections.
+     */
     private void serve(Conversation with) throws IOException, InterruptedException {
         boolean isSignedIn = false;
         for (var request = with.nextHead(); request != null; request = with.nextHead()) {
@@ -115,7 +118,10 @@ class FairSharesIT {
         with.send(FRESH + "Content-Length: " + body.length() + "\r\n\r\n" + body);
     }
 
-    /** Connects from the loopback address with this number, which is not that of the rig. */
+    /**
+     * Connects from a loopback address that is unique to the given client and differs from the
+     * rig's address.
+     */
     private Socket connect(int client) throws IOException {
         Socket socket = new Socket();
         sockets.add(socket);

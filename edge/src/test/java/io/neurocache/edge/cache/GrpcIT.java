@@ -187,7 +187,7 @@ class GrpcIT {
                 });
     }
 
-    /** The client gets an error, and nothing is left over in the edge. */
+    /** The client gets an error, and the edge leaks no resources. */
     @Test
     void aHostileOriginIsABadGateway() throws IOException {
         run(

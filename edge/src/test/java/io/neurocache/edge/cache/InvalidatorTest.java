@@ -24,7 +24,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What the unsafe requests of visitors write to the cluster's log. */
+/**
+ * Tests which purges are written to the Raft log when visitors send unsafe requests, such as POST.
+ */
 class InvalidatorTest {
     private static final String FLOODER = "192.0.2.66";
     private static final String VISITOR = "192.0.2.1";
@@ -77,7 +79,7 @@ class InvalidatorTest {
         rig.pass(Duration.ofSeconds(2));
         assertEquals(List.of(47), purgedNames().stream().map(String::length).toList());
 
-        // Another edge has these pages when it applies the purge.
+        // Cache the pages now, to simulate another edge that holds them when it applies the purge.
         Purge purge = rig.cluster().submitted().getFirst();
         for (String stored : List.of(target, target + "b", "/")) {
             rig.get(stored);

@@ -12,7 +12,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Responses whose lines end with a bare line feed, as embedded devices and CGI programs send. */
+/**
+ * Tests responses whose lines end with a bare line feed, as sent by some embedded devices and CGI
+ * programs.
+ */
 class LineFeedsTest {
     private static final String CHUNKED = "HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n";
 

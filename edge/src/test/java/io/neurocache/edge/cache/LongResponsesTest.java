@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Responses that take longer than the response timeout, because the site wants them to. */
+/** Tests responses that intentionally take longer than the response timeout. */
 class LongResponsesTest {
     /** A pause that is longer than the default response timeout of 30 seconds. */
     private static final Duration PAUSE = Duration.ofSeconds(45);

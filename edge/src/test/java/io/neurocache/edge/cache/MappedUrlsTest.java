@@ -25,7 +25,10 @@ class MappedUrlsTest {
 
     @TempDir Path folder;
 
-    /** Redirects to the same path with a slash, under the host that it gets. */
+    /**
+     * Creates an origin that redirects to the same path with a trailing slash, using the request's
+     * Host header.
+     */
     private static FakeOrigin redirecting(String cacheControl) {
         return FakeOrigin.inMemory(
                 FakeOrigin.each((request, with) ->

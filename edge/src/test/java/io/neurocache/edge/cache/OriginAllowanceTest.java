@@ -166,7 +166,9 @@ class OriginAllowanceTest {
         file.beforeBody = (_, with) -> with.pause(Duration.ofMillis(1));
     }
 
-    /** Starts to download the rest of the film, and returns the call that no longer reads. */
+    /**
+     * Starts to download the rest of the video, and returns the call once it has stopped reading.
+     */
     private Call beginStalled(long first) {
         Call call =
                 rig.begin("GET", "/film", "", "Range", "bytes=" + first + "-", FROM, "192.0.2.1");

@@ -31,7 +31,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Origins that are slow, silent or unreachable. */
+/** Tests origins that are slow, silent or unreachable. */
 class OutageTest {
     private static final String HEAD =
             "HTTP/1.1 200 OK\r\nCache-Control: max-age=1\r\nAge: 9\r\nETag: \"e\"\r\n";
@@ -91,7 +91,7 @@ class OutageTest {
             rig.get("/b");
             assertEquals(502, rig.get("/gone").statusCode());
             rig.pass(UNTIL_CHECKED);
-            // The origin sends nothing, but no client waits for it.
+            // The origin does not respond, but clients are served without waiting for it.
             Instant before = rig.now();
             assertEquals("old", body(rig, "/a"));
             assertEquals("old", body(rig, "/b"));

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What a client without a token gets at the node's own port. */
+/** Tests what a client without a token can access on the node's own port. */
 class OwnPortTest {
     private static final String PAGE = "of the origin";
     private static final String HOST = "www.example.com";

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Requests and responses that bypass the cache. */
+/** Tests requests and responses that bypass the cache. */
 class PassedTest {
     private static final String FILE = "0123456789".repeat(20_000);
 
@@ -59,7 +59,8 @@ class PassedTest {
                 assertEquals(304, rig.get(path, "If-None-Match", "\"v1\"").statusCode());
                 assertEquals(FILE, rig.get(path, "If-None-Match", "\"v0\"").body());
             }
-            // One more than the clients sent: the fill requested the whole file first.
+            // The origin gets one more request than the clients sent, because the fill first
+            // requested the whole file.
             assertEquals(7, origin.requests().size());
         }
     }

@@ -51,7 +51,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Edges that fetch objects from each other. */
+/** Tests edges that fetch objects from each other. */
 class PeersIT {
     private static final int EDGES = 3;
     private static final String ERROR = "error";
@@ -374,7 +374,10 @@ class PeersIT {
         assertThat(next).endsWith("v2");
     }
 
-    /** Each edge may have fetched the page for the visitors of another. */
+    /**
+     * An edge may have cached the page under another edge's port when it fetched the page for that
+     * edge.
+     */
     @Test
     void nameWithoutAPortMatchesAllEdgePorts() {
         List<String> names = edge(1).edge().names().parse("localhost/site/a");
@@ -517,7 +520,10 @@ class PeersIT {
         }
     }
 
-    /** Sends the first half, waits, then the rest; and parts to range requests. */
+    /**
+     * Sends the first half of the body, waits, and then sends the rest. Range requests get the
+     * requested range.
+     */
     private static void half(
             Conversation.Request request,
             Conversation with,

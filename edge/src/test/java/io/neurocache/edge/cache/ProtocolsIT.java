@@ -33,14 +33,17 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The same bytes over every protocol, from the origin and from the slab. */
+/** Checks that every protocol delivers the same bytes, for both misses and hits. */
 class ProtocolsIT {
     private static final int PATTERN_BYTES = 64 * 1024;
     private static final long SLAB_BYTES = 1L << 30;
 
     @TempDir Path folder;
 
-    /** Serves N bytes for {@code /N}, with a period that matches no buffer size. */
+    /**
+     * Serves N bytes for {@code /N}, in a repeating pattern whose length differs from all buffer
+     * sizes.
+     */
     private static FakeOrigin.Script sized() {
         return FakeOrigin.each((request, with) -> {
             long length = Long.parseLong(request.target().substring(1));
@@ -89,7 +92,7 @@ class ProtocolsIT {
             String plain = "http://127.0.0.1:" + rig.port() + "/" + length;
             String secure = "https://127.0.0.1:" + rig.port() + "/" + length;
             HttpClient tls = HttpClient.newBuilder().sslContext(trustAll()).build();
-            // One of the node's own pages, so that no request reaches the origin.
+            // Request one of the node's own pages, so that no request reaches the origin.
             URI health = URI.create("https://127.0.0.1:" + rig.port() + "/health");
             HttpClient http3 = Http3Clients.connected(health);
 
@@ -100,7 +103,8 @@ class ProtocolsIT {
             // The first connection may have been idle for too long.
             http3 = Http3Clients.connected(health);
             assertEquals(expected, hash(http3, secure, HttpClient.Version.HTTP_2), "h3, warm");
-            // One for http and one for https, which are two sites.
+            // The origin gets one request for http and one for https, because they are cached
+            // separately.
             assertEquals(2, origin.requests().size(), () -> String.valueOf(origin.requests()));
         }
     }

@@ -5,7 +5,9 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** As {@link ProtocolsIT}, with a body larger than every window and buffer. */
+/**
+ * Repeats {@link ProtocolsIT} with a body that is larger than any flow-control window or buffer.
+ */
 @Order(1)
 class ProtocolsSlowIT {
     @Test

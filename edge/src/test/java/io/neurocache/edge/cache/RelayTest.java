@@ -37,7 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Requests on a cached route whose responses are for one client. */
+/** Tests requests on a cached route whose responses cannot be shared between clients. */
 class RelayTest {
     private static final String PAGE = "<li>an order</li>".repeat(500);
     private static final String PUBLIC = "Cache-Control: public, max-age=600";
@@ -111,7 +111,7 @@ class RelayTest {
         assertEquals("s3.example:81", arrived().field("Host"));
     }
 
-    /** Chromium reads no response before it has sent the whole request. */
+    /** Chromium does not read the response until it has sent the whole request. */
     @ParameterizedTest
     @CsvSource({"not HTTP, ''", "HTTP/1.1 413 Too Large, ''", "HTTP/1.1 403 Forbidden, no"})
     void blockedRequestBodyContinuesAfterTheResponse(String status, String body)
@@ -136,7 +136,10 @@ class RelayTest {
         }
     }
 
-    /** The client is no longer paused or charged, so the call would queue all that it sends. */
+    /**
+     * At this point the client is no longer throttled or charged for memory, so queuing its data
+     * would be unbounded.
+     */
     @Test
     void doesNotQueueAnUnreadBodyAfterTheResponse() throws IOException {
         FakeOrigin.Script neverEnds =

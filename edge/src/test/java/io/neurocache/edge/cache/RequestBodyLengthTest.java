@@ -24,7 +24,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * Request bodies without a length. {@code PassThroughIT} also sends them over HTTP/2 and HTTP/3.
+ * Tests request bodies of unknown length. {@code PassThroughIT} also sends them over HTTP/2 and
+ * HTTP/3.
  */
 class RequestBodyLengthTest {
     private static final String FORM = "Content-Type: multipart/form-data; boundary=a";

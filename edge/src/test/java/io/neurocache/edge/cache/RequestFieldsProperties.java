@@ -23,8 +23,9 @@ import net.jqwik.api.Tuple;
 import net.jqwik.api.lifecycle.AfterContainer;
 
 /**
- * No field that one client sends changes what another one gets. This origin's responses depend on
- * all fields that applications are known to use, but Vary lists only those that HTTP requires.
+ * Checks that one client's headers cannot affect another client's response. This origin's responses
+ * depend on all fields that applications are known to use, but Vary lists only those that HTTP
+ * requires.
  */
 class RequestFieldsProperties {
     /** Fields that select a response and are listed in Vary. */
@@ -62,7 +63,10 @@ class RequestFieldsProperties {
                     "Request-Range",
                     "Surrogate-Capability");
 
-    /** Fields of that kind whose sender may get the response stored for clients without them. */
+    /**
+     * Fields that are also missing from Vary. A client that sends one may get the response that was
+     * cached for clients that do not.
+     */
     private static final List<String> SELECTING =
             List.of("X-Requested-With", "X-API-Key", "HX-Request");
 
@@ -113,7 +117,7 @@ class RequestFieldsProperties {
         return name.toUpperCase(Locale.ROOT).replaceAll("[^A-Z0-9]", "_");
     }
 
-    /** Field lines, each name once. */
+    /** Generates header lines with distinct names. */
     private static Arbitrary<List<String>> fields(Arbitrary<String> names) {
         Arbitrary<String> values =
                 Arbitraries.of("https", "http", "evil.example", "/admin", "DELETE", "gzip", "1");

@@ -16,7 +16,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** The tables of what to do with a request that has found a stored response. */
+/** Tests the decision tables for requests that have found a stored response. */
 class RequestRulesTest {
     private static Reuse reuse(String name) {
         return switch (name) {

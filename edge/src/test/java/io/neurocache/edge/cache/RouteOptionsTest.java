@@ -269,7 +269,7 @@ class RouteOptionsTest {
             for (Conversation.Request request : origin.requests()) {
                 for (String line : sent) {
                     String name = line.substring(0, line.indexOf(':'));
-                    // Only a response for one client may depend on it.
+                    // The header is forwarded only if the response will not be shared.
                     boolean isForwarded = name.equals("api_key") && request.method().equals("POST");
                     assertEquals(isForwarded ? "1" : null, request.field(name), name);
                 }
@@ -454,7 +454,9 @@ class RouteOptionsTest {
         }
     }
 
-    /** A peer's request lacks the cookies that its route removes, so it can match another one. */
+    /**
+     * A peer's request lacks the cookies that its route removes, so it can match a different route.
+     */
     @Test
     void aRouteThatDoesNotCacheForwardsNothingForAPeer() throws Exception {
         try (FakeOrigin origin = origin();

@@ -153,7 +153,8 @@ class SharingTest {
         try (FakeOrigin origin = FakeOrigin.inMemory(FakeOrigin.each(answer));
                 VirtualEdge rig = VirtualEdge.start(folder, origin)) {
             rig.get("/", "Referer", "alice");
-            // Fills are distinguished by the fields of the latest variant, which both below lack.
+            // Requests are collapsed by the Vary headers of the latest variant, which neither of
+            // the two concurrent requests below sends.
             rig.get("/", "DNT", "1");
             Call alice = rig.begin("GET", "/", "", "Referer", "alice");
             assertEquals(3, origin.requests().size());

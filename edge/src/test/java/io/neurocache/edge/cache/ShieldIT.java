@@ -63,7 +63,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Three edges in a row: the visitor's, the owner in its zone, and the shield. */
+/**
+ * Tests a chain of three edges: the edge that the visitor contacts, the key's owner in that zone,
+ * and the origin shield.
+ */
 @SuppressWarnings("NullAway.Init") // by start
 @Order(5)
 class ShieldIT {
@@ -90,7 +93,10 @@ class ShieldIT {
     private volatile Instant slowUntil = Instant.MIN;
     private volatile String validator = "ETag: \"e\"\r\n";
 
-    /** Records who reports a request for /p to the origin, which earns prefetch budget. */
+    /**
+     * Records which edges report an origin request for /p, because such requests earn prefetch
+     * budget.
+     */
     private final class Reports implements CacheObserver {
         private final int member;
 
@@ -152,7 +158,8 @@ class ShieldIT {
         }
         front = rigs.getFirst();
         shield = rigs.getLast();
-        // Tests that measure time or stop an edge should find the handshakes finished.
+        // Finish the handshakes first, so that they do not affect tests that measure time or stop
+        // an edge.
         for (int i = 0; shield.edge().counters().peerRequests.sum() < 8 && i < 1_000; i++) {
             front.ask("GET", "a", "/connect" + i);
         }
@@ -224,7 +231,7 @@ class ShieldIT {
         }
     }
 
-    /** The validator does not change with the page. */
+    /** Responds with a validator that stays the same even when the page changes. */
     private void respond(Conversation.Request request, Conversation with) throws IOException {
         String fields =
                 ("Cache-Control: " + cacheControl + "\r\n")
@@ -272,7 +279,10 @@ class ShieldIT {
                 rig -> rig.cluster().apply(new Purge(Purge.Target.TAGS, List.of(name), isSoft)));
     }
 
-    /** Waits for the sweeps, too: they replace the heads that a validation would update. */
+    /**
+     * Soft-purges the page and waits for the sweeps, because they replace the stored headers that a
+     * revalidation would update.
+     */
     private void expire() {
         purge("news", true);
         rigs.forEach(

@@ -30,7 +30,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Several sites behind one edge: the fields their origins get, and the isolation of their pages.
+ * Tests several sites behind one edge, including the headers that their origins receive and the
+ * isolation of their pages.
  */
 class SitesTest {
     @TempDir Path folder;
@@ -165,7 +166,7 @@ class SitesTest {
         }
     }
 
-    /** As nginx does for a folder without the slash at the end. */
+    /** nginx sends such a redirect when a directory is requested without a trailing slash. */
     @Test
     void rewritesRedirectsToTheOriginPort() throws Exception {
         AtomicInteger port = new AtomicInteger();
@@ -291,13 +292,14 @@ class SitesTest {
             rig.ask("GET", "shop.example", "/p", "Cookie: theme=dark");
             assertThat(rig.ask("GET", "shop.example", "/p")).contains("NeuroCache; hit");
             rig.ask("GET", "shop.example", "/p", cookie);
-            // Three requests with a session, the one with a theme, and its repetition as a guest.
+            // The origin gets three requests with a session, one with a theme, and a repeat of the
+            // latter as a guest.
             assertEquals(5, origin.requests().size());
             assertEquals(404, status(rig.ask("GET", "other.example", "/p")));
         }
     }
 
-    /** Plugins send their requests to the address of a node, or with one host of several. */
+    /** Plugins send purges to a node's address, or name only one of a site's hosts. */
     @ParameterizedTest
     @CsvSource(
             delimiter = ';',

@@ -47,7 +47,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Large objects on one edge. Closing it checks that no slice is held and no call is left. */
+/**
+ * Tests large objects on a single edge. Closing the edge checks that no slices or origin calls have
+ * leaked.
+ */
 class SlicesTest {
     private static final int MIB = 1 << 20;
 
@@ -290,7 +293,10 @@ class SlicesTest {
         assertArrayEquals(FileOrigin.bytes(1, 0, LENGTH), call.bytes().body());
     }
 
-    /** The bytes before the range then pass through a window that only its readers move. */
+    /**
+     * After the failure, the bytes before the range pass through a sliding window that advances
+     * only when clients read.
+     */
     @ParameterizedTest
     @ValueSource(ints = {MIB, 40 * MIB})
     void aRangeArrivesIfTheDiskFailsDuringItsFetch(int length) throws Exception {
@@ -600,7 +606,8 @@ class SlicesTest {
         int before = requests();
         assertRange(1, 0, 10);
         assertEquals(before, requests());
-        // The purge reaches other nodes' copies, so it also covers the head that has replaced it.
+        // The purge must reach the copies on other nodes, so it also removes the head of the new
+        // version.
         get("Range", "bytes=-1", "Accept-Language", "xx");
         assertThat(requests()).isGreaterThan(before);
     }
@@ -712,7 +719,8 @@ class SlicesTest {
     void aClientWithACookieDetectsAnotherVersion() throws Exception {
         start();
         assertRange(1, 0, 10);
-        // This admits the cookie, so that the next request with it uses the slices.
+        // This request lets the edge accept the cookie, so the next request with that cookie uses
+        // the cached slices.
         get("Range", "bytes=0-9", "Cookie", "session=1");
         file.version = 2;
         get("Range", "bytes=-1", "Cookie", "session=1");

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Stale responses for crawlers. */
+/** Tests stale responses for crawlers. */
 class StaleForCrawlersTest {
     @TempDir Path folder;
 

@@ -24,7 +24,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Responses from applications that were written for Fastly, Souin or another surrogate. */
+/** Tests responses from applications that were written for Fastly, Souin or another surrogate. */
 class SurrogateControlTest {
     private static final String NAME = "Surrogate-Control";
 

@@ -33,7 +33,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Tests how much of a request body reaches the origin if its length is not declared. */
 class UploadLimitIT {
-    /** More than the edge collects before it calls the origin. */
+    /** This limit exceeds the amount that the edge buffers before it contacts the origin. */
     private static final int LIMIT = 200_000;
 
     @TempDir Path folder;
@@ -100,7 +100,10 @@ class UploadLimitIT {
         return client.send(request, BodyHandlers.discarding()).statusCode();
     }
 
-    /** The client's window of 0 keeps the body of the response back while it sends too much. */
+    /**
+     * The client's flow-control window of 0 blocks the response body while the client exceeds the
+     * upload limit.
+     */
     @Test
     void sendsTheResponseBeforeTheReset() throws Exception {
         try (FakeOrigin origin = FakeOrigin.start(FakeOrigin.ok("page"));

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** WebSockets and other tunnels of a site behind the edge. */
+/** Tests WebSockets and other tunnels through the edge. */
 class WebSocketIT {
     private static final String ACCEPTED =
             "HTTP/1.1 101 Switching Protocols\r\nUpgrade: websocket\r\nConnection: Upgrade\r\n"
@@ -34,7 +34,7 @@ class WebSocketIT {
 
     @TempDir Path folder;
 
-    /** Accepts a WebSocket and sends back what arrives, until the client ends its direction. */
+    /** Accepts a WebSocket and echoes its data until the client half-closes the connection. */
     private static void echo(Conversation with) throws IOException {
         with.next();
         with.send(ACCEPTED + "hello ");
@@ -153,7 +153,7 @@ class WebSocketIT {
         }
     }
 
-    /** A request for h2c would let a client send requests that no route has seen. */
+    /** An upgrade to h2c would let a client send requests that bypass the routes. */
     @ParameterizedTest
     @ValueSource(strings = {"h2c", "H2C,", "h2", "a h2c", "x-h2c-14", "HTTP/2.0", "TLS/1.2"})
     void upgradesThatCarryHttpAreNotForwarded(String protocol) throws Exception {
@@ -206,7 +206,7 @@ class WebSocketIT {
     }
 
     /**
-     * Accepts a WebSocket, does something, and reports what arrives until the end, or the error.
+     * Accepts a WebSocket, runs an action, and reports either all the data received or the error.
      */
     private static FakeOrigin listening(Conversation.Answer first, CompletableFuture<String> rest) {
         return FakeOrigin.start(
@@ -235,7 +235,10 @@ class WebSocketIT {
         }
     }
 
-    /** More than the sockets hold, so that the edge has to wait for the side that has finished. */
+    /**
+     * The data exceeds the socket buffers, so the edge has to wait for the half-closed side to read
+     * it.
+     */
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void halfClosedSideReceivesAllData(boolean isClient) throws Exception {

@@ -14,10 +14,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What an edge serves while its wall clock, or that of its origin, is wrong. */
+/** Tests what an edge serves while its wall clock, or that of its origin, is wrong. */
 class WrongClockTest {
 
-    /** The origin's clock is years behind, and gives its page five minutes. */
+    /** A page with a five-minute lifetime from an origin whose clock is years behind. */
     private static final String PAGE =
             "HTTP/1.1 200 OK\r\nDate: Wed, 01 Jan 2020 00:00:00 GMT\r\n"
                     + "Expires: Wed, 01 Jan 2020 00:05:00 GMT\r\nContent-Length: 2\r\n";

@@ -9,7 +9,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Which requests could carry a credential. */
+/** Tests which requests could carry a credential. */
 class CredentialsTest {
     @ParameterizedTest
     @CsvSource({

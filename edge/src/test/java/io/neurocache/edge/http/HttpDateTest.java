@@ -76,7 +76,7 @@ class HttpDateTest {
     @ParameterizedTest
     @DisplayName("RFC 9110 §5.6.7: a two-digit year over 50 years ahead is in the past")
     @CsvSource({
-        // now is 22 November 2026
+        // The current date in this test is 22 November 2026.
         "'Thursday, 18-Aug-50 02:01:18 GMT', 2050",
         "'Thursday, 18-Aug-76 02:01:18 GMT', 2076",
         "'Sunday, 18-Dec-76 02:01:18 GMT', 1976",

@@ -48,7 +48,7 @@ class RequestCheckTest {
                 HttpVersion.HTTP_2, "https", "GET", target, authority, Fields.of(fields));
     }
 
-    /** A GET with a Host and more fields. */
+    /** Returns a GET request with a Host header and the given additional headers. */
     private static Received with(String... fields) {
         Fields all = Fields.builder().add("Host", "a").addAll(Fields.of(fields)).build();
         return new Received(HttpVersion.HTTP_1_1, "http", "GET", "/", "", all);

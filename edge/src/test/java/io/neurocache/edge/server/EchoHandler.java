@@ -50,7 +50,7 @@ public final class EchoHandler implements ExchangeHandler {
     public final AtomicInteger broken = new AtomicInteger();
     public final AtomicLong bytesPassed = new AtomicLong();
 
-    /** The next bodies of {@code /given}. */
+    /** The queue of response bodies for {@code /given}. */
     final java.util.Queue<ByteBuf> given = new java.util.concurrent.ConcurrentLinkedQueue<>();
 
     private final java.util.Queue<Exchange> held =

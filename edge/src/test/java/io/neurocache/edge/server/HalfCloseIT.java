@@ -17,7 +17,10 @@ import java.net.Socket;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What both ends of a tunnel need of their channel after its peer has half-closed. */
+/**
+ * Tests the channel behavior that tunnels rely on after the remote end has half-closed the
+ * connection.
+ */
 class HalfCloseIT {
     private static final int BYTES = 16 << 20;
 

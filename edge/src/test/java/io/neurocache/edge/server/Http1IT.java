@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** HTTP/1.0 and 1.1 with well-behaved clients. */
+/** Tests HTTP/1.0 and 1.1 with well-behaved clients. */
 final class Http1IT {
     private static TestServer server;
 

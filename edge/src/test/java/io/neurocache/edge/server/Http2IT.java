@@ -21,7 +21,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** HTTP/2 with prior knowledge, at the level of frames. */
+/** Tests HTTP/2 with prior knowledge, at the level of frames. */
 @ExtendWith(Leaks.class)
 final class Http2IT {
     private static final int NO_ERROR = 0;

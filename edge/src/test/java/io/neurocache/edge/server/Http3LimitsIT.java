@@ -41,14 +41,17 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.LoggerFactory;
 
-/** Limits on the cost of an HTTP/3 client, and cleanup after it. */
+/** Tests the resource limits for HTTP/3 clients, and the cleanup after they disconnect. */
 @ExtendWith(Leaks.class)
 @Order(5)
 final class Http3LimitsIT {
     private static final String GROUP = "X25519";
     private static final int H3_REQUEST_CANCELLED = 0x10c;
 
-    /** More than any limit: the connection should be closed long before. */
+    /**
+     * This count exceeds every limit, so the server should close the connection long before it is
+     * reached.
+     */
     private static final int FLOOD = 2_000;
 
     private static TestServer server(UnaryOperator<TestOptions> change) throws IOException {

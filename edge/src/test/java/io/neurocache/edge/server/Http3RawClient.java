@@ -48,7 +48,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An HTTP/3 connection that sends any frames. Confined to one thread.
+ * An HTTP/3 connection that can send arbitrary frames. Confined to one thread.
  *
  * <p>Also posts large bodies, which Flupke cannot do reliably: kwik 0.10.8 counts a send request
  * only after it has queued it, so the sending thread may see a negative count and skip the next
@@ -75,7 +75,9 @@ public final class Http3RawClient implements AutoCloseable {
         private final CompletableFuture<Void> begun = new CompletableFuture<>();
         private int left;
 
-        /** After this many packets one is lost; none if negative. */
+        /**
+         * The number of packets to receive before dropping one, or a negative number to drop none.
+         */
         private int untilLoss = -1;
 
         PacketFilter(int calls) {
@@ -110,7 +112,7 @@ public final class Http3RawClient implements AutoCloseable {
         }
     }
 
-    /** Starts a handshake and never completes it: receives nothing. */
+    /** Starts a handshake but drops all replies, so that it never completes. */
     static AutoCloseable connectHalfway(URI uri) throws Exception {
         PacketFilter filter = new PacketFilter(0);
         AutoCloseable connecting = connectRejected(uri, filter, "X25519");
@@ -199,7 +201,10 @@ public final class Http3RawClient implements AutoCloseable {
         }
     }
 
-    /** Starts to post more than the window of a stream, and never ends. Returns the response. */
+    /**
+     * Starts a POST whose body exceeds the stream's flow-control window and never ends. Returns the
+     * response.
+     */
     CompletableFuture<String> upload(String path) throws Exception {
         Answer response = new Answer();
         var body = new DefaultHttp3DataFrame(Unpooled.wrappedBuffer(new byte[1 << 20]));
@@ -223,10 +228,10 @@ public final class Http3RawClient implements AutoCloseable {
     }
 
     /**
-     * Sends any request. Returns the body of the response.
+     * Sends an arbitrary request. Returns the body of the response.
      *
      * @param section names and values, alternating
-     * @param sections gets the lines of each field section of the response
+     * @param sections receives the lines of each field section of the response
      */
     public String send(
             String[] section, String body, String[] trailers, Consumer<List<String>> sections)
@@ -259,7 +264,10 @@ public final class Http3RawClient implements AutoCloseable {
         return frame;
     }
 
-    /** Ends a stream with the last byte of a frame, because quiche may lose a FIN of its own. */
+    /**
+     * Sends the FIN together with the frame's last byte, because quiche may lose a FIN that is sent
+     * alone.
+     */
     private static ChannelFuture writeLast(Channel stream, Object frame) {
         ChannelPromise last = stream.newPromise();
         var fin =
@@ -380,7 +388,7 @@ public final class Http3RawClient implements AutoCloseable {
         return future.get(TestTimeouts.SECONDS, TimeUnit.SECONDS);
     }
 
-    /** Closes the socket first, whose handlers release their buffers then. */
+    /** Closes the socket before its event loop, so that the handlers can release their buffers. */
     private static void end(Channel socket) {
         socket.close().awaitUninterruptibly(2, TimeUnit.SECONDS);
         EventLoopGroup group = Objects.requireNonNull(socket.eventLoop().parent());

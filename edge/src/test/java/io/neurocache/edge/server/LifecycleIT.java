@@ -29,7 +29,7 @@ import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** Start, connection limits, drain and close. */
+/** Tests startup, connection limits, draining and shutdown. */
 @ExtendWith(Leaks.class)
 final class LifecycleIT {
 

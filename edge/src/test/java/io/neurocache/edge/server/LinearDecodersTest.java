@@ -37,7 +37,7 @@ class LinearDecodersTest {
                                 ReferenceCountUtil.release(message);
                             }
                         });
-        // Without leak detection, whose cost would hide that of the decoder.
+        // Disable leak detection, because its cost would hide the decoder's.
         channel.config().setAllocator(new UnpooledByteBufAllocator(false, true));
         byte[] bytes = input.getBytes(ISO_8859_1);
         for (int at = 0; at < bytes.length; at += bytesPerRead) {

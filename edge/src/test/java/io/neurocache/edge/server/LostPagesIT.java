@@ -29,7 +29,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A file loses pages while an encrypted response has a view of them. */
+/**
+ * Tests what happens when pages of a mapped file become unreadable while they are being sent over
+ * TLS.
+ */
 final class LostPagesIT {
     private static final int LENGTH = 60_000;
 
@@ -99,7 +102,7 @@ final class LostPagesIT {
         TestServer.await("the release", () -> view.refCnt() == 0);
     }
 
-    /** Returns all that arrives, as clients use a frame before it is complete. */
+    /** Returns all received bytes, including partial frames, because clients process those too. */
     private byte[] getByHttp2() throws IOException {
         var received = new ByteArrayOutputStream();
         var sockets = TestIdentity.shared().trusting().getSocketFactory();
@@ -111,7 +114,7 @@ final class LostPagesIT {
             socket.setSoTimeout(60_000);
             var request = new ByteArrayOutputStream();
             request.writeBytes("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n".getBytes(ISO_8859_1));
-            // SETTINGS, and HEADERS for https://a/given.
+            // Send a SETTINGS frame, and a HEADERS frame for https://a/given.
             request.writeBytes(
                     HexFormat.of()
                             .parseHex(

@@ -116,7 +116,8 @@ final class MemoryBudgetIT {
         start(UnaryOperator.identity());
         Http2Frames client = connectHttp2();
         for (int i = 1; i <= 100; i++) {
-            // One at a time, so that no incomplete frame makes the connection the largest share.
+            // Send the requests one at a time, so that a buffered partial frame cannot make the
+            // connection the largest consumer of memory.
             client.headers(2 * i - 1, true, head("GET", "/held", "x".repeat(15_000)));
             int sent = i;
             TestServer.await("the request", () -> server.handler.handled.get() == sent);
@@ -159,7 +160,8 @@ final class MemoryBudgetIT {
         connect()
                 .send("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n\0\0\0\4\0\0\0\0\0")
                 .send(frame.put((byte) 0).putInt(1).array());
-        // A sample of the budget could include buffers that only wait for their turn.
+        // Use a fixed amount, because a measurement could include buffers that are merely waiting
+        // to be processed.
         long firstBytes = (20 << 10) + 15_000;
         awaitCharged(firstBytes);
         connectHttp2()

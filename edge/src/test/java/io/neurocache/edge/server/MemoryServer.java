@@ -8,23 +8,23 @@ import io.neurocache.edge.server.limits.ServerCounters;
 import java.net.InetAddress;
 import java.util.Map;
 
-/** The HTTP/1.1 server for channels that are no sockets. Confined to its event loop. */
+/** An HTTP/1.1 server for in-memory channels. Confined to its event loop. */
 public final class MemoryServer {
     private static final int MAX_RELAYS = 1024;
 
     private final ServerContext context;
 
-    /** Creates a server without deadlines for its clients, because those follow real time. */
+    /** Creates a server without client timeouts, because they use the real clock. */
     public MemoryServer(ServerOptions options, EventLoop loop, ExchangeHandler handler) {
         var counters = new ServerCounters();
         var memory = new MemoryBudget(options.limits(), loop, counters, MAX_RELAYS);
-        // No time passes for the turns, so no client ever waits for one.
+        // The scheduler's clock is stopped, so no client ever uses up its time slice.
         var turns = new Turns(loop, _ -> {}, () -> 0);
         context = new ServerContext(options, Map.of(loop, turns), handler, counters, memory);
         context.stopTicks();
     }
 
-    /** Serves a registered channel, as a connection on loopback. */
+    /** Serves a registered channel as if it were a loopback connection. */
     public void accept(Channel channel) {
         var guard = new TcpGuard(context, channel, InetAddress.getLoopbackAddress());
         channel.pipeline().addLast(guard, guard.turns);

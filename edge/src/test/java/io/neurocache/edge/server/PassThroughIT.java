@@ -54,10 +54,10 @@ class PassThroughIT {
     private static final String HOST = "shop.example";
     private static final String TOKEN = "abcXYZ019-_.!#$%&'*+^`|~";
 
-    /** It would be removed as a header field, so it must not pass. */
+    /** The edge removes this field from headers, so it must not forward it as a trailer either. */
     private static final String FORGED_TRAILER = "x-real-ip: 192.0.2.1";
 
-    /** Lines that must pass as they are. */
+    /** Header lines that must be forwarded unchanged. */
     private static final List<String> REQUEST_LINES =
             List.of(
                     "Accept-Encoding: identity",
@@ -104,7 +104,7 @@ class PassThroughIT {
                     "Via: 1.1 other",
                     "WWW-Authenticate: Basic realm=\"a\"");
 
-    /** Lines that meet the condition of a row. */
+    /** Header lines that trigger one of the documented changes. */
     private static final List<String> CHANGED_REQUEST_LINES =
             List.of(
                     "CDN-Loop: other",
@@ -153,13 +153,17 @@ class PassThroughIT {
         }
     }
 
-    /** Conditions are the names whose rows apply to it, such as "request cookie". */
+    /**
+     * A test case. Its conditions name the table rows that apply to it, such as "request cookie".
+     */
     private record Case(
             Message request, Message response, boolean isChunked, Set<String> conditions) {}
 
     @TempDir Path folder;
 
-    /** Whether the row applies always, by names such as "request cookie". */
+    /**
+     * Maps each row's name, such as "request cookie", to whether the row applies unconditionally.
+     */
     private final Map<String, Boolean> table = new TreeMap<>();
 
     private final Set<String> seen = new TreeSet<>();
@@ -242,7 +246,7 @@ class PassThroughIT {
                 .map(PassThroughIT::name)
                 .filter(name -> !direct.values(name).equals(passed.values(name)))
                 .forEach(parts::add);
-        // These may also move.
+        // The headers that may change may also be reordered.
         Set<String> free = new HashSet<>(parts);
         table.forEach((part, isAlways) -> {
             if (part.startsWith(side) && (isAlways || conditions.contains(part))) {
@@ -388,7 +392,7 @@ class PassThroughIT {
         return all.get(random.nextInt(all.size()));
     }
 
-    /** Returns any bytes but control characters and some others. */
+    /** Returns random bytes, excluding control characters and the given characters. */
     private static String bytes(Random random, int max, String excluded) {
         return random.ints(random.nextInt(max + 1), ' ', 256)
                 .filter(c -> c != 0x7f && excluded.indexOf(c) < 0)

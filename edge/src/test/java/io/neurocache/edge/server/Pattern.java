@@ -23,7 +23,7 @@ public final class Pattern {
         return bytes;
     }
 
-    /** Returns the bytes from a position; at most 65,521. */
+    /** Returns up to 65,521 bytes of the pattern, starting at the given position. */
     public static ByteBuf buffer(long position, int length) {
         return Unpooled.directBuffer(length).writeBytes(BYTES, (int) (position % PERIOD), length);
     }

@@ -17,7 +17,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Connections through a TCP proxy that passes on the client's address. */
+/** Tests connections through a TCP proxy that passes on the client's address. */
 @ExtendWith(Leaks.class)
 final class ProxyProtocolIT {
     private static final String REQUEST =

@@ -34,7 +34,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 
-/** Which event loop serves an HTTP/3 connection, and who gets a Retry. */
+/** Tests which event loop serves an HTTP/3 connection, and which clients get a Retry packet. */
 final class QuicListenerIT {
     private static final String GROUP = "X25519";
 
@@ -136,13 +136,16 @@ final class QuicListenerIT {
         }
     }
 
-    /** Type, version, destination ID, and neither a source ID nor a token. */
+    /**
+     * Builds an Initial packet with a type, a version and a destination ID, but no source ID or
+     * token.
+     */
     private static ByteBuf forgedInitial() {
         ByteBuf packet = Unpooled.buffer().writeByte(0xc0).writeInt(1).writeByte(Long.BYTES);
         return packet.writeLong(ThreadLocalRandom.current().nextLong()).writeZero(1_200);
     }
 
-    /** Translates the address of its latest client, and counts Retry packets. */
+    /** Acts as a NAT router for its most recent client, and counts Retry packets. */
     private static final class Router implements AutoCloseable {
         private static final int RETRY = 0xf0;
 

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Which of two sockets gets a datagram that arrives at the first. */
+/** Tests how a datagram that arrives at one of two sockets is steered to the right one. */
 final class QuicSteeringTest {
     private final QuicSteering steering = new QuicSteering(2);
     private final EmbeddedChannel first = new EmbeddedChannel(steering.sockets.get(0));

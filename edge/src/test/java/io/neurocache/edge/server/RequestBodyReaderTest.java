@@ -24,7 +24,7 @@ final class RequestBodyReaderTest {
     private long heldBytes;
     private long consumedBytes;
 
-    /** Allows 1 MiB. */
+    /** A request body source with a limit of 1 MiB. */
     private final class Memory implements RequestBodyReader.Source {
         @Override
         public boolean hold(long bytes) {

@@ -72,7 +72,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Certificates by server name, over TCP and QUIC. */
+/** Tests certificate selection by SNI, over TCP and QUIC. */
 @ExtendWith(Leaks.class)
 final class ServerNamesIT {
     private static final ServerCertificate OWN = TestIdentity.shared().certificate();

@@ -16,12 +16,12 @@ import javax.net.ssl.TrustManagerFactory;
 public record TestIdentity(ServerCertificate certificate, SSLContext trusting) {
     private static final TestIdentity SHARED = create();
 
-    /** Returns the one that most tests share. */
+    /** Returns the identity that most tests share. */
     public static TestIdentity shared() {
         return SHARED;
     }
 
-    /** Creates another one. */
+    /** Creates a new identity. */
     public static TestIdentity create() {
         try {
             Path directory = Files.createTempDirectory("neurocache-tls");

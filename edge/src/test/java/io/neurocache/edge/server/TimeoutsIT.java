@@ -26,7 +26,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Clients that are slow or silent, or that disconnect. */
+/** Tests clients that are slow or silent, or that disconnect. */
 @ExtendWith(Leaks.class)
 @Order(5)
 final class TimeoutsIT {
@@ -57,8 +57,9 @@ final class TimeoutsIT {
     @Test
     void slowRequestHeadsGet408() throws IOException {
         start(new ServerTimeouts(SHORT, LONG, LONG, LONG, LONG));
-        // A connection that is silent until the timeout gets no response. The loops are therefore
-        // held, so that they accept this one only when its first bytes have arrived.
+        // A connection that is silent until the timeout gets no response. The test therefore blocks
+        // the event loops, so that they accept this connection only after its first bytes have
+        // arrived.
         var isSent = new CompletableFuture<Boolean>();
         for (EventExecutor loop : server.threads.group()) {
             var isHeld = new CompletableFuture<Boolean>();
@@ -103,7 +104,7 @@ final class TimeoutsIT {
         assertThat(response).endsWith(" /x");
     }
 
-    /** No sweep sees their streams, which open and close at once. */
+    /** These streams open and close so quickly that the periodic timeout check never sees them. */
     @Test
     @Tag("long")
     void connectionsWithShortRequestsAreNotIdle() throws Exception {

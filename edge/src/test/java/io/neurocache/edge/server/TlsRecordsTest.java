@@ -24,7 +24,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** {@link LostPagesIT} loses real pages. */
+/**
+ * Tests TLS writes with simulated read failures. {@link LostPagesIT} covers pages that are really
+ * unreadable.
+ */
 final class TlsRecordsTest {
     private final EmbeddedChannel channel = new EmbeddedChannel();
     private final List<ByteBuf> written = new ArrayList<>();

@@ -39,7 +39,8 @@ import org.junit.jupiter.api.Timeout;
 
 /**
  * One address gives an event loop a lot of work, and then a bystander sends a request. The tests
- * count how much of that work goes first, so they do not depend on the speed of the machine.
+ * count how much of that work runs before the bystander is served, so they do not depend on the
+ * speed of the machine.
  */
 @Timeout(TestTimeouts.TEST_SECONDS)
 final class TurnsIT {
@@ -108,7 +109,7 @@ final class TurnsIT {
         }
     }
 
-    /** Works as long as it may, like a relay whose origin is always ahead. */
+    /** Uses up every time slice, like a relayed response whose origin always has more data. */
     private final class PassedBody implements Exchange.Listener {
         private final Exchange exchange;
 
@@ -151,7 +152,10 @@ final class TurnsIT {
         return socket;
     }
 
-    /** Holds the loop while an attack and then the bystander's request arrive. */
+    /**
+     * Blocks the event loop until the attacker's requests and then the bystander's request have
+     * arrived.
+     */
     private void assertBystanderGoesEarly(Callable<?> attack) throws Exception {
         TestServer.await(
                 "all connections", () -> server.counters().connectionsOpen.sum() == clients.size());

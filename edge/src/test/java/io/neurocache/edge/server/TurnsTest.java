@@ -18,7 +18,10 @@ import java.util.List;
 import java.util.Queue;
 import org.junit.jupiter.api.Test;
 
-/** The turns of an event loop whose iterations and clock the test advances. */
+/**
+ * Tests how clients take turns on an event loop. The test controls the loop's iterations and its
+ * clock.
+ */
 final class TurnsTest {
     private final Queue<Runnable> tasks = new ArrayDeque<>();
     private final Queue<Runnable> tail = new ArrayDeque<>();

@@ -12,7 +12,7 @@ import java.net.InetSocketAddress;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
-/** What a client gets before it has proven its address. */
+/** Tests the limits on clients whose addresses have not been validated yet. */
 final class UnprovenClientsTest {
     private static final InetSocketAddress CLIENT =
             new InetSocketAddress(InetAddress.ofLiteral("192.0.2.1"), 1);

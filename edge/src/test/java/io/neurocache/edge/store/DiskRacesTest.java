@@ -37,7 +37,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What the threads of two disks and the thread that purges may see of each other. */
+/** Tests races between the threads of two disks and the thread that applies purges. */
 class DiskRacesTest {
     @TempDir Path folder;
     private final EmbeddedChannel channel = new EmbeddedChannel();
@@ -125,7 +125,7 @@ class DiskRacesTest {
         var placement = variants.place("a", 0, Fields.EMPTY, Fields.EMPTY);
         SlabWriter writer = slab.writer(placement.key(), new byte[0], 0);
         Thread purger = new Thread(() -> variants.remove("a"));
-        // The lock of this entry is the only place at which a purge can be held.
+        // Locking this map entry is the only way to pause a purge midway.
         var counts = KeyChanges.class.getDeclaredField("counts");
         counts.setAccessible(true);
         @SuppressWarnings("unchecked")
@@ -170,7 +170,7 @@ class DiskRacesTest {
         var purges = cluster.activePurges();
         try (var objects =
                 new StoredObjects(store, purges, new EdgeCounters(), 8, EdgeEnvironment.real())) {
-            // This thread holds a lock of the disk, like one that is stuck in a write.
+            // This thread holds one of the disk's locks, as if it were stuck in a write.
             objects.variants()
                     .put(
                             Slab.NONE,

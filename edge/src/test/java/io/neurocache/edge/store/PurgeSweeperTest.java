@@ -20,7 +20,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Frees purged objects, and keeps the effect of purges across a restart. */
+/** Checks that the sweeper frees purged objects, and that purges stay in effect after a restart. */
 class PurgeSweeperTest {
     @TempDir Path folder;
 
@@ -107,7 +107,7 @@ class PurgeSweeperTest {
         }
     }
 
-    /** After the restart the edge has none of the purges. */
+    /** After the restart, the edge no longer has a record of the purges. */
     @Test
     void purgeEffectsPersistAfterPurgesAreDropped() throws Exception {
         try (TaggedOrigin origin = TaggedOrigin.inMemory()) {

@@ -38,7 +38,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** When stored objects are compared with their checksums. */
+/** Tests when stored objects are compared with their checksums. */
 @SuppressWarnings("NullAway.Init") // by open
 class ScrubberTest {
     private static final int LARGE = 12 << 20;

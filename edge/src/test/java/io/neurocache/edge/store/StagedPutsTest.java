@@ -201,7 +201,7 @@ class StagedPutsTest {
         assertEquals("two", published());
     }
 
-    /** A deletion may have been applied before the restart, and not again. */
+    /** A deletion that was applied before the restart may not be replayed afterwards. */
     @Test
     void afterARestartOnlyTheCatalogPublishes() throws IOException {
         stage(1, "one");

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The clock of a slab across restarts, reboots and suspensions of its host. */
+/** Tests the slab's clock across process restarts, reboots and system suspends. */
 class SteadyClockTest {
 
     private static final long START = 1_800_000_000_000L;
@@ -55,7 +55,7 @@ class SteadyClockTest {
         }
     }
 
-    /** Runs a process during which something happens, and returns its last reading. */
+    /** Simulates a process that runs the given action, and returns its last clock reading. */
     private long run(Runnable event) throws IOException {
         SlabConfig config = SlabConfig.of(folder.resolve("slab"), SlabConfig.MIN_SIZE_BYTES);
         try (Slab slab = Slab.open(config, Reclaimer.NEVER)) {

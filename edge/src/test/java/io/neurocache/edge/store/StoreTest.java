@@ -15,7 +15,7 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Objects that are PUT, evicted, corrupted and found after a restart. */
+/** Tests uploads, eviction, corruption and recovery after a restart. */
 class StoreTest {
     @TempDir Path folder;
 

@@ -14,7 +14,9 @@ public final class Await {
 
     private Await() {}
 
-    /** Waits until the condition holds, or fails with the state. */
+    /**
+     * Waits until the condition holds. On a timeout, fails with a description of the current state.
+     */
     public static void until(BooleanSupplier condition, Supplier<String> state) {
         within(TestTimeouts.WAIT, condition, state);
     }

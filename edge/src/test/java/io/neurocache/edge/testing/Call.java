@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A request to a {@link VirtualEdge}, on its own connection. The response is read as it arrives.
- * Confined like the edge.
+ * Confined to the test's thread.
  */
 public final class Call {
     private static final int MAX_HEAD_BYTES = 1 << 20;
@@ -66,7 +66,8 @@ public final class Call {
             socket.getOutputStream().write(content);
             isSent = true;
         } catch (IOException e) {
-            // It counts only if there is no response, which may come before the end of the body.
+            // This failure matters only if there is no response, because the edge may respond
+            // before it has read the whole body.
             failure = e;
         }
     }
@@ -135,7 +136,7 @@ public final class Call {
         return isSent;
     }
 
-    /** Returns whether the response has ended. No time passes. */
+    /** Returns whether the response has ended, without advancing virtual time. */
     public boolean isDone() {
         socket.time().settle();
         return isDone;
@@ -148,19 +149,19 @@ public final class Call {
         return new String(body.toByteArray(), takenBytes - count, count, ISO_8859_1);
     }
 
-    /** Waits for the whole response. Throws if the connection ends before. */
+    /** Waits for the whole response. Throws if the connection closes first. */
     public HttpResponse<String> get() throws IOException {
         await(() -> isComplete);
         return new Response<>(status, headers(), body.toString(UTF_8));
     }
 
-    /** Like {@link #get}, for a body that is no text. */
+    /** Works like {@link #get}, but for a binary body. */
     public HttpResponse<byte[]> bytes() throws IOException {
         await(() -> isComplete);
         return new Response<>(status, headers(), body.toByteArray());
     }
 
-    /** Waits for the end, and returns what has arrived, as it was sent. */
+    /** Waits for the response to end, and returns it unparsed. */
     String raw() throws IOException {
         await(() -> isDone);
         return raw.toString(ISO_8859_1);
@@ -180,19 +181,22 @@ public final class Call {
         }
     }
 
-    /** Reads no more until {@link #disconnect}. */
+    /** Stops reading from the connection, which stays open until {@link #disconnect}. */
     public void stopReading() {
         isStalled = true;
     }
 
-    /** Closes the connection. The edge has noticed when this returns. */
+    /** Closes the connection, and returns once the edge has noticed. */
     public void disconnect() {
         isStalled = false;
         socket.close();
         socket.time().settle();
     }
 
-    /** The same type as the JDK's client returns, so that tests with sockets share helpers. */
+    /**
+     * Implements the JDK client's response type, so that in-memory tests and socket tests can share
+     * helpers.
+     */
     private record Response<T>(int statusCode, HttpHeaders headers, T body)
             implements HttpResponse<T> {
         @Override

@@ -20,11 +20,11 @@ import org.jspecify.annotations.Nullable;
 /** One connection of a {@link FakeOrigin}, as its script sees it. Confined to one thread. */
 public final class Conversation {
     /**
-     * A request as it came. Immutable, but for the bytes.
+     * A request as it was received. It is immutable except for the body array.
      *
      * @param line the request line
      * @param fields the field lines, each as {@code Name: value}
-     * @param body the bytes of the body, chunks taken apart
+     * @param body the body, with any chunked encoding removed
      * @param trailers the field lines after the last chunk
      */
     @SuppressWarnings("ArrayRecordComponent") // never compared
@@ -68,7 +68,7 @@ public final class Conversation {
     private final OutputStream out;
     private final Consumer<Request> journal;
 
-    /** Those of the last body. */
+    /** The trailers of the most recently read body. */
     private final List<String> trailers = new ArrayList<>();
 
     Conversation(Socket socket, Consumer<Request> journal) throws IOException {
@@ -129,7 +129,7 @@ public final class Conversation {
     public void awaitEnd() throws IOException {
         byte[] dropped = new byte[64 * 1024];
         while (in.read(dropped) >= 0) {
-            // Only the end is of interest.
+            // Discard the data until the connection closes.
         }
     }
 
@@ -144,7 +144,7 @@ public final class Conversation {
         }
     }
 
-    /** Lets time pass, which must be virtual. */
+    /** Waits for the given duration. This works only in virtual time. */
     public void pause(Duration duration) {
         ((MemoryChannel.FarEnd) socket).time().pass(duration);
     }
@@ -200,7 +200,10 @@ public final class Conversation {
         return bytes;
     }
 
-    /** A line without its CR LF, or null at the end of the connection before its first byte. */
+    /**
+     * Reads a line and strips its CRLF. Returns null if the connection closes before the line
+     * starts.
+     */
     private @Nullable String readLine() throws IOException {
         StringBuilder line = new StringBuilder();
         for (int c = in.read(); c != '\n'; c = in.read()) {

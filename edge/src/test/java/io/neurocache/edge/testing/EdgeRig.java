@@ -274,7 +274,7 @@ public final class EdgeRig implements AutoCloseable {
      * Makes this edge accept requests from another edge, and returns the header line that the other
      * edge must send.
      *
-     * @param routeIdentity that of its route
+     * @param routeIdentity the identity of the other edge's route
      */
     public String expectPeer(long routeIdentity) {
         return expectPeer(edge, routeIdentity);

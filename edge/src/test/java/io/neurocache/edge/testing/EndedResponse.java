@@ -13,7 +13,10 @@ import java.net.InetAddress;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** A complete response as the edge reports it to a listener. By default a 200 of about a second. */
+/**
+ * A complete response as the edge reports it to a listener. By default, it has status 200 and took
+ * about a second.
+ */
 public final class EndedResponse extends RequestRecord {
     private static final Visitor VISITOR =
             new Visitor(
@@ -50,7 +53,7 @@ public final class EndedResponse extends RequestRecord {
         return to(to("/").request(), outcome).served(status, route);
     }
 
-    /** Sets the status and the route. A miss is the first request for its key. */
+    /** Sets the status and the route. A miss is reported as the first request for its key. */
     public EndedResponse served(int newStatus, @Nullable Route newRoute) {
         status = (short) newStatus;
         route = newRoute;

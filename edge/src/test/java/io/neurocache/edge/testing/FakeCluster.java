@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * {@link #holdPurges}. Safe from any thread; the test's thread applies purges.
  */
 public final class FakeCluster implements Cluster {
-    /** A purge that waits for the test. */
+    /** A purge that is held until the test releases it. */
     public record Held(Purge purge, Consumer<Outcome> answer) {}
 
     private final ActivePurges activePurges;
@@ -45,13 +45,13 @@ public final class FakeCluster implements Cluster {
         this(executor, 1000);
     }
 
-    /** Creates a cluster whose table of purges is full above a number of names. */
+    /** Creates a cluster whose purge table holds at most the given number of names. */
     public FakeCluster(ToIntBiFunction<Long, Purge> executor, int maxNames) {
         this.activePurges = new ActivePurges(maxNames);
         this.executor = executor;
     }
 
-    // ---- For the test.
+    // ---- Methods that tests call.
 
     /** Applies a purge from another edge. */
     public synchronized long apply(Purge purge) {
@@ -78,7 +78,7 @@ public final class FakeCluster implements Cluster {
         index++;
     }
 
-    /** Applies the substitute for purges that the edge has missed. */
+    /** Purges everything, as happens when an edge has missed purges. */
     public void missed() {
         apply(new Purge(Purge.Target.ALL, List.of(), false));
     }
@@ -158,7 +158,7 @@ public final class FakeCluster implements Cluster {
         return submitted;
     }
 
-    // ---- For the edge.
+    // ---- Methods that the edge calls.
 
     @Override
     public boolean mayServe(long seenIndex, long staleNanos) {

@@ -77,7 +77,8 @@ public final class FakeOrigin implements AutoCloseable {
     }
 
     /**
-     * Passes a connection to the origin in memory that has a port. Returns whether there is one.
+     * Passes a connection to the in-memory origin on the given port. Returns false if there is no
+     * such origin.
      */
     static boolean connect(int port, Socket socket, VirtualTime time) {
         FakeOrigin origin = IN_MEMORY.get(port);
@@ -94,7 +95,7 @@ public final class FakeOrigin implements AutoCloseable {
         return startAt(0, script);
     }
 
-    /** Starts an origin on this port of 127.0.0.1, such as that of one that was closed. */
+    /** Starts an origin on the given port of 127.0.0.1, for example to replace a closed origin. */
     public static FakeOrigin startAt(int port, Script script) {
         try {
             return start(new ServerSocket(), port, script, false);
@@ -111,7 +112,7 @@ public final class FakeOrigin implements AutoCloseable {
         return origin;
     }
 
-    /** Starts an origin that speaks TLS, in no later version than the context is named for. */
+    /** Starts a TLS origin. The context's protocol name determines the highest TLS version. */
     public static FakeOrigin startTls(SSLContext context, Script script) {
         try {
             ServerSocket server = context.getServerSocketFactory().createServerSocket();
@@ -154,7 +155,7 @@ public final class FakeOrigin implements AutoCloseable {
         };
     }
 
-    /** Lines of HTTP, joined by CR LF; the last one, like a body, is not ended. */
+    /** Joins lines with CRLF. The last line gets no terminator, so that it can be a body. */
     public static String lines(String... lines) {
         return String.join("\r\n", lines);
     }
@@ -167,12 +168,12 @@ public final class FakeOrigin implements AutoCloseable {
         return origin;
     }
 
-    /** Returns its address as {@code 127.0.0.1}. */
+    /** Returns the origin's address with the host {@code 127.0.0.1}. */
     public OriginAddress address() {
         return address("127.0.0.1");
     }
 
-    /** Returns its address with another name of the loopback address. */
+    /** Returns the origin's address with the given host name, which must resolve to loopback. */
     public OriginAddress address(String host) {
         return new OriginAddress(tls, host, port, "");
     }
@@ -188,8 +189,8 @@ public final class FakeOrigin implements AutoCloseable {
     }
 
     /**
-     * The requests read so far by {@link Conversation#next}, bodies included, in order; only the
-     * latest {@value #MAX_REQUESTS}.
+     * Returns the last {@value #MAX_REQUESTS} requests that {@link Conversation#next} has read, in
+     * order and with their bodies.
      */
     public List<Conversation.Request> requests() {
         synchronized (requests) {
@@ -251,7 +252,7 @@ public final class FakeOrigin implements AutoCloseable {
             socket.setTcpNoDelay(true);
             script.serve(new Conversation(socket, this::record));
         } catch (IOException gone) {
-            // The other end went away, or the test is over: what it saw of that is its concern.
+            // The client has disconnected or the test has ended. Neither is an error in the origin.
             open.remove(socket);
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();

@@ -40,7 +40,7 @@ public final class FileOrigin implements Conversation.Answer {
         this.length = length;
     }
 
-    /** Returns bytes of a version. */
+    /** Returns a byte range from the given version of the file. */
     public static byte[] bytes(int version, long first, int count) {
         byte[] bytes = new byte[count];
         // One hash yields eight bytes, because some tests transfer hundreds of megabytes.

@@ -13,8 +13,8 @@ import java.util.HashSet;
 import java.util.Set;
 
 /**
- * One end of an HTTP/2 connection that sends any frames, valid or not. Encodes fields as HPACK
- * literals without indexing. Confined to one thread.
+ * One end of an HTTP/2 connection that can send arbitrary frames, valid or not. Encodes fields as
+ * HPACK literals without indexing. Confined to one thread.
  */
 public final class Http2Frames implements AutoCloseable {
     private static final String PREFACE = "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n";

@@ -8,13 +8,12 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse.BodyHandlers;
 import tech.kwik.flupke.Http3Client;
 
-/** Connects Flupke. Stateless: safe from any thread. */
+/** Creates HTTP/3 clients with the Flupke library. Stateless: safe from any thread. */
 public final class Http3Clients {
 
-    // kwik 0.10.8 asserts what two of its threads may see otherwise (a packet sent while an
-    // acknowledgement is looked at); the error ends the thread that receives, and its connection
-    // hangs until it has been idle for too long. Without assertions, as in production, it
-    // continues.
+    // kwik 0.10.8 has an assertion that can fail if one thread sends a packet while another
+    // processes an acknowledgement. The error kills the receiver thread, and the connection hangs
+    // until its idle timeout. With assertions disabled, as in production, kwik keeps working.
     static {
         Http3Clients.class.getClassLoader().setPackageAssertionStatus("tech.kwik", false);
     }

@@ -63,7 +63,7 @@ public final class LoopEnvironment implements EdgeEnvironment, EdgeClock {
         return random;
     }
 
-    /** Keeps the workers whose names start like this from running tasks. */
+    /** Pauses the workers whose names start with the given prefix. */
     void hold(String prefix) {
         heldPrefix = prefix;
     }

@@ -8,15 +8,15 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * The policy of the edge's tests; the product's policies are in a module that the edge does not
- * know. Least recently used: a doubly linked list in two off-heap words of each object.
+ * An LRU eviction policy for the edge's tests, which cannot depend on the module with the
+ * production policies. It stores a doubly linked list in two off-heap words of each object.
  *
  * <p>A lock guards the list, but a hit never waits for it. Hits go to a {@link ReadBuffer}, and the
- * next thread that has the lock applies them. All are applied before an object enters and before a
- * victim is chosen, so the order is exact except for lost hits.
+ * next thread that has the lock applies them. All are applied before an object is added and before
+ * a victim is chosen, so the order is exact except for lost hits.
  *
- * <p>A hit may be applied after its object left and the ID was reused. The new object is then
- * promoted once without reason, which is harmless.
+ * <p>A hit may be applied after its object was removed and the ID was reused. The new object is
+ * then promoted once without reason, which is harmless.
  *
  * <p>Safe from any thread.
  */
@@ -30,7 +30,10 @@ public final class LruPolicy implements EvictionPolicy {
 
     private final ObjectWords words;
 
-    /** Marks objects of this process. Random, because the words may survive it in a file. */
+    /**
+     * Marks the objects that this process has added. The value is random because the file may
+     * contain marks from earlier processes.
+     */
     private final long member = ThreadLocalRandom.current().nextLong() | 1;
 
     private final ReentrantLock lock = new ReentrantLock();

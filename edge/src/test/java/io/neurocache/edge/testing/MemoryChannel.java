@@ -23,8 +23,8 @@ import java.util.function.BooleanSupplier;
 
 /**
  * A connection in memory. The edge has this end, and a client or an origin has the {@link FarEnd}.
- * Like TCP it holds a limited number of bytes in each direction. Confined like its {@link
- * VirtualTime}.
+ * Like TCP it holds a limited number of bytes in each direction. Confined to the same thread as its
+ * {@link VirtualTime}.
  */
 final class MemoryChannel extends AbstractChannel {
     private static final int WINDOW_BYTES = 64 << 10;
@@ -120,7 +120,7 @@ final class MemoryChannel extends AbstractChannel {
     private final class Ends extends AbstractUnsafe {
         @Override
         public void connect(SocketAddress remote, SocketAddress local, ChannelPromise promise) {
-            // Later, as with a socket.
+            // Connect asynchronously, as a real socket does.
             eventLoop()
                     .execute(() -> {
                         int port = ((InetSocketAddress) remote).getPort();
@@ -188,7 +188,8 @@ final class MemoryChannel extends AbstractChannel {
                 @Override
                 public void write(byte[] from, int offset, int length) throws IOException {
                     for (int done = 0; done < length; ) {
-                        // One write is one read of the edge, so that each ends up on its own.
+                        // Wait until the edge has read the previous write, so that writes are never
+                        // merged.
                         await(() -> !toEdge.isReadable());
                         if (isClosedByEdge()) {
                             throw new SocketException("Broken pipe");

@@ -20,7 +20,10 @@ public final class Rules {
                 .with(RouteKey.ORIGIN, List.copyOf(origins));
     }
 
-    /** Returns the value of a key for fields, without statuses. An empty value removes a field. */
+    /**
+     * Returns a header setting that is not limited to particular status codes. An empty value
+     * removes the header.
+     */
     public static Map<Target, List<String>> fields(Map<String, String> values) {
         Map<Target, List<String>> lines = new LinkedHashMap<>();
         values.forEach((key, value) -> lines.put(Target.parse("", key), value.lines().toList()));

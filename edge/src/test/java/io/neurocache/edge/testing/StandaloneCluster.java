@@ -24,7 +24,8 @@ public final class StandaloneCluster implements Cluster {
      * Creates a cluster.
      *
      * @param executor applies a purge at an index and returns the number of removed objects
-     * @param index of the last purge; not lower than in an earlier run that used the same slab
+     * @param index the index of the last purge, which must not be lower than in an earlier run that
+     *     used the same slab
      */
     public StandaloneCluster(ToIntBiFunction<Long, Purge> executor, long index) {
         this.executor = executor;

@@ -6,8 +6,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 
 /**
- * An origin that sends the next number as the body of each 200, with the tag {@code t}, fresh for a
- * minute. Validations get a 304. Safe from any thread.
+ * An origin whose 200 responses contain an increasing number, have the cache tag {@code t}, and are
+ * fresh for a minute. Conditional requests get a 304. Safe from any thread.
  */
 public final class TaggedOrigin implements AutoCloseable {
     private final AtomicInteger served = new AtomicInteger();
@@ -26,7 +26,7 @@ public final class TaggedOrigin implements AutoCloseable {
         return new TaggedOrigin(FakeOrigin::start);
     }
 
-    /** Creates one for a {@link VirtualEdge}. */
+    /** Creates an in-memory origin for a {@link VirtualEdge}. */
     public static TaggedOrigin inMemory() {
         return new TaggedOrigin(FakeOrigin::inMemory);
     }
@@ -47,7 +47,7 @@ public final class TaggedOrigin implements AutoCloseable {
         confirms = false;
     }
 
-    /** Sends another Cache-Tag with each 304 from now on. */
+    /** Sends a different Cache-Tag with each 304 from now on. */
     public void confirmsWithTag(String tag) {
         confirmedTag = tag;
     }

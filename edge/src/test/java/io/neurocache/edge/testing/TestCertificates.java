@@ -7,7 +7,7 @@ import java.nio.file.Path;
 import java.time.Clock;
 import java.util.Arrays;
 
-/** Development certificates, with another authority for each directory. */
+/** Creates development certificates, with a separate CA for each directory. */
 public final class TestCertificates {
     private TestCertificates() {}
 

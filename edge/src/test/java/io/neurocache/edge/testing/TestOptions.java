@@ -18,7 +18,7 @@ import java.util.Map;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** Builds the options of a server from those of a plaintext one with the default limits. */
+/** Builds server options, starting from a plaintext server with the default limits. */
 public final class TestOptions {
     public static final ServerLimits LIMITS = ServerLimits.of(Limits.DEFAULTS);
 
@@ -50,7 +50,7 @@ public final class TestOptions {
         return new TestOptions(new Listener(address, Listener.Scheme.HTTPS, 0, List.of(), true));
     }
 
-    /** Returns {@link #TIMEOUTS} with another one for request heads. */
+    /** Returns {@link #TIMEOUTS} with a different header timeout. */
     public static ServerTimeouts headerWithin(Duration header) {
         return new ServerTimeouts(
                 header,

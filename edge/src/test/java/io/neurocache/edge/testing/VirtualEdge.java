@@ -49,8 +49,8 @@ import org.jspecify.annotations.Nullable;
  * client for origins, which must be {@link FakeOrigin#inMemory}. {@link EdgeRig} is its counterpart
  * for other protocols, TLS and peers.
  *
- * <p>When a method returns, everything has happened that can happen without time passing, also in
- * the background. So a test does not depend on the speed of the machine, and does not wait.
+ * <p>Before a method returns, it runs all work that is ready, including background work. Tests
+ * therefore do not need to wait, and do not depend on the speed of the machine.
  *
  * <p>Confined to the test's thread.
  */
@@ -125,7 +125,9 @@ public final class VirtualEdge implements AutoCloseable {
                 new Hooks(LruPolicy::new, observers));
     }
 
-    /** Starts an edge whose slab is in memory as far as a test says. */
+    /**
+     * Starts an edge for which the given predicate decides which parts of the slab are in memory.
+     */
     public static VirtualEdge startOnDisk(
             Path folder, Routes routes, Predicate<MemorySegment> isLoaded) throws IOException {
         return startOnDisk(folder, routes, isLoaded, LruPolicy::new);
@@ -276,7 +278,7 @@ public final class VirtualEdge implements AutoCloseable {
         return environment.instant();
     }
 
-    /** Moves the wall clock forwards or backwards, while no time passes. */
+    /** Moves the wall clock forwards or backwards without advancing virtual time. */
     public void stepWallClock(Duration step) {
         environment.stepWallClock(step);
     }
@@ -303,7 +305,7 @@ public final class VirtualEdge implements AutoCloseable {
     /**
      * Sends a request without waiting for its response.
      *
-     * @param fields names and values in turn
+     * @param fields alternating names and values
      */
     public Call begin(String method, String path, String body, String... fields) {
         byte[] content = body.getBytes(UTF_8);
@@ -345,12 +347,15 @@ public final class VirtualEdge implements AutoCloseable {
         return new Call(channel.accepted(), head, content);
     }
 
-    /** Lets happen what needs no time, such as the effects of a purge or of an opened latch. */
+    /**
+     * Runs all work that is ready, such as the effects of a purge or a released latch, without
+     * advancing virtual time.
+     */
     public void settle() {
         time.settle();
     }
 
-    /** Keeps the workers whose names start like this from running tasks. */
+    /** Pauses the workers whose names start with the given prefix. */
     public void holdWorkers(String prefix) {
         environment.hold(prefix);
     }
@@ -361,12 +366,15 @@ public final class VirtualEdge implements AutoCloseable {
         settle();
     }
 
-    /** Lets time pass. */
+    /** Advances virtual time. */
     public void pass(Duration duration) {
         time.pass(duration);
     }
 
-    /** Lets time pass until a condition holds, or fails with the state after ten minutes. */
+    /**
+     * Advances virtual time until a condition holds. After ten minutes, fails with a description of
+     * the current state.
+     */
     public void passUntil(BooleanSupplier condition, Supplier<String> state) {
         time.until(condition, state);
     }
@@ -375,7 +383,8 @@ public final class VirtualEdge implements AutoCloseable {
     @Override
     public void close() throws IOException {
         try (edge) {
-            // Not after a timeout, which would release what has leaked.
+            // Do not advance the clock, because a timeout could release leaked resources and hide
+            // the leak.
             time.settle();
             assertEquals(CacheInspector.InUse.NOTHING, edge.inspector().inUse());
             assertEquals(0, originCalls(), "calls to origins left over");

@@ -14,17 +14,20 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An event loop, connections in memory and scripts, of which only one runs at a time, always in the
- * same order. Time passes only while the test waits for something and nothing else can happen.
+ * Runs an event loop, in-memory connections and scripts one at a time, in a deterministic order.
+ * The clock advances only when the test is waiting and nothing else can run.
  *
- * <p>Confined to the test's thread. A script has a thread only so that it can wait in the middle of
- * a method: the test's thread stands still while it runs.
+ * <p>Confined to the test's thread. Each script has its own thread only so that it can block in the
+ * middle of a method. The test's thread is suspended while a script runs.
  */
 final class VirtualTime {
-    /** After this much virtual time, what a test waits for is not expected any more. */
+    /** The amount of virtual time after which a wait fails. */
     private static final Duration PATIENCE = Duration.ofMinutes(10);
 
-    /** In real time. Only a script that blocks on something else than this class needs as long. */
+    /**
+     * The real-time limit for one step of a script. A script reaches it only by blocking outside
+     * this class.
+     */
     private static final long TURN_SECONDS = 60;
 
     private final EmbeddedChannel owner = new EmbeddedChannel();
@@ -69,9 +72,9 @@ final class VirtualTime {
     }
 
     /**
-     * Lets the others run until a condition holds. May be called by the test and by scripts.
+     * Runs other work until a condition holds. May be called by the test and by scripts.
      *
-     * @return false if a script still waits at the end of the test
+     * @return false if a script is still waiting at the end of the test
      */
     boolean until(BooleanSupplier condition, Supplier<String> state) {
         Script script = running;

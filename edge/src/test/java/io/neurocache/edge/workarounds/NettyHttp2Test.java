@@ -150,7 +150,7 @@ class NettyHttp2Test {
         assertThat(data.refCnt()).isOne();
     }
 
-    /** This one concerns the client side, which has a channel for each stream. */
+    /** This test covers Netty's client, which has a channel for each stream. */
     @Test
     void closeSendsNoResetWhileBlockedByFlowControl() {
         channel.pipeline()

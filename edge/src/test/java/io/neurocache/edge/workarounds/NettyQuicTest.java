@@ -207,7 +207,8 @@ class NettyQuicTest {
     @Test
     void aShortInitialPacketGetsALargerReply() {
         pair.listen(pair.server().tokenHandler(InsecureQuicTokenHandler.INSTANCE));
-        // Version 1, a destination ID of eight bytes, and no source ID, token or payload.
+        // This Initial packet has version 1 and an eight-byte destination ID, but no source ID,
+        // token or payload.
         byte[] initial =
                 HexFormat.of().parseHex("c0" + "00000001" + "080102030405060708" + "000000");
 

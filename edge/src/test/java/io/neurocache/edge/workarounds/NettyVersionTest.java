@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.netty.util.Version;
 import org.junit.jupiter.api.Test;
 
-/** Stands in for the tests of those workarounds whose cause no deterministic test can show. */
+/** Guards the workarounds for problems that cannot be reproduced in a deterministic test. */
 class NettyVersionTest {
     /** quiche is compiled into Netty's native library, so this also pins its version. */
     @Test

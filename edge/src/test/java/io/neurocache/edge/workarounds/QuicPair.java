@@ -28,8 +28,8 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A QUIC client and server of Netty's that are connected in memory. The test decides when datagrams
- * are delivered or lost.
+ * A Netty QUIC client and server that are connected in memory. The test decides when datagrams are
+ * delivered or lost.
  *
  * <p>No timer ever fires, so the result does not depend on the speed of the machine.
  */

@@ -18,7 +18,8 @@ import org.junit.jupiter.api.Test;
 class EdgeTlsIT {
     @Test
     void anEdgeOnAnotherHostNeedsATrustedCertificate() throws Exception {
-        // It sets properties that the JDK reads once, and that other tests rely on.
+        // Initialize EdgeClient first. It sets system properties that the JDK reads only once and
+        // that other tests rely on.
         MethodHandles.lookup().ensureInitialized(EdgeClient.class);
         HttpsServer edge =
                 HttpsServer.create(new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 0), 0);

@@ -47,7 +47,7 @@ class NodeChoiceIT {
         return new Settings(new GlobalOptions(), environment, "20s");
     }
 
-    /** Registers a node. The higher the port of its edge, the later it has started. */
+    /** Registers a node. Nodes with higher edge ports get later start times. */
     private void register(int edge, int raft, long process) throws IOException {
         Path data = Files.createDirectories(folder.resolve("data-" + edge));
         Files.writeString(data.resolve("lock"), process + "\n");

@@ -31,7 +31,7 @@ class DiagnosticsApiTest {
     private final LoggerContext context = (LoggerContext) LoggerFactory.getILoggerFactory();
     private final CyclicBufferAppender<ILoggingEvent> recent = new CyclicBufferAppender<>();
 
-    /** As in logback.xml, which tests do not use. */
+    /** Configures logging like logback.xml, which is not loaded in tests. */
     @BeforeEach
     void keepRecentEvents() {
         context.setSequenceNumberGenerator(new BasicSequenceNumberGenerator());

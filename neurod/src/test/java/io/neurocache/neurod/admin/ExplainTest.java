@@ -69,7 +69,7 @@ class ExplainTest {
     /**
      * A response and its explanation.
      *
-     * @param code the last part of the path, too
+     * @param code the reason code, which is also the last segment of the path
      * @param request fields of the request
      * @param response the status and fields of the response
      * @param suggestion the suggested line; empty for none

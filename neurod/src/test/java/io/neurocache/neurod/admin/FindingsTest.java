@@ -39,7 +39,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Sends traffic through an edge, applies the fixes that it leads to, and checks their effect. */
+/**
+ * Sends traffic through an edge, applies the fixes that the resulting findings suggest, and checks
+ * their effect.
+ */
 class FindingsTest {
     private static final String FRESH = "Cache-Control: max-age=60";
     private static final String SETS_COOKIE = FRESH + "\r\nSet-Cookie: _fbp=1";
@@ -55,7 +58,7 @@ class FindingsTest {
     private final ChangeWatch changes = new ChangeWatch(sampler, () -> nanos);
     private volatile Function<Conversation.Request, String> fields = _ -> FRESH;
 
-    /** Responds with the cookies that it got, except in style sheets. */
+    /** Creates an origin that echoes the request's cookies in everything except style sheets. */
     private final FakeOrigin origin =
             FakeOrigin.inMemory(
                     FakeOrigin.each((request, with) -> {

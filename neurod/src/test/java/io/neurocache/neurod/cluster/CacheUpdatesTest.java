@@ -26,7 +26,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Purges reach the slab, also across restarts, snapshots and restored backups. */
+/** Checks that purges reach the slab, even across restarts, snapshots and restored backups. */
 class CacheUpdatesTest {
     private static final long DIRECTORY = 7;
 
@@ -277,7 +277,10 @@ class CacheUpdatesTest {
         }
     }
 
-    /** The purges go on for an hour, or for a day in the long form. The node restarts twice. */
+    /**
+     * The purges go on for an hour, or for a day in the long version of this test. The node
+     * restarts twice.
+     */
     @Test
     void tenPurgesPerSecondStayExactAndRarelySweep() throws IOException {
         int runs = 3;

@@ -39,7 +39,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The real edge reports to the real state machine, in virtual time. */
+/** Tests a real edge that reports to a real state machine, in virtual time. */
 class CatalogReporterTest {
     private static final Duration SECOND = Duration.ofSeconds(1);
     private static final Duration REVIEW = Duration.ofSeconds(62);
@@ -304,7 +304,7 @@ class CatalogReporterTest {
         edge.pass(SECOND);
         commit(new EdgeRequest.Purge(1, EdgeRequest.Purge.Target.ALL, List.of(), false));
         afterListing = () -> supersede("a", 82);
-        // So that the report is as of a later index than the second upload.
+        // Advance the edge's log index, so that its report is newer than the second upload.
         while (edge.cluster().appliedIndex() <= state.appliedIndex()) {
             evict("b");
         }

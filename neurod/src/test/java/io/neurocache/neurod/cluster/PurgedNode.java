@@ -41,8 +41,8 @@ import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The real way of a purge from the state machine into the slab, in virtual time. Confined to one
- * thread.
+ * Runs the production code that carries a purge from the state machine to the slab, in virtual
+ * time. Confined to one thread.
  */
 final class PurgedNode implements LocalCache, AutoCloseable {
     private static final Freshness FRESH =
@@ -63,7 +63,7 @@ final class PurgedNode implements LocalCache, AutoCloseable {
     private final ResponseStore store;
     private final StoredObjects objects;
 
-    /** Starts a node whose Raft directory has this ID, and a log that is applied to its end. */
+    /** Starts a node with the given Raft directory ID and a fully applied log. */
     PurgedNode(Path slab, long directoryId, KvStateMachine machine) throws IOException {
         this(SlabConfig.of(slab, SlabConfig.MIN_SIZE_BYTES), directoryId, machine);
     }

@@ -17,7 +17,10 @@ class TopEntriesTest {
     private static final CacheObject OBJECT =
             new CacheObject(1, ByteString.wrap(new byte[CacheObject.HASH_BYTES]), 0);
 
-    /** Each key is its number of hits. Odd ones have no edges. */
+    /**
+     * Returns an entry whose key and hit count are the given number. No edge holds the odd-numbered
+     * entries.
+     */
     private static CacheEntry entry(int number) {
         List<Integer> edges = number % 2 == 0 ? List.of(1) : List.of();
         return new CacheEntry(ByteString.utf8("" + number), OBJECT, number, 1, 0, 0, edges);

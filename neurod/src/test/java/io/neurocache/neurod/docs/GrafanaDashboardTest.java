@@ -18,8 +18,8 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
 /**
- * Checks what Grafana expects of the dashboard in {@code docs/monitoring}, without Grafana. That
- * its metrics exist is checked against a running node, by {@code MetricsIT}.
+ * Checks what Grafana expects of the dashboard in {@code docs/monitoring}, without Grafana. {@code
+ * MetricsIT} checks that its metrics exist on a running node.
  */
 class GrafanaDashboardTest {
     private static final Path FILE =
@@ -109,7 +109,10 @@ class GrafanaDashboardTest {
         }
     }
 
-    /** Returns whether a panel has a place of its own, and takes it. */
+    /**
+     * Marks a panel's grid cells as occupied, and returns whether they were free and within the
+     * grid.
+     */
     private static boolean isPlaced(Map<String, Object> at, Set<Long> cells) {
         long x = JsonReader.number(at, "x", -1);
         long y = JsonReader.number(at, "y", -1);
@@ -128,7 +131,7 @@ class GrafanaDashboardTest {
         Map<String, Object> source = JsonReader.child(of, "datasource");
         check(JsonReader.text(source, "type").equals("prometheus"), name + ": no data source");
         String uid = JsonReader.text(source, "uid");
-        // The uid of an installation would work nowhere else.
+        // A hard-coded uid would work in only one Grafana installation.
         check(
                 uid.equals("${datasource}") && variables.contains("datasource"),
                 name + ": the data source must be a variable, not \"" + uid + "\"");

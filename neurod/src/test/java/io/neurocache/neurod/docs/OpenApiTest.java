@@ -32,7 +32,10 @@ class OpenApiTest {
     private static final Path TEMPLATE = Path.of("src/test/resources/openapi.yaml");
     private static final Path HANDLERS = Path.of("src/main/java/io/neurocache/neurod/admin");
 
-    /** What only nodes, neuroctl and the dashboard use. It may change with any version. */
+    /**
+     * The endpoints that only nodes, neuroctl and the dashboard use. They may change in any
+     * release.
+     */
     private static final Set<String> INTERNAL =
             Set.of(
                     "/ui",

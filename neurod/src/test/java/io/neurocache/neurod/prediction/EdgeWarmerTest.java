@@ -64,7 +64,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.NullSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The warmer with the real edge, on virtual time. */
+/** Tests the warmer with a real edge in virtual time. */
 @SuppressWarnings("NullAway.Init") // by start
 class EdgeWarmerTest implements PredictionListener {
     private static final Duration BATCH = Duration.ofMillis(250);
@@ -190,7 +190,7 @@ class EdgeWarmerTest implements PredictionListener {
         assertTrue(worth > 0, key);
     }
 
-    /** Lets time pass, and does what the prediction thread does. */
+    /** Advances the clock and runs the prediction thread's work. */
     private void pass(double seconds) {
         for (int i = 0; i < seconds * 4; i++) {
             runOnce();
@@ -229,7 +229,7 @@ class EdgeWarmerTest implements PredictionListener {
         }
     }
 
-    /** Earns budget, and makes an object popular. */
+    /** Builds up prefetch budget, and makes an object popular. */
     private void makePopular(String path, String... more) throws IOException {
         earn();
         for (int i = 0; i < 3; i++) {
@@ -249,7 +249,7 @@ class EdgeWarmerTest implements PredictionListener {
         requests.purged(purge);
     }
 
-    /** Earns budget, and lets a player request a playlist. */
+    /** Builds up prefetch budget, and lets a player request a playlist. */
     private void open(String path, String text) throws IOException {
         fields = "Cache-Control: max-age=86400";
         playlist = text;
@@ -477,7 +477,7 @@ class EdgeWarmerTest implements PredictionListener {
         OriginStats stats = warmer.stats().getFirst();
         assertEquals(21, stats.with().waits());
         assertTrue(stats.without().waits() >= 24, stats.toString());
-        // A refresh may have started that the statistics do not have yet.
+        // The statistics may not yet include a refresh that has just started.
         assertTrue(origin.requests().size() - stats.with().originRequests() <= 1, stats.toString());
         assertEquals(Decision.REFRESH, warmer.forecast(SITE + "/").orElseThrow().decision());
     }
@@ -628,7 +628,8 @@ class EdgeWarmerTest implements PredictionListener {
             get("/", "Accept-Language", "de");
             pass(.25);
         }
-        // 20 other objects, the two variants, and the expiry of the English one.
+        // Expect requests for 20 other objects and the two variants, plus one after the English
+        // variant expires.
         assertEquals(23, warmer.stats().getFirst().without().originRequests());
         assertEquals(
                 List.of("en", "en"),

@@ -20,7 +20,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class PopularObjectsTest {
-    /** Has the keys 1000 to 3499, each requested that often. The last one is an upload. */
+    /**
+     * A catalog with the keys 1000 to 3499, each with a hit count equal to its number. The last one
+     * is an upload.
+     */
     private static final class Catalog extends FakeClusterAccess {
         String prefetching = "";
         IntToLongFunction sizes = _ -> 1;

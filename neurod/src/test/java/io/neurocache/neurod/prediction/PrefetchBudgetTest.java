@@ -36,8 +36,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * Sends the same requests to a real edge that warms and to one that does not, and counts at their
- * origins. {@code -Dbudget.sites=N} tries more sites for each kind of request.
+ * Sends the same requests to a real edge that warms and to one that does not, and compares the
+ * number of origin requests. {@code -Dbudget.sites=N} tries more sites for each kind of request.
  */
 class PrefetchBudgetTest {
     private static final double BUDGET = .25;
@@ -48,7 +48,7 @@ class PrefetchBudgetTest {
 
     @TempDir Path folder;
 
-    /** What a site gets besides plain GET requests. */
+    /** Unusual traffic or origin behavior that is added to the plain GET requests. */
     @SuppressWarnings("ImmutableEnumChecker") // List.of
     enum Oddity {
         NONE,
@@ -71,7 +71,7 @@ class PrefetchBudgetTest {
         ALWAYS_STALE,
         /** The origin fails for visitors of one object, who get stale responses. */
         BROKEN_PAGE,
-        /** So many hits that the others are only sampled. */
+        /** There are so many hits that other requests are only sampled. */
         FLOOD;
 
         private final List<String> fields;
@@ -82,10 +82,10 @@ class PrefetchBudgetTest {
     }
 
     /**
-     * A site and its visitors. They come in bursts, as the hardest case for the budget: a burst has
-     * one miss without warming, and may span the expiry of a refreshed response.
+     * A site and its visitors. Visitors arrive in bursts, which is the hardest case for the budget:
+     * a burst has one miss without warming, and may span the expiry of a refreshed response.
      *
-     * @param oddPercent the share of odd requests
+     * @param oddPercent the percentage of unusual requests
      */
     private record Plan(
             Oddity oddity,
@@ -124,7 +124,8 @@ class PrefetchBudgetTest {
             if (with.stream().anyMatch(each -> each.field("Sec-Purpose") != null)) {
                 checked++;
                 int without = originRequests(plan, 0).size();
-                // One request for each object may turn out to be extra before it can be repaid.
+                // The budget may be exceeded by one request per object, because a wasted prefetch
+                // is paid for only later.
                 assertTrue(
                         with.size() <= without * (1 + BUDGET) + OBJECTS,
                         with.size() + " requests instead of " + without + " for " + plan);
@@ -210,7 +211,10 @@ class PrefetchBudgetTest {
                             isValid ? "" : "ok"));
         }
 
-        /** The directives of requests only count if the lifetime is estimated. */
+        /**
+         * Returns the freshness header. Cache-Control in a request takes effect only if the
+         * response has a heuristic lifetime.
+         */
         private String freshness(int seconds) {
             if (plan.oddity == Oddity.ALWAYS_STALE) {
                 return "Cache-Control: max-age=0, stale-while-revalidate=3";
@@ -282,7 +286,8 @@ class PrefetchBudgetTest {
             try (origin) {
                 rig.close();
             } finally {
-                // This thread was its event loop, and would keep the whole edge in memory.
+                // This thread served as the edge's event loop, so its thread-locals would keep the
+                // whole edge in memory.
                 FastThreadLocal.removeAll();
             }
         }

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Certificates from a real ACME server. */
+/** Tests certificates from a real ACME server. */
 class AcmeSlowIT {
     private static final String HOST = "www.example.com";
     private static final String ISSUED = HOST + ": obtained a certificate from";
@@ -117,14 +117,17 @@ class AcmeSlowIT {
                     Files.getPosixFilePermissions(stored));
             node.stop();
         }
-        // The certificate is there from the start, without the authority.
+        // After a restart, the node has its certificate immediately, without contacting the CA.
         try (NeurodProcess node = NeurodProcess.start(data, "--origins", file)) {
             assertThat(node.log()).doesNotContain("a development certificate for [" + HOST);
             assertEquals(0, issued(node));
         }
     }
 
-    /** Adds renewal information, which Debian's pebble lacks: renew the first certificate now. */
+    /**
+     * Adds ACME renewal information, which Debian's pebble lacks. It tells the node to renew the
+     * first certificate immediately.
+     */
     private static HttpServer withRenewalInfo(Pebble pebble) throws IOException {
         HttpServer server =
                 HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
@@ -263,7 +266,8 @@ class AcmeSlowIT {
                         () -> "all nodes serve the certificate");
                 assertEquals(1, nodes.stream().mapToLong(AcmeSlowIT::issued).sum());
 
-                // A node that has never served its sites opens them only with their certificates.
+                // A node that has never served its sites waits for their certificates before it
+                // opens their listeners.
                 int index = nodes.indexOf(follower);
                 Path data = folder.resolve("node-" + (index + 1));
                 follower.kill();

@@ -135,8 +135,9 @@ final class Attackers implements AutoCloseable {
     }
 
     /**
-     * Opens HTTP/3 connections that request acknowledgments and give none, until the node closes
-     * one or holds 140 MB. Pings that arrive together on one connection would get one ACK frame.
+     * Opens HTTP/3 connections that elicit acknowledgments but never send any, until the node
+     * closes one or holds 140 MB. Pings that arrive together on one connection would get one ACK
+     * frame.
      */
     void sendPings(BooleanSupplier hasClosedOne)
             throws InterruptedException, GeneralSecurityException {
@@ -201,7 +202,10 @@ final class Attackers implements AutoCloseable {
         return connection;
     }
 
-    /** Opens an HTTP/3 connection for as many large requests as it may have, none of which ends. */
+    /**
+     * Opens an HTTP/3 connection for the maximum number of large requests, none of which is ever
+     * completed.
+     */
     void sendOverHttp3(String method, String path, ByteBuf body) throws InterruptedException {
         QuicChannel connection = connectQuic(new QuicFragments());
         if (connection == null) {
@@ -216,7 +220,7 @@ final class Attackers implements AutoCloseable {
                         .path(path);
         head.add("content-length", body.isReadable() ? "100000000" : "0");
         for (int field = 0; field < 190; field++) {
-            // One byte in QPACK's static table.
+            // This header is in QPACK's static table, so it takes almost no space on the wire.
             head.add(
                     "content-security-policy",
                     "script-src 'none'; object-src 'none'; base-uri 'none'");
@@ -231,12 +235,12 @@ final class Attackers implements AutoCloseable {
     }
 
     /**
-     * Sends the requests of all HTTP/3 connections. Earlier, their packets would crowd out
-     * handshakes.
+     * Sends the requests of all HTTP/3 connections. If they were sent earlier, their packets would
+     * crowd out the handshakes.
      */
     void startHttp3Requests() {
         for (int i = 0; i < http3Requests.size(); i++) {
-            // All at once, most packets would not fit the node's socket.
+            // Stagger the requests, because a single burst would overflow the node's socket buffer.
             var _ = group.schedule(http3Requests.get(i), 30L * i, MILLISECONDS);
         }
     }
@@ -262,7 +266,7 @@ final class Attackers implements AutoCloseable {
         }
     }
 
-    /** Drops what arrives anyway, and the errors of connections that the node has closed. */
+    /** Discards incoming data, and ignores errors on connections that the node has closed. */
     @ChannelHandler.Sharable
     private static final class Discard extends ChannelInboundHandlerAdapter {
         @Override

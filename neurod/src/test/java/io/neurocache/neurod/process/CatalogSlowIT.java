@@ -24,7 +24,7 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The objects of a cluster with three daemons, as an operator sees them. */
+/** Tests an operator's view of the objects in a three-node cluster. */
 class CatalogSlowIT {
     private static final int NODES = 3;
 
@@ -118,7 +118,8 @@ class CatalogSlowIT {
     }
 
     /**
-     * Each node has served four requests, and the third 20 more. Those between edges do not count.
+     * Each node has served four requests, and the third node another 20. Requests between edges do
+     * not count.
      */
     private static void addsUpTheTraffic(NeurodCluster cluster) throws Exception {
         cluster.await(

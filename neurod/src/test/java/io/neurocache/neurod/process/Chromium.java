@@ -23,7 +23,7 @@ final class Chromium {
             List.of("chromium", "chromium-browser", "google-chrome");
     private static final long DEADLINE_SECONDS = 90;
 
-    /** Not localhost, because with forced QUIC Chromium only tries ::1 for it. */
+    /** The host is not localhost, because Chromium would then try only ::1 when QUIC is forced. */
     private static final String HOST = "127.0.0.1:";
 
     private final Path program;

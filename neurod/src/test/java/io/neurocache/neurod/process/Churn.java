@@ -20,15 +20,15 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Sends many times the slab's size of distinct objects through a node, each requested once, and
- * checks its memory. The objects have 1 KB to 1 MB and depend on their number. One instance per
- * run; safe from any thread.
+ * checks its memory. The objects range from 1 KB to 1 MB and are generated from their numbers. One
+ * instance per run; safe from any thread.
  */
 final class Churn {
     private static final int CLIENTS = 4;
     private static final int LARGEST = 1 << 20;
     private static final byte[] BLOCK = Bytes.of(11, 2 * LARGEST);
 
-    /** More growth between the middle and the end is a leak. */
+    /** Memory growth above this limit in the second half of the run counts as a leak. */
     private static final long MAX_GROWTH_BYTES = 48L << 20;
 
     private final NeurodProcess node;

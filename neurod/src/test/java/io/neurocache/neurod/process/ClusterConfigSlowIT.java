@@ -26,7 +26,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** One origins.yaml for all nodes, changed while they serve requests. */
+/** Tests changing the cluster-wide origins.yaml while the nodes serve requests. */
 class ClusterConfigSlowIT {
     @TempDir Path folder;
 
@@ -52,7 +52,7 @@ class ClusterConfigSlowIT {
             }
             apply(cluster.node(2), file(green), 1, 200);
             for (int i = 0; i < 3; i++) {
-                // Cached as "blue", with a lifetime of ten minutes.
+                // Cache the "blue" version of each page for ten minutes.
                 for (int page = 0; page < 10; page++) {
                     assertEquals("green", page(cluster.node(i), "/page?" + page));
                 }
@@ -220,7 +220,7 @@ class ClusterConfigSlowIT {
         return "origins:\n  - { pattern: \"**\", origin: \"" + origin.address() + "\" }\n";
     }
 
-    /** Requests pages until the end. Returns their number. */
+    /** Requests pages until it is stopped, and returns the number of requests. */
     private static int visit(NeurodProcess node, AtomicBoolean isOver) throws Exception {
         int count = 0;
         while (!isOver.get()) {

@@ -38,12 +38,12 @@ class CrashSlowIT {
 
     @TempDir Path folder;
 
-    /** By key: the hashes of all bodies ever sent, and of the last acknowledged one. */
+    /** For each key, the hashes of all bodies ever sent, and of the last acknowledged one. */
     private final Map<String, Set<String>> sent = new ConcurrentHashMap<>();
 
     private final Map<String, String> acknowledged = new ConcurrentHashMap<>();
 
-    /** By key: the hash of a body that was sent but not acknowledged. */
+    /** For each key, the hash of a body that was sent but not acknowledged. */
     private final Map<String, String> unanswered = new ConcurrentHashMap<>();
 
     @Test

@@ -13,7 +13,7 @@ import java.util.SplittableRandom;
  * @param isDeaf whether packets to the node are lost
  */
 record Cut(int node, int others, int nodes, boolean drops, boolean isDeaf) {
-    /** Draws the direction, and whether all other nodes are affected or only one. */
+    /** Randomly chooses the direction, and whether all other nodes are affected or only one. */
     static Cut draw(SplittableRandom random, int node, int nodes) {
         int directions = 1 + random.nextInt(3);
         int others = random.nextInt(4) == 0 ? 1 : nodes - 1;

@@ -132,7 +132,10 @@ class DashboardIT {
         }
     }
 
-    /** A node on 127.0.0.2 is not reached under localhost, like one on any other address. */
+    /**
+     * A node on 127.0.0.2 cannot be reached as localhost, so it behaves like a node on any other
+     * address.
+     */
     @Test
     @Tag("long")
     void printedLinksAvoidSiteHosts() throws Exception {

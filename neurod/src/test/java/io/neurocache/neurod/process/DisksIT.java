@@ -35,7 +35,7 @@ class DisksIT {
             try (var file = new RandomAccessFile(truncated.resolve("slab.dat").toFile(), "rw")) {
                 file.setLength(0);
             }
-            // The purge or an upload is the first to meet the failure.
+            // Either the purge or an upload is the first operation to hit the failed disk.
             assertEquals(200, node.post("/purge", "{\"keys\":[\"0\"]}").statusCode(), node::log);
             assertEquals(404, node.get("/cache/0").statusCode());
             putAll(node);

@@ -142,7 +142,9 @@ class DocumentationIT {
         assertThat(run(get).toString()).contains("NeuroCache; fwd=uri-miss");
     }
 
-    /** Returns the README's lines from the one with this start to the end of its block. */
+    /**
+     * Returns the README's lines from the one with the given prefix to the end of its code block.
+     */
     private static Stream<String> readmeExample(String start) throws IOException {
         List<String> lines =
                 Files.readAllLines(MarkdownFiles.PROJECT.resolve("README.md")).stream()

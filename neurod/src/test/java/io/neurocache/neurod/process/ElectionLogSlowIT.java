@@ -9,7 +9,7 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What the log says while a cluster is founded node by node. */
+/** Tests the log messages while the nodes of a new cluster start one by one. */
 class ElectionLogSlowIT {
     @TempDir Path folder;
 

@@ -34,7 +34,7 @@ enum Fault {
         this.minSeconds = minSeconds;
     }
 
-    /** Draws a fault that fits into a run of this length. */
+    /** Randomly chooses a fault that fits into a run of the given length. */
     static Fault draw(SplittableRandom random, long seconds) {
         while (true) {
             int draw = random.nextInt(100);

@@ -11,7 +11,7 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A slab whose objects have the log indexes of another cluster must not be used. */
+/** Checks that a node does not use a slab whose log indexes come from another cluster. */
 class ForeignSlabSlowIT {
     @TempDir Path folder;
 

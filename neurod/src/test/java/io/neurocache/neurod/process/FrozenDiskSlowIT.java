@@ -18,7 +18,7 @@ import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Nodes whose slab or data directory is on a file system that blocks every write. */
+/** Tests nodes whose slab or data directory is on a file system that blocks every write. */
 class FrozenDiskSlowIT {
     @TempDir Path folder;
 

@@ -28,7 +28,7 @@ class FullDiskSlowIT {
                 fill();
                 node.stop();
             }
-            // As if the node's certificate were due for renewal.
+            // Simulate a certificate that is due for renewal.
             Files.delete(data.resolve("tls/checked"));
             fill();
             try (NeurodProcess node = NeurodProcess.start(data, "--slab-size", "8m")) {

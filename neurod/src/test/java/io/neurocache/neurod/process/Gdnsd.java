@@ -17,7 +17,10 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The DNS server gdnsd, for www.shop.test. For one thread; {@link #close} ends it. */
+/**
+ * Runs the gdnsd DNS server for www.shop.test until {@link #close} is called. Confined to one
+ * thread.
+ */
 final class Gdnsd implements AutoCloseable {
     static final String IN_SYDNEY = "1.1.1.1";
     static final String IN_JAKARTA = "180.1.1.1";

@@ -8,7 +8,10 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.util.List;
 
-/** Requests that are broken off, malformed, smuggled, endless, or for origins that misbehave. */
+/**
+ * Sends requests that are truncated, malformed, smuggled or endless, or that go to misbehaving
+ * origins.
+ */
 final class HostileHttp1 extends Traffic {
     private static final List<String> PATHS =
             List.of(
@@ -78,7 +81,7 @@ final class HostileHttp1 extends Traffic {
                 socket.setSoLinger(true, 0); // closes with a reset
             }
         } catch (IOException expected) {
-            // The server closes such connections, at any point.
+            // The server may close such a connection at any point.
             random.nextInt();
         }
     }

@@ -37,7 +37,7 @@ final class HostileHttp2 extends Traffic {
             socket.getOutputStream().write(out.toByteArray());
             socket.getInputStream().readNBytes(random.nextInt(50_000));
         } catch (IOException expected) {
-            // The server ends such connections, at any point.
+            // The server may close such a connection at any point.
             random.nextInt();
         }
     }

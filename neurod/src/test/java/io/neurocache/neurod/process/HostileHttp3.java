@@ -26,7 +26,7 @@ import java.net.InetSocketAddress;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 
-/** Requests over HTTP/3 that are cancelled at once, and datagrams that are no QUIC. */
+/** Sends HTTP/3 requests that are canceled immediately, and datagrams that are not valid QUIC. */
 final class HostileHttp3 extends Traffic {
     private static final int REQUESTS = 100;
 
@@ -103,7 +103,7 @@ final class HostileHttp3 extends Traffic {
         var _ = stream.close();
     }
 
-    /** Releases what still arrives. */
+    /** Releases any frames that still arrive. */
     private static final class Ignored extends Http3RequestStreamInboundHandler {
         @Override
         protected void channelRead(ChannelHandlerContext ctx, Http3HeadersFrame frame) {}

@@ -17,8 +17,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Abusive clients on every port and origins that break every promise, while ordinary clients use
- * the same nodes: no ordinary client sees an error, and afterwards the nodes hold no more memory,
+ * Runs abusive clients on every port and misbehaving origins while ordinary clients use the same
+ * nodes. Ordinary clients must see no errors, and afterwards the nodes must hold no more memory,
  * threads, descriptors, fetches or cached bytes than before.
  *
  * <p>All clients act at once, in rounds. The abusive ones do not wait for responses, so without
@@ -30,7 +30,10 @@ class HostileTrafficSlowIT {
     private static final int ROUNDS = Integer.getInteger("hostile.rounds", 20);
     private static final int WARM_UP_ROUNDS = 10;
 
-    /** Buffers that Netty's pools keep, and classes and compiled code that a first use loads. */
+    /**
+     * The allowance for Netty's pooled buffers, and for classes and compiled code that are loaded
+     * on first use.
+     */
     private static final long MAX_GROWTH_BYTES = 96 << 20;
 
     private static final int MAX_MORE_THREADS = 12;
@@ -99,7 +102,7 @@ class HostileTrafficSlowIT {
         }
     }
 
-    /** What a node holds when no client uses it. */
+    /** The resources that an idle node holds. */
     private record Held(long bytes, long threads, long descriptors) {
         static Held by(NeurodProcess node) throws Exception {
             try (Stream<Path> open = Files.list(Path.of("/proc/" + node.pid() + "/fd"))) {
@@ -127,7 +130,7 @@ class HostileTrafficSlowIT {
             NeurodProcess node = cluster.node(i);
             node.awaitMetric("fills", 0);
             assertEquals(200, node.post("/purge", "{\"all\":true}").statusCode());
-            // Slow readers hold what they read until they are disconnected.
+            // Slow readers pin the objects that they are reading until they are disconnected.
             node.awaitMetric("used_bytes", 0);
             all.add(Held.by(node));
         }

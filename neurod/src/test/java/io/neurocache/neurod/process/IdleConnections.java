@@ -12,7 +12,7 @@ import java.util.List;
 
 /** Opens many connections that stay idle after a first request. Confined to one thread. */
 final class IdleConnections {
-    /** Memory limit per connection, a multiple of the usual value. */
+    /** The memory limit per connection, which is several times the typical usage. */
     private static final long MAX_BYTES_EACH = 24 << 10;
 
     private IdleConnections() {}

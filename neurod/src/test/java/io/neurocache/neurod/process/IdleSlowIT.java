@@ -24,7 +24,10 @@ class IdleSlowIT {
     private static final int MAX_WAKEUPS_PER_SECOND = 25;
     private static final Duration WINDOW = Duration.ofSeconds(4);
 
-    /** Until the JIT compilers have finished with the startup code. */
+    /**
+     * The maximum number of measurements, which gives the JIT compilers time to finish with the
+     * startup code.
+     */
     private static final int MAX_WINDOWS = 30;
 
     @TempDir private Path folder;

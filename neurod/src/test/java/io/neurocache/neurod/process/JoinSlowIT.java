@@ -134,7 +134,8 @@ class JoinSlowIT {
         String revoked = invite(a, "1h");
         String id = neuroctl(a, 0, "invitation", "list", "-o", "name").strip();
 
-        // A client that runs no node names the member itself, which does reply to the callback.
+        // A client that is not a node gives the existing member's address as its own, so the
+        // callback does get a reply.
         byte[] token = Base64.getUrlDecoder().decode(revoked.substring(4, revoked.indexOf('@')));
         String authority = SharedSecret.of(List.of(secret("a"))).authority().hash();
         Endpoint port = new Endpoint("127.0.0.1", a.raftPort());
@@ -284,7 +285,7 @@ class JoinSlowIT {
                 b.send("GET", "/metrics", new byte[0], "Authorization", "Bearer " + beforeRestart)
                         .statusCode());
 
-        // As after a recovery: the secret is the same, but the cluster is another one.
+        // Simulate the state after a recovery, in which a different cluster has the same secret.
         assertRejected(b, invite(c, "1h"), "", "has other members");
     }
 
@@ -388,7 +389,7 @@ class JoinSlowIT {
         awaitHealthy(empty);
         assertEquals(2, members("", "127.0.0.1", port).size());
 
-        // A cluster in which nothing changes notices its successor, too.
+        // Even an idle cluster notices that a restored cluster has replaced it.
         String backup = folder.resolve("backup.snap").toString();
         neuroctl(empty, 0, "snapshot", "save", backup);
         Files.move(Path.of(source), folder.resolve("old"));
@@ -413,7 +414,7 @@ class JoinSlowIT {
         assertDoesNotThrow(node::stop);
     }
 
-    /** For a while after a pod's restart, its name has the old address. */
+    /** For a while after a pod restarts, its name still resolves to the old address. */
     @Test
     void aNodeReachesItselfWithoutItsAdvertisedName() throws Exception {
         NeurodProcess node =
@@ -562,7 +563,7 @@ class JoinSlowIT {
         return new String(response.body(), UTF_8).strip();
     }
 
-    /** Runs neuroctl as on the host of a node. */
+    /** Runs neuroctl as if on the host of a node. */
     private String neuroctl(NeurodProcess node, int exitCode, String... arguments)
             throws Exception {
         return node.neuroctl(file(node, ""), exitCode, arguments);

@@ -87,7 +87,7 @@ class LauncherIT {
         assertEquals(added + "\n", run(0, "neurod", Map.of("PATH", path, "NEURO_JAVA_OPTS", own)));
     }
 
-    /** Makes a clone whose Maven runs this script. */
+    /** Creates a checkout in which the given script replaces Maven. */
     private void cloneWithMaven(String script) throws IOException {
         Files.createFile(root.resolve("pom.xml"));
         Path maven = Files.writeString(root.resolve("mvnw"), "#!/bin/sh\n" + script);

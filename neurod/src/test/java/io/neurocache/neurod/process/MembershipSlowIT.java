@@ -18,7 +18,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Edges that join, leave or have no vote, with their cached objects. */
+/** Tests what happens to cached objects on edges that join, leave or do not vote. */
 class MembershipSlowIT {
     private static final Duration TIMEOUT = Duration.ofSeconds(20);
     private static final byte[] BODY = Bytes.of(7, 5_000);

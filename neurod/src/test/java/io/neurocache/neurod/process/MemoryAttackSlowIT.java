@@ -33,9 +33,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Attacks that multiply the limits on connections, streams and heads, on all HTTP versions, from
- * one address and from a thousand. The node survives, a client on another address gets every
- * response, and afterwards the memory budget is empty again.
+ * Runs attacks that push connections, streams and header sizes to their limits at the same time, on
+ * all HTTP versions, from one address and from a thousand. The node survives, a client on another
+ * address gets every response, and afterwards the memory budget is empty again.
  *
  * <p>The node has the heap of a machine with 1 GiB. With {@code -Dattack.scale=10} it has the
  * largest default heap, and there are ten times as many connections. {@code -Dattack.only=REGEX}
@@ -267,9 +267,7 @@ final class MemoryAttackSlowIT {
                 (System.nanoTime() - startNanos) / 1_000_000_000);
     }
 
-    /**
-     * Requests hits, misses and private pages, also after the last attacker. Returns the errors.
-     */
+    /** Requests hits, misses and private pages during and after the attack. Returns the errors. */
     private static List<String> visit(NeurodProcess node, AtomicBoolean isOver) throws Exception {
         List<String> errors = new ArrayList<>();
         for (int round = 0, left = 10; left > 0 && errors.isEmpty(); round++) {

@@ -145,7 +145,9 @@ class MetricsIT {
         promtool("", "test", "rules", MONITORING.resolve("alerts.test.yaml").toString());
     }
 
-    /** Runs promtool, which must have no complaints. Skips the rest of the test without it. */
+    /**
+     * Runs promtool and expects no errors. Skips the rest of the test if promtool is not installed.
+     */
     private static void promtool(String input, String... arguments) throws Exception {
         List<String> command = new ArrayList<>(List.of("promtool"));
         command.addAll(List.of(arguments));
@@ -212,7 +214,7 @@ class MetricsIT {
         }
     }
 
-    /** An origin is killed: operators learn of it, and what visitors get. */
+    /** When an origin dies, operators are told about the outage and its effect on visitors. */
     @Test
     @Tag("long")
     void anOriginThatIsKilledBecomesAProblem() throws Exception {
@@ -241,7 +243,7 @@ class MetricsIT {
 
             startNanos = System.nanoTime();
             try (FakeOrigin _ = FakeOrigin.startAt(port, FakeOrigin.ok("hello"))) {
-                // No client requests a page.
+                // The problem must clear without any client traffic.
                 other.await(() -> !hasProblem(other, "origin-failing"), "the origin is well again");
                 took = Duration.ofNanos(System.nanoTime() - startNanos);
                 System.out.println("the problem ended after " + took.toMillis() + " ms");

@@ -78,7 +78,7 @@ final class NeurodCluster implements AutoCloseable {
         return start(folder, Ground.LOOPBACK, Collections.nCopies(size, "voter"), options);
     }
 
-    /** Starts a cluster on another ground. */
+    /** Starts a cluster on the given hosts and network. */
     static NeurodCluster start(Path folder, Ground ground, int size, String... options)
             throws IOException {
         return start(folder, ground, Collections.nCopies(size, "voter"), options);
@@ -93,7 +93,7 @@ final class NeurodCluster implements AutoCloseable {
         return start(folder, Ground.LOOPBACK, roles, options);
     }
 
-    /** Starts a cluster whose nodes have these roles on another ground. */
+    /** Starts a cluster with the given node roles on the given hosts and network. */
     static NeurodCluster start(Path folder, Ground ground, List<String> roles, String... options)
             throws IOException {
         NeurodCluster cluster = new NeurodCluster(folder, ground, List.of(options));
@@ -287,7 +287,7 @@ final class NeurodCluster implements AutoCloseable {
     }
 
     /**
-     * Lets each edge fetch from all others, which takes an origin for {@code /warm/**}. A first
+     * Lets each edge fetch from all others, which requires an origin for {@code /warm/**}. A first
      * connection may take longer than an edge waits for a peer.
      */
     void connectPeers() throws IOException, InterruptedException {
@@ -314,7 +314,8 @@ final class NeurodCluster implements AutoCloseable {
             Matcher filler =
                     FILLER.matcher(EdgeRig.status(client.send(request, BodyHandlers.discarding())));
             if (!filler.find() || !reached.add(filler.group(1))) {
-                // Few objects, so that they do not fill the slab while an edge backs off.
+                // Slow down, so that these objects do not fill the slab while an edge is backing
+                // off.
                 LockSupport.parkNanos(10 * POLL_NANOS);
             }
         }

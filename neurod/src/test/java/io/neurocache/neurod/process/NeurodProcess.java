@@ -55,13 +55,14 @@ final class NeurodProcess implements AutoCloseable {
     private static final Pattern READY = Pattern.compile("ready on http://([0-9.]+):(\\d+)");
 
     /**
-     * For tests with long or heavy load. Other tests use only one JIT compiler, which halves the
-     * startup time.
+     * The JVM option for tests with long or heavy load. Other tests use only one JIT compiler,
+     * which halves the startup time.
      */
     static final String ALL_COMPILERS = "-XX:TieredStopAtLevel=4";
 
     /**
-     * Replaces the user's own, in which nodes register and those of a nodes.yaml share a secret.
+     * Replaces the user's state directory, where nodes register themselves and where nodes with the
+     * same nodes.yaml share a secret.
      */
     static final Path STATE_HOME = Path.of("target", "state").toAbsolutePath();
 
@@ -277,7 +278,7 @@ final class NeurodProcess implements AutoCloseable {
         return send("POST", path, json.getBytes(UTF_8));
     }
 
-    /** Sends a request. The fields are names and values in turn. See {@link #request}. */
+    /** Sends a request. The fields are alternating names and values. See {@link #request}. */
     HttpResponse<byte[]> send(String method, String path, byte[] body, String... fields)
             throws IOException, InterruptedException {
         HttpRequest.Builder request =
@@ -316,7 +317,7 @@ final class NeurodProcess implements AutoCloseable {
         return URI.create("http://" + (isReady() ? host + ":" + port : "127.0.0.1:1") + path);
     }
 
-    /** Returns a number of /metrics.json. The name must be unique there. */
+    /** Returns a value from /metrics.json. Its name must be unique in that document. */
     long metric(String name) throws IOException, InterruptedException {
         String json = new String(get("/metrics.json").body(), UTF_8);
         Matcher number = Pattern.compile('"' + name + "\":(\\d+)").matcher(json);
@@ -393,7 +394,7 @@ final class NeurodProcess implements AutoCloseable {
         return top.objects().stream().sorted(Comparator.comparing(CachedObject::key)).toList();
     }
 
-    /** Runs neuroctl as on the host of this node, and returns what it prints. */
+    /** Runs neuroctl as if on the host of this node, and returns what it prints. */
     String neuroctl(Path data, int exitCode, String... arguments) throws Exception {
         return neuroctl(Map.of("NEURO_DATA_DIR", data.toString()), exitCode, arguments);
     }

@@ -57,7 +57,7 @@ class OneFetchSlowIT {
             TimeUnit.MILLISECONDS.toNanos(Long.getLong("fetch.origin-ms", 20));
     private final Map<String, Integer> fetches = new ConcurrentHashMap<>();
 
-    /** By source of the response: times to the first byte in nanoseconds. */
+    /** The times to first byte in nanoseconds, grouped by the source of the response. */
     private final Map<String, Queue<Long>> waits = new ConcurrentHashMap<>();
 
     @TempDir Path folder = Path.of("");

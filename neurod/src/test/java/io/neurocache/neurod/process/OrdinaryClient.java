@@ -15,7 +15,10 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/** Reads pages, keeps objects, purges, and uses the key-value store; expects every reply. */
+/**
+ * A well-behaved client that reads pages, uploads objects, purges and uses the key-value store. It
+ * expects every request to succeed.
+ */
 final class OrdinaryClient extends Traffic {
     private static final int PAGES = 500;
     private static final Duration TIMEOUT = Duration.ofSeconds(20);
@@ -28,7 +31,7 @@ final class OrdinaryClient extends Traffic {
         this.keys = new RaftClient(new ClientConfig(endpoints, TIMEOUT));
     }
 
-    /** The site that it reads: a page's body follows from its path. */
+    /** Serves the site that this client reads. Each page's body is derived from its path. */
     static void answer(Conversation.Request request, Conversation with) throws IOException {
         String body = body(request.target());
         with.send(
@@ -51,7 +54,8 @@ final class OrdinaryClient extends Traffic {
                 String object = "/cache/good/mine-" + node.port() + "-" + random.nextInt(100);
                 HttpResponse<byte[]> put = node.put(object, object.getBytes(UTF_8));
                 check(put.statusCode() / 100 == 2, "PUT " + object, put);
-                // If an abusive client has purged everything, it comes from the good origin.
+                // If an abusive client has purged everything, the object comes from the healthy
+                // origin instead.
                 HttpResponse<byte[]> got = node.get(object);
                 check(got.statusCode() == 200, "GET " + object, got);
             }

@@ -24,7 +24,7 @@ final class Overwrites {
     private static final int WRITERS = 24;
     private static final int WRITES_PER_ROUND = 600;
 
-    /** From a single slot to several extents. */
+    /** Body lengths that range from a single slot to several extents. */
     private static final int[] LENGTHS = {10, 2_000, 40_000, 300_000};
 
     private final int[] acknowledged = new int[WRITERS];

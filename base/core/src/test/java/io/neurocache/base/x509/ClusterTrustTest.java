@@ -17,7 +17,10 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 
-/** Chains that an attacker can assemble from what a cluster has issued. */
+/**
+ * Tests certificate chains that an attacker could assemble from certificates that a cluster has
+ * issued.
+ */
 final class ClusterTrustTest {
     private static final Instant NOW = Instant.parse("2030-01-01T00:00:00Z");
     private static final Validity VALID = new Validity(NOW, NOW.plusSeconds(60));

@@ -30,7 +30,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** How much of a growing body its readers get. */
+/** Tests how much of a body can be read while it is still being fetched. */
 class FillBodyTest {
     private static final StoredHead HEAD =
             StoredHead.of(

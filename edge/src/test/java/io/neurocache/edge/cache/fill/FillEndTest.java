@@ -26,9 +26,11 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The ways a fill can end. Closing each {@link VirtualEdge} checks that nothing has leaked. */
+/**
+ * Tests the ways a fill can end. Closing each {@link VirtualEdge} checks that nothing has leaked.
+ */
 class FillEndTest {
-    /** Stale as soon as it is stored. */
+    /** A response that is stale as soon as it is stored. */
     private static final String STALE =
             "HTTP/1.1 200 OK\r\nCache-Control: max-age=1\r\nAge: 9\r\nETag: \"first\"\r\n"
                     + "Content-Length: 3\r\n\r\nold";
@@ -207,7 +209,8 @@ class FillEndTest {
                                 EdgeRig.routes(origin.address()),
                                 edge -> new FakeCluster(edge::apply))) {
             rig.get("/a");
-            // Without a lease it may have been purged, so it must not replace an error.
+            // Without a lease, the edge may have missed a purge, so it must not serve the stored
+            // response on an error.
             rig.cluster().loseLease(Long.MAX_VALUE);
             var first = rig.begin("/a");
             assertEquals(2, origin.requests().size());

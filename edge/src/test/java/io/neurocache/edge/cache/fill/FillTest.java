@@ -21,7 +21,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Request collapsing, and fills that fail. */
+/** Tests request collapsing, and fills that fail. */
 class FillTest {
     private static final int CLIENTS = 1000;
 

@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The table of what a fill does with a response that is fresh for a minute. */
+/** Tests the decision table for a fill whose response is fresh for a minute. */
 class ResponseRulesTest {
     private static final String KEY = "https://example.com/a";
     private static final Slice SLICE = new Slice("0".repeat(32), 0, 99);

@@ -9,7 +9,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class UncacheableKeysTest {
-    /** Shortly before the clock's overflow. */
+    /** A time shortly before the clock overflows. */
     private static final long NOW = Long.MAX_VALUE - 5;
 
     private final UncacheableKeys keys = new UncacheableKeys();

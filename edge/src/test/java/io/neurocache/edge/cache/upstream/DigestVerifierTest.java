@@ -17,7 +17,7 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.zip.CRC32C;
 import org.junit.jupiter.api.Test;
 
-/** Verification of Repr-Digest by the recipient (RFC 9530 §3). */
+/** Tests how a recipient verifies Repr-Digest (RFC 9530 §3). */
 class DigestVerifierTest {
     private static final String BODY = "the body";
     private static final ReprDigest DIGEST = digest(BODY);
@@ -52,7 +52,10 @@ class DigestVerifierTest {
         assertEquals("the body does not match its digest", received.detail());
     }
 
-    /** The second peer's copy is intact by its own checksum, but is not the rest of the first. */
+    /**
+     * The second peer's copy matches its own checksum, but differs from the copy that the first
+     * peer started to send.
+     */
     @Test
     void verifiesAResumedBodyAgainstTheFirstChecksum() {
         LongAdder mismatches = new LongAdder();

@@ -25,7 +25,10 @@ import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
 import net.jqwik.api.constraints.IntRange;
 
-/** Whatever the upstreams do, the listener gets the correct bytes or a failure. */
+/**
+ * Checks that the listener gets either the correct bytes or a failure, however the upstreams
+ * behave.
+ */
 class ResumingCallProperties {
     private static final int MAX_BYTES = 40;
     private static final Fields MARKS = Fields.of("ETag", "\"same\"");
@@ -118,7 +121,7 @@ class ResumingCallProperties {
         return bytes;
     }
 
-    /** Runs all steps, and pauses and resumes the call as the bits say. */
+    /** Runs all steps, pausing and resuming the call according to the given bits. */
     private static RecordingListener run(List<Actor> actors, int length, long pauses) {
         Queue<Runnable> steps = new ArrayDeque<>();
         List<Upstream> sources = new ArrayList<>();

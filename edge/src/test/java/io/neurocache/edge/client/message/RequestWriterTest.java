@@ -38,7 +38,10 @@ class RequestWriterTest {
                 written(head, 0).replace("\r\n", "|"));
     }
 
-    /** The origin's path and mapped URLs are added after the check. */
+    /**
+     * The origin's path and rewritten URLs are added after the request is validated, so the writer
+     * cannot trust them.
+     */
     @Test
     void noCharBecomesALineEnd() {
         RequestHead head = head("GET", "/\u010d\u010a", Fields.of("X", "a\u010d\u010ab"));

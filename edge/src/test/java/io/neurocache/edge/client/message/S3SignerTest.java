@@ -85,7 +85,7 @@ class S3SignerTest {
         assertEquals(sent, signed("GET", target).target());
     }
 
-    /** These list the bucket, show its settings or lead out of it. */
+    /** These requests would list the bucket, reveal its settings or escape from it. */
     @ParameterizedTest
     @ValueSource(
             strings = {

@@ -14,7 +14,7 @@ class BackoffTest {
 
     private final Backoff backoff = new Backoff(DEFAULTS.firstPenalty(), DEFAULTS.maxPenalty());
 
-    /** Starts just before the overflow of the clock, which must not matter. */
+    /** The clock starts close to overflow, because System.nanoTime can have any value. */
     private long now = Long.MAX_VALUE - 5;
 
     /** Fails once more, and returns the seconds until the end of the penalty. */

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** When a request may be sent to another address. */
+/** Tests when a request may be sent to another address. */
 class FailedAttemptTest {
     @ParameterizedTest
     @CsvSource({

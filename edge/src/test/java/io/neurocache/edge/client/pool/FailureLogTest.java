@@ -13,7 +13,7 @@ class FailureLogTest {
     private static final OriginFailure FAILURE =
             new OriginFailure(OriginFailure.Kind.TIMEOUT, "a.example:80", "no response in 500 ms");
 
-    /** A clock close to its overflow, which System.nanoTime may reach. */
+    /** The clock starts close to overflow, because System.nanoTime can have any value. */
     private final AtomicLong now = new AtomicLong(Long.MAX_VALUE - 10);
 
     private final List<String> lines = new ArrayList<>();

@@ -23,9 +23,9 @@ import java.util.Queue;
 public final class FakeUpstream implements Upstream {
     /** How an upstream behaves. */
     public enum Behavior {
-        /** Correctly, until it fails at the configured byte. */
+        /** Responds correctly until it fails at the configured byte. */
         HONEST,
-        /** Fails before its head. */
+        /** Fails before it sends the response head. */
         DEAD,
         /** Responds with 404. */
         EMPTY_HANDED,

@@ -119,7 +119,10 @@ final class Http1ResponseFuzzTest {
         assertThat(stored.freshness()).isEqualTo(freshness);
     }
 
-    /** Returns the interim responses and the final one, as far as they are complete and valid. */
+    /**
+     * Returns the interim responses and the final one, up to the first that is incomplete or
+     * invalid.
+     */
     private static List<Message> decode(
             ResponseDecoder decoder, String method, List<String> reads) {
         var allocator = new UnpooledByteBufAllocator(false, true);

@@ -28,7 +28,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Origins that violate HTTP/2, or use it against the edge. */
+/** Tests origins that violate HTTP/2 or abuse it to attack the edge. */
 class Http2HostileOriginIT {
     private static final int NO_ERROR = 0;
     private static final int REFUSED_STREAM = 7;
@@ -106,7 +106,8 @@ class Http2HostileOriginIT {
             List<OriginAddress> both = List.of(first.address(), second.address());
             OriginRules rules = OriginRig.rules(OriginRules.Balance.FIRST, Http2.ON);
             var group = new OriginGroup(both, minute, minute, "", rules, OriginSite.NONE);
-            // The first one is passed on if it takes too long. The call checks its own contract.
+            // The first request may fail over if it takes too long. RecordedCall itself checks the
+            // order of the callbacks.
             OriginRig.await(
                     "the second response",
                     () -> rig.send(group, OriginRig.get("/")).await().status() == 204);
@@ -301,7 +302,10 @@ class Http2HostileOriginIT {
         }
     }
 
-    /** The origin names the last request that it processes, so others can be sent again. */
+    /**
+     * GOAWAY identifies the last request that the origin has processed, so later requests can be
+     * retried.
+     */
     @Test
     void retriesUnprocessedRequests() {
         int[] count = {0};
@@ -346,7 +350,9 @@ class Http2HostileOriginIT {
         }
     }
 
-    /** An origin may respond without the whole request, and then does not want the rest. */
+    /**
+     * An origin may respond before it has received the whole request, and then decline the rest.
+     */
     @Test
     void anEarlyResponseIsComplete() {
         try (FakeOrigin origin =
@@ -362,7 +368,10 @@ class Http2HostileOriginIT {
         }
     }
 
-    /** The reset fails the writes that wait for the window, while the response waits to be read. */
+    /**
+     * The reset fails the writes that are blocked by flow control, while the response is still
+     * unread.
+     */
     @Test
     void anEarlyResponseIsCompleteWhileBothDirectionsWait() {
         AtomicBoolean hasReadReset = new AtomicBoolean();

@@ -43,7 +43,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** HTTP/2 to an origin that is a real server with its production limits. */
+/** Tests HTTP/2 against an origin that is a real server with production limits. */
 class Http2OriginIT {
     private static final int MANY = 20 << 20;
 
@@ -189,7 +189,7 @@ class Http2OriginIT {
         }
     }
 
-    /** They also respond to data with a PING, to measure the bandwidth. */
+    /** gRPC servers respond to data with a PING to measure the bandwidth. */
     @Test
     void aGrpcOriginMayPingForEachMessage() throws InterruptedException {
         int messages = 1_100;
@@ -301,7 +301,7 @@ class Http2OriginIT {
                 rig.send(group(true, Http2.AUTO), OriginRig.get("/under")).await().kind());
     }
 
-    /** A client that reads slowly holds back its own response, and no other. */
+    /** A slow reader delays only its own response. */
     @Test
     void aPausedResponseDoesNotHoldUpOthers() {
         OriginGroup group = group(true, Http2.AUTO);
@@ -353,7 +353,7 @@ class Http2OriginIT {
         assertThat(least.get()).isLessThan(before);
     }
 
-    /** An upload that the origin does not read is held back, too. */
+    /** Backpressure also applies to an upload that the origin does not read. */
     @Test
     void appliesBackpressureToSmallWrites() throws Exception {
         CountDownLatch closed = new CountDownLatch(1);

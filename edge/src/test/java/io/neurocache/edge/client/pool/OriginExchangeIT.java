@@ -12,7 +12,7 @@ import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** What is sent and received when both sides follow the protocol. */
+/** Tests what is sent and received when both sides follow the protocol. */
 class OriginExchangeIT {
     private final OriginRig rig = OriginRig.usual();
 

@@ -48,7 +48,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Test;
 
-/** Which address of a group gets a request. */
+/** Tests which address in an origin group receives a request. */
 class OriginFailoverIT {
     private static final RequestHead GET = OriginRig.get("/");
     private static final RequestHead GET_FILE = OriginRig.get("/a%20b?v=1");
@@ -327,12 +327,18 @@ class OriginFailoverIT {
         with.awaitEnd();
     }
 
-    /** Returns an address that refuses connections, if the system never assigns its port. */
+    /**
+     * Returns an address that refuses connections, provided that its port is outside the ephemeral
+     * range.
+     */
     private static OriginAddress refusing(int port) {
         return new OriginAddress(false, "127.0.0.1", port, "");
     }
 
-    /** Otherwise its port would be in TIME_WAIT, and one client could use up all of them. */
+    /**
+     * A normal close would leave the local port in TIME_WAIT, so one client could exhaust all
+     * ports.
+     */
     @Test
     void resetsAConnectionThatCannotBeReused() throws Exception {
         CompletableFuture<String> end = new CompletableFuture<>();
@@ -426,7 +432,10 @@ class OriginFailoverIT {
         }
     }
 
-    /** A failure starts the next waiting call, so an immediate one would recurse. */
+    /**
+     * A failure starts the next waiting call, so reporting failures synchronously would cause
+     * recursion.
+     */
     @Test
     void aCachedLookupFailureIsReportedInALaterTask() throws Exception {
         var address = new OriginAddress(false, "nobody.invalid", 80, "");

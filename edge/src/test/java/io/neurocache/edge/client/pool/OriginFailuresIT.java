@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** How calls fail when the origin violates the protocol or breaks down. */
+/** Tests how calls fail when the origin violates the protocol or breaks down. */
 class OriginFailuresIT {
     private static final String OK = "HTTP/1.1 200 OK\r\n";
     private static final String CHUNKED = OK + "Transfer-Encoding: chunked\r\n\r\n";
@@ -41,7 +41,7 @@ class OriginFailuresIT {
         return failing(script, OriginRig::group);
     }
 
-    /** Returns the same with short timeouts. */
+    /** Works like {@link #failing}, but with short timeouts. */
     private RecordedCall failingWithShortTimeouts(FakeOrigin.Script script) {
         return failing(script, OriginRig::withShortTimeouts);
     }
@@ -283,7 +283,8 @@ class OriginFailuresIT {
                     drip(with, body, 100);
                 });
         try (FakeOrigin origin = FakeOrigin.start(dripping)) {
-            // Shorter than the whole response, but much longer than a pause in it.
+            // The timeout is shorter than the whole response takes, but much longer than any pause
+            // within it.
             OriginGroup group =
                     OriginRig.group(
                             List.of(origin.address()),
@@ -377,7 +378,7 @@ class OriginFailuresIT {
         }
     }
 
-    /** Waits until the data sent so far is probably read, separately from what follows. */
+    /** Waits briefly, so that the data sent so far is likely to arrive in a separate read. */
     private static void pause() {
         LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(100));
     }

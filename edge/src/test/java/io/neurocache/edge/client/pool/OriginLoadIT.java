@@ -10,7 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Many concurrent calls. */
+/** Tests many concurrent calls. */
 class OriginLoadIT {
     private static final int CALLS = 1000;
 

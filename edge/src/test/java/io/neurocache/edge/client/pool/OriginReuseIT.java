@@ -18,7 +18,7 @@ import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.Test;
 
-/** When connections are reused, and how calls wait for one. */
+/** Tests when connections are reused, and how calls wait for one. */
 class OriginReuseIT {
     private static final Duration LONG = TestTimeouts.NEVER;
 

@@ -36,7 +36,10 @@ import org.jspecify.annotations.Nullable;
  * not released. Safe from any thread.
  */
 final class OriginRig implements AutoCloseable {
-    /** Tests wait for it to expire, yet an origin on a busy machine responds within it. */
+    /**
+     * This timeout is short enough for tests to wait for, but long enough for an origin on a busy
+     * machine.
+     */
     static final Duration SHORT_TIMEOUT = Duration.ofSeconds(2);
 
     private static final boolean EPOLL = Epoll.isAvailable();
@@ -105,12 +108,12 @@ final class OriginRig implements AutoCloseable {
                 OriginSite.NONE);
     }
 
-    /** Creates such a group with the default timeouts and without health checks. */
+    /** Creates a failover group with the default timeouts and no health checks. */
     static OriginGroup group(OriginAddress... addresses) {
         return group(List.of(addresses), TestTimeouts.NEVER, TestTimeouts.NEVER, "");
     }
 
-    /** Creates a group of a site, whose addresses share the requests. */
+    /** Creates a site's origin group, which balances requests across its addresses. */
     static OriginGroup group(OriginSite site, String health, OriginAddress... addresses) {
         Duration minute = Duration.ofMinutes(1);
         OriginRules rules = rules(OriginRules.Balance.LEAST_REQUESTS, OriginRules.Http2.AUTO);
@@ -170,7 +173,7 @@ final class OriginRig implements AutoCloseable {
         return Objects.requireNonNull(lastSocket).config().isKeepAlive();
     }
 
-    /** Makes a read of the latest connection fail, in a task of its loop. */
+    /** Injects a read failure into the most recent connection, on its event loop. */
     void failRead(Throwable cause) {
         loop().execute(() ->
                 Objects.requireNonNull(lastSocket).pipeline().fireExceptionCaught(cause));

@@ -34,7 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The servers of an address: those of its name, or a Unix socket. */
+/** Tests how an origin address resolves to servers, either through DNS or as a Unix socket. */
 class OriginServersIT {
     private static final String NAME = "app.invalid";
 
@@ -45,7 +45,7 @@ class OriginServersIT {
         rig.close();
     }
 
-    /** Gives the name other addresses, and lets its origin look them up. */
+    /** Changes the addresses that the host name resolves to, and triggers a new lookup. */
     private Origin resolve(OriginGroup group, String... ips) {
         List<InetAddress> found = Stream.of(ips).map(InetAddress::ofLiteral).toList();
         return resolve(group, new HostResolver.Known(found));

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** How clients share the connections to an origin. */
+/** Tests how clients share the connections to an origin. */
 class OriginSharesIT {
     private static final int CONNECTIONS = 16;
     private static final int QUEUE = 32;

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Bodies that exceed all buffers, in both directions. */
+/** Tests bodies that exceed all buffers, in both directions. */
 @Order(5)
 class OriginStreamIT {
     private static final long PAST_TIMEOUT_MILLIS = OriginRig.SHORT_TIMEOUT.toMillis() + 300;

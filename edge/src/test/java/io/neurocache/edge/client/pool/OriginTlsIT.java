@@ -132,7 +132,9 @@ class OriginTlsIT {
         return OriginRig.group(site, "", origin.address());
     }
 
-    /** Starts a server that responds with the server name and the subject of the client. */
+    /**
+     * Starts a server that responds with the SNI name and the subject of the client certificate.
+     */
     private static FakeOrigin presenting(ServerCertificate own, X509Certificate... clients)
             throws IOException, GeneralSecurityException {
         SSLContext context = SSLContext.getInstance("TLSv1.3");
@@ -398,7 +400,7 @@ class OriginTlsIT {
         assertTrue(readCalls() - before < 100, "one read per byte?");
     }
 
-    /** Returns the number of read system calls of this thread. */
+    /** Returns the number of read system calls that this thread has made. */
     private static long readCalls() throws IOException {
         return Files.readAllLines(Path.of("/proc/thread-self/io")).stream()
                 .filter(line -> line.startsWith("syscr: "))

@@ -26,14 +26,14 @@ import java.util.concurrent.ThreadLocalRandom;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** How calls fail when a peer is down, dies or does not respond. */
+/** Tests how calls fail when a peer is down, dies or does not respond. */
 @ExtendWith(Leaks.class)
 class PeerFailuresSlowIT {
     private static final int MIB = 1 << 20;
     private static final Duration LONG = Duration.ofSeconds(15);
     private static final Duration SHORT = Duration.ofMillis(300);
 
-    /** For a timeout that some calls of a test must not reach, even on a busy machine. */
+    /** A timeout that is long enough for healthy calls to finish, even on a busy machine. */
     private static final Duration SURVIVABLE = Duration.ofSeconds(2);
 
     @Test
@@ -99,7 +99,8 @@ class PeerFailuresSlowIT {
 
     @Test
     void failsABodyWhenItsPeerDies() {
-        // Netty sends no GOAWAY while the congestion window is full, so only silence reveals it.
+        // Netty sends no GOAWAY while the congestion window is full, so the client notices the
+        // shutdown only through a timeout.
         try (PeerRig rig = PeerRig.with(withSilenceTimeout(Duration.ofSeconds(1)));
                 TestPeer peer = new TestPeer()) {
             PeerFetch announced =
@@ -163,7 +164,8 @@ class PeerFailuresSlowIT {
                 PeerRig.await("bytes", () -> fetch.received() > 0);
                 paused.add(fetch.with(OriginCall::pause));
             }
-            // Fills pause briefly for their disk, which must not send others to the origin.
+            // Fills pause briefly while they wait for the disk. That must not divert other calls to
+            // the origin.
             assertEquals(200, rig.fetch(peer.address()).get("/bytes/1").await().status());
 
             paused.forEach(fetch -> fetch.with(OriginCall::waitForClient));
@@ -229,7 +231,7 @@ class PeerFailuresSlowIT {
         }
     }
 
-    /** The whole response fits into the window, so for the peer it has ended. */
+    /** The whole response fits into the flow-control window, so the peer considers it sent. */
     @Test
     void aStoppingPeerWaitsUntilItsResponseIsRead() {
         try (PeerRig rig = PeerRig.with(connectingWithin(SURVIVABLE));
@@ -362,7 +364,7 @@ class PeerFailuresSlowIT {
         try (TestPeer peer = new TestPeer();
                 PeerRig rig = PeerRig.with(narrow)) {
             PeerFetch connecting = rig.fetch(peer.address());
-            // In one turn of the event loop, before the handshake can complete.
+            // Start and cancel the call in one event loop task, before the handshake can complete.
             rig.loop().execute(() -> connecting.get("/bytes/1").with(OriginCall::cancel));
             PeerFetch held = rig.fetch(peer.address()).get("/held");
             PeerRig.await("the request", () -> peer.site.heldCount() == 1);

@@ -109,7 +109,10 @@ final class PeerFetch implements OriginListener {
         return this;
     }
 
-    /** Runs an action with the call on its event loop, and waits for its end from other threads. */
+    /**
+     * Runs an action on the call's event loop. When called from another thread, waits for the
+     * action to finish.
+     */
     PeerFetch with(Consumer<OriginCall> what) {
         Future<?> done = rig.loop().submit(() -> what.accept(join(call)));
         if (!rig.loop().inEventLoop()) {

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Successful fetches from a peer over real sockets. */
+/** Tests successful fetches from a peer over real sockets. */
 @ExtendWith(Leaks.class)
 class PeerFetchSlowIT {
     private static final int MIB = 1 << 20;

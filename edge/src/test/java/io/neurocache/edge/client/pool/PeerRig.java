@@ -40,8 +40,8 @@ public final class PeerRig implements AutoCloseable {
     }
 
     /**
-     * Returns generous timeouts for busy machines, except for silence: a client that misses the
-     * last packet of a closing peer waits that long.
+     * Returns generous timeouts for busy machines. The silence timeout stays short, because a
+     * client that misses a closing peer's last packet has to wait for it to expire.
      */
     static PeerOptions patient() {
         Duration wait = Duration.ofSeconds(60);

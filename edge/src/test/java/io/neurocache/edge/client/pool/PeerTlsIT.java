@@ -18,7 +18,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** Which peers are trusted. */
+/** Tests which peers are trusted. */
 @ExtendWith(Leaks.class)
 class PeerTlsIT {
     private static final KeyFingerprint OURS = TestIdentity.shared().certificate().fingerprint();

@@ -12,7 +12,7 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
-/** The order in which peers are tried, and their back-off. */
+/** Tests the order in which peers are tried, and their back-off. */
 class PeerTrackerTest {
     private static final PeerAddress A = peer("a.example");
     private static final PeerAddress B = peer("b.example");
@@ -23,7 +23,7 @@ class PeerTrackerTest {
                     PeerOptions.defaults(),
                     new ClientOptions.BackOff(Duration.ofSeconds(1), Duration.ofSeconds(4)));
 
-    /** Not 0, and close to the overflow of a nanosecond clock. */
+    /** The clock starts close to overflow, because System.nanoTime can have any value. */
     private long now = Long.MAX_VALUE - 5;
 
     private final PeerTracker tracker = new PeerTracker(backOff, () -> now);

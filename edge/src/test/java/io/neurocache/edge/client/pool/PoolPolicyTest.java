@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The choices of a pool, as tables. */
+/** Tests the connection pool's decision tables. */
 class PoolPolicyTest {
     private static final int MAX_SLOTS = 4;
     private static final long NOW_NANOS = TimeUnit.MINUTES.toNanos(1);
@@ -48,7 +48,9 @@ class PoolPolicyTest {
         }
     }
 
-    /** An empty cell stands for all values. Together, the rows cover every offer. */
+    /**
+     * An empty cell stands for all values. Together, the rows cover every combination of inputs.
+     */
     @ParameterizedTest
     @CsvSource(
             delimiter = '|',
@@ -102,7 +104,10 @@ class PoolPolicyTest {
         assertThat(PoolPolicy.nextInLine(queue, slots(holders))).isEqualTo(queue.get(expected));
     }
 
-    /** The waiting client is {@code w}. Of four slots, two count as a few. */
+    /**
+     * The waiting client is {@code w}. There are four slots, and a client that holds up to two is
+     * not considered greedy.
+     */
     @ParameterizedTest
     @CsvSource(
             delimiter = '|',

@@ -58,7 +58,7 @@ final class RecordedCall implements OriginListener {
         return this;
     }
 
-    /** Sends it for a client. */
+    /** Sets the client on whose behalf the request is sent. */
     RecordedCall from(Object client) {
         caller = new Caller(client, null);
         return this;
@@ -87,7 +87,10 @@ final class RecordedCall implements OriginListener {
         return this;
     }
 
-    /** Runs an action with the call on its event loop, and waits for its end from other threads. */
+    /**
+     * Runs an action on the call's event loop. When called from another thread, waits for the
+     * action to finish.
+     */
     RecordedCall with(Consumer<OriginCall> what) {
         Future<?> done = loop.submit(() -> what.accept(call()));
         if (!loop.inEventLoop()) {
@@ -108,7 +111,7 @@ final class RecordedCall implements OriginListener {
         return Unpooled.copiedBuffer(latin1, StandardCharsets.ISO_8859_1);
     }
 
-    /** Returns the call; throws what {@code send} threw. */
+    /** Returns the call, or rethrows the exception from {@code send}. */
     OriginCall call() {
         return join(call);
     }

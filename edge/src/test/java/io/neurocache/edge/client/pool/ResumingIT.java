@@ -12,7 +12,7 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** One body from several peers, over real sockets. */
+/** Tests resuming a body from another peer, over real sockets. */
 @ExtendWith(Leaks.class)
 class ResumingIT {
     private static final int LENGTH = 5_000_001;

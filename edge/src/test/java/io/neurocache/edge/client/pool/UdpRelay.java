@@ -92,7 +92,7 @@ final class UdpRelay implements AutoCloseable {
         try {
             from.send(packet);
         } catch (IOException lost) {
-            // A lost packet: what QUIC is made for.
+            // QUIC recovers from the lost packet.
         }
     }
 

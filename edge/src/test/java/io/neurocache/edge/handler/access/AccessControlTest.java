@@ -37,7 +37,7 @@ class AccessControlTest {
 
     private String key = "";
 
-    /** Clients of other hosts reach only a node that listens beyond loopback. */
+    /** Checks a request. A remote client implies that the node listens on more than loopback. */
     private static int check(
             AccessControl accessControl, Scope scope, RequestHead request, InetAddress remote) {
         LoopbackRight right =

@@ -63,7 +63,7 @@ final class PasswordCheckTest {
         return results.poll(TestTimeouts.SECONDS, TimeUnit.SECONDS);
     }
 
-    /** Keeps the thread busy with a guess until {@link #proceed} is complete. */
+    /** Keeps the thread busy checking a password until {@link #proceed} completes. */
     private void occupy(String client) throws InterruptedException {
         check(
                 client,

@@ -115,7 +115,10 @@ class KeyLocksTest {
         assertEquals(List.of("a", "b"), started);
     }
 
-    /** Both kinds of writes on real threads. An exclusive one must run alone. */
+    /**
+     * Runs both kinds of write on real threads, and checks that an exclusive write never overlaps
+     * another write.
+     */
     @Test
     void exclusiveWritesRunAloneOnRealThreads() throws InterruptedException {
         KeyLocks many = new KeyLocks(10_000);

@@ -24,7 +24,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** When an object that was PUT becomes visible. */
+/** Tests when an object that was PUT becomes visible. */
 class OrderedPutTest {
     private static final String PATH = "/cache/img/k";
 
@@ -86,8 +86,8 @@ class OrderedPutTest {
     }
 
     /**
-     * The default lease lasts 21 s if a leader is elected just before its end. The longest lease
-     * that can be set lasts 62 s, with the allowance for clocks that drift.
+     * The default lease lasts 21 s if a leader is elected just before it expires. The longest lease
+     * that can be set lasts 62 s, including the allowance for clock drift.
      */
     @ParameterizedTest
     @ValueSource(ints = {21, 62})
@@ -125,7 +125,7 @@ class OrderedPutTest {
         assertEquals(404, status(get));
     }
 
-    /** It may be about to join a cluster, and then empties its cache. */
+    /** An edge without a lease may be about to join a cluster, which would empty its cache. */
     @Test
     void doesNotAssumeASingleEdgeWithoutALease() throws Exception {
         rig.send("PUT", PATH, "old");

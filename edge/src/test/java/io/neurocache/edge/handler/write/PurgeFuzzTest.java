@@ -32,8 +32,8 @@ import java.util.Objects;
 import java.util.function.Function;
 
 /**
- * Reads an input in each of the ways to say what to purge: as the JSON body of {@code POST /purge},
- * as a name that an operator types, and as the target and header lines of a PURGE request.
+ * Parses each input as every kind of purge request: as the JSON body of {@code POST /purge}, as a
+ * name that an operator types, and as the target and header lines of a PURGE request.
  */
 final class PurgeFuzzTest {
     private static final ParserLimits LIMITS = new ParserLimits(512 << 10, 8 << 10);

@@ -40,7 +40,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Purges, and their effect on fetches that are in progress. */
+/** Tests purges, and their effect on fetches that are in progress. */
 class PurgeHandlerTest {
     private static final String KEY = "img/a";
     private static final String PATH = "/cache/" + KEY;
@@ -54,7 +54,10 @@ class PurgeHandlerTest {
                 edge -> new FakeCluster(edge::apply));
     }
 
-    /** Waits for a sweep. The next one starts some seconds later, so that lookups come first. */
+    /**
+     * Triggers a sweep and waits for it. The next sweep cannot start for several seconds, so the
+     * test's lookups run before it.
+     */
     private static void sweepOnce(VirtualEdge rig) {
         rig.cluster().apply(new Purge(Target.TAGS, List.of("none"), false));
         rig.passUntil(() -> rig.edge().counters().sweeps.sum() == 1, () -> "no sweep");
@@ -436,7 +439,7 @@ class PurgeHandlerTest {
         }
     }
 
-    /** The soft purge allows it, the later hard purge does not. */
+    /** The soft purge would allow stale-if-error, but the later hard purge forbids it. */
     @ParameterizedTest
     @EnumSource
     void objectPurgedDuringRevalidationIsNotServedOnError(Target target) throws Exception {

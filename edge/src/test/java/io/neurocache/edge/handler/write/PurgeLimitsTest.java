@@ -31,7 +31,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** No limit and no 304 brings purged content back. The origin's validator never changes. */
+/**
+ * Checks that neither reaching a limit nor a 304 response can restore purged content. The origin's
+ * validator never changes.
+ */
 class PurgeLimitsTest {
     private static final String PATH = "/cache/a";
 
@@ -49,7 +52,7 @@ class PurgeLimitsTest {
                         Limits.DEFAULTS,
                         EdgeRig.SLAB_BYTES,
                         edge -> new FakeCluster(edge::apply));
-        // The next sweep starts seconds later, so that lookups come first.
+        // Trigger a sweep now. The next one starts several seconds later, after the test's lookups.
         purge("none");
         rig.settle();
     }

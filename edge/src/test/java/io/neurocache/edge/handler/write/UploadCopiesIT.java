@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The second copy of an upload, and how other edges find one. */
+/** Tests how uploads are replicated to a second edge, and how other edges locate them. */
 class UploadCopiesIT {
     private static final String PATH = "/cache/k";
     private static final long SMALL = 8L << 20;

@@ -93,7 +93,7 @@ final class GlobProperties {
                         Sample.plain("?", "[^/]"),
                         Sample.plain("[a-b]", "[ab]"),
                         Sample.plain("[!a]", "[^a/]"),
-                        // Two adjacent runs of stars would be one, so a letter separates them.
+                        // Adjacent wildcards would merge into one, so a letter separates them.
                         Sample.plain("*a", "[^/]*a"),
                         Sample.plain("**b", ".*b"),
                         Sample.plain("/**/", "/(?:.*/)?"));

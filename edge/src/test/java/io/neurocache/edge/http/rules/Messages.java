@@ -5,7 +5,9 @@ import io.neurocache.edge.http.HttpDate;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.ResponseHead;
 
-/** Builds heads for tests: valid by default, a test states only what differs. */
+/**
+ * Builds request and response heads with valid defaults, so that tests specify only what differs.
+ */
 public final class Messages {
 
     /** Sunday, 22 November 2026, 12:00:00 UTC. */

@@ -41,12 +41,18 @@ import net.jqwik.api.constraints.LongRange;
 import net.jqwik.api.constraints.Size;
 import net.jqwik.api.constraints.StringLength;
 
-/** What holds for all input: nothing throws, round trips, arithmetic against a naive model. */
+/**
+ * Checks that, for any input, nothing throws, values survive a round trip, and the arithmetic
+ * matches a naive model.
+ */
 class RulesProperties {
 
     private static final long NOW = Messages.NOW;
 
-    /** Bits of HTTP in random order, which reach further into parsers than random chars do. */
+    /**
+     * Generates random sequences of HTTP fragments, which exercise more of a parser than random
+     * characters do.
+     */
     @Provide
     Arbitrary<String> scraps() {
         Arbitrary<String> known =

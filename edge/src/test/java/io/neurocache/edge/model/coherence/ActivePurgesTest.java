@@ -209,7 +209,7 @@ class ActivePurgesTest {
 
     /**
      * One thread applies purges while others read. A reader must see every purge announced by
-     * {@code last} or by the writer, or that it was dropped.
+     * {@code last} or by the writer, or else learn that the purge was dropped.
      */
     @Test
     void readersSeeEveryPurgeAppliedBefore() throws InterruptedException {

@@ -79,7 +79,7 @@ class CombinationProperties {
                     rule -> rule.with(RouteKey.LIFT, List.of("allow")),
                     rule -> rule.with(RouteKey.LIFT, List.of("basic-auth", "rate-limit")));
 
-    /** Each is a spelling of a path for some common server. */
+    /** Alternative spellings of a path, each of which some common server treats as equivalent. */
     private static final List<UnaryOperator<String>> PATH_SPELLINGS =
             List.of(
                     path -> path.toUpperCase(Locale.ROOT),
@@ -145,7 +145,7 @@ class CombinationProperties {
         return Arbitraries.of(PATH_SPELLINGS);
     }
 
-    /** Returns a request that meets some conditions, chosen by bits, as they are written. */
+    /** Returns a request that literally matches the conditions selected by the given bits. */
     private static RequestHead request(String path, int bits) {
         return new RequestHead(
                 (bits & 1) == 0 ? "GET" : "POST",
@@ -159,7 +159,7 @@ class CombinationProperties {
                         (bits & 8) == 0 ? "none" : "guest"));
     }
 
-    /** Returns the same request with other spellings of all but its path. */
+    /** Returns an equivalent request in which everything except the path is spelled differently. */
     private static RequestHead respelled(String path, int bits) {
         return new RequestHead(
                 (bits & 1) == 0 ? "HEAD" : "post",
@@ -178,7 +178,7 @@ class CombinationProperties {
                 routes.match(request.authority(), UrlPath.of(request.target()), request));
     }
 
-    /** Returns the restrictions that a request meets under some rules and the site. */
+    /** Returns the restrictions that the given rules and the site impose on a request. */
     private static Set<Object> restrictions(List<Rule> rules, RequestHead request) {
         List<Rule> all = new ArrayList<>(rules);
         all.add(SITE);

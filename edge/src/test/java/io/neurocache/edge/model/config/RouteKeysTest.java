@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The cache keys of URLs under routes. */
+/** Tests the cache keys that routes produce for URLs. */
 final class RouteKeysTest {
     private static final List<OriginAddress> ORIGIN =
             List.of(OriginAddress.parse("http://127.0.0.1:9000"));

@@ -100,7 +100,10 @@ final class UrlFuzzTest {
         }
     }
 
-    /** A Location must resolve to a target in the form that requests have, or it purges nothing. */
+    /**
+     * A Location header must resolve to the same form as a request target, or its purge would match
+     * nothing.
+     */
     private static void checkLocation(String text) {
         var response = new ResponseHead(201, Fields.of("Location", text));
         for (String target : Invalidation.targets(get("/a/b?c").withMethod("POST"), response)) {

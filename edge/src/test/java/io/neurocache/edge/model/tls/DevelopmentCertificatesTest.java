@@ -175,7 +175,7 @@ final class DevelopmentCertificatesTest {
     @Test
     void siteCertificateDoesNotAffectOthers() throws Exception {
         ServerCertificate edge = ensureAt(NOW);
-        // As after a restart: the same authority with another signature.
+        // Simulate a restart, which recreates the same CA with a different signature.
         ClusterAuthority again = TestCertificates.authority("one");
         ServerCertificate site = certificates(directory, again, NOW).ofHost("*.example.com");
 
@@ -216,7 +216,8 @@ final class DevelopmentCertificatesTest {
     @Test
     void replacesAPairThatDoesNotMatch() throws Exception {
         ServerCertificate first = ensureAt(NOW);
-        // The files have been checked by now; the recorded result only applies to them.
+        // These calls record that the files are valid. That result must not be reused once the
+        // files change.
         assertEquals(first.leaf(), ensureAt(NOW).leaf());
         assertEquals(first.leaf(), ensureAt(NOW).leaf());
         String otherKey = CertificateFixtures.pair().keyText();

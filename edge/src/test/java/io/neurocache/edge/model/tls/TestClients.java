@@ -10,11 +10,11 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 
-/** Certificates of clients, for tests of all packages. */
+/** Client certificates for the tests in all packages. */
 public final class TestClients {
     private TestClients() {}
 
-    /** Creates a certificate that is its own authority. */
+    /** Creates a self-signed certificate. */
     public static ServerCertificate selfSigned(String name) throws GeneralSecurityException {
         CertificateIssuer issuer = new CertificateIssuer(new SecureRandom());
         KeyPair keys = issuer.newKeys();

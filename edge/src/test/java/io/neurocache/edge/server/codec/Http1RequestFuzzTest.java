@@ -168,7 +168,7 @@ final class Http1RequestFuzzTest {
         return text;
     }
 
-    /** The demand of a connection that never makes the decoder wait. */
+    /** A demand that never applies backpressure to the decoder. */
     private static final class AlwaysReady implements Http1Decoder.Demand {
         @Override
         public boolean wantsHead() {

@@ -19,7 +19,10 @@ import java.util.function.Function;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Who is charged and paused, given the statistics of the QUIC library and the native heap. */
+/**
+ * Tests which connections are charged for memory and paused, based on statistics from the QUIC
+ * library and the native heap.
+ */
 final class QuicMemoryTest {
     private static final int MIB = 1 << 20;
     private static final int CAPACITY_BYTES = 24 * MIB;
@@ -226,7 +229,9 @@ final class QuicMemoryTest {
                         (_, method, _) -> results.apply(method.getName())));
     }
 
-    /** The library's side of a connection, by default from an address of its own. */
+    /**
+     * A fake connection in the QUIC library. By default, each one has a different client address.
+     */
     private final class Connection {
         final Share share;
         final QuicBuffers buffers;

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
 class EncodersTest {
-    /** Prints the codings of this process. */
+    /** Prints the content encodings that are available in this process. */
     public static void main(String[] arguments) {
         System.out.println("codings " + Encoders.available());
     }

@@ -74,7 +74,7 @@ final class FoundingTest {
     private static final class Host {
         final String address;
 
-        // On disk.
+        // The vote is stored on disk, so it survives a crash.
         String vote = "";
         boolean isMember;
 

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The site for every other host. */
+/** Tests the default site, which serves the hosts that no other site matches. */
 final class DefaultSiteTest {
     @TempDir Path folder;
 

@@ -30,7 +30,7 @@ class DocumentedFilesTest {
         List<Example> examples = new ArrayList<>();
         for (Path document : MarkdownFiles.all()) {
             for (List<String> lines : MarkdownFiles.blocks(document, "yaml")) {
-                // The tests of the packages run the Compose file.
+                // Skip the Compose file, which the packaging tests cover.
                 if (!lines.getFirst().equals("services:")) {
                     examples.add(new Example(document, examples.size(), lines));
                 }

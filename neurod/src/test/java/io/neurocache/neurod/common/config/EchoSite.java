@@ -16,8 +16,8 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An origins.yaml on a {@link VirtualEdge}. Each origin that it names is replaced by one that sends
- * the request back, after that name. Confined to the test's thread.
+ * Runs an origins.yaml on a {@link VirtualEdge}. Each origin that it names is replaced by one that
+ * responds with its name followed by the request. Confined to the test's thread.
  */
 final class EchoSite implements AutoCloseable {
     private static final Pattern ORIGIN =

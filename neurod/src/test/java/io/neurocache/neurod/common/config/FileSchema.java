@@ -18,15 +18,18 @@ import java.util.regex.Pattern;
 
 /**
  * Derives the JSON Schema of a configuration file from its parser, so that the two cannot differ.
- * It puts a scalar, a list and a mapping under each key, and reads from the errors which of them
- * the parser takes, with which keys and words. Descriptions come from the tables of
+ * It puts a scalar, a list and a mapping under each key, and infers from the error messages which
+ * types, keys and keywords the parser accepts. Descriptions come from the tables of
  * configuration.md.
  */
 final class FileSchema {
     private static final Path REFERENCE = Path.of("../docs/reference/configuration.md");
     private static final JsonNodeFactory JSON = JsonNodeFactory.instance;
 
-    /** Like no key, so that the error lists them all. It is valid as a host. */
+    /**
+     * A name that resembles no key, so that the error message lists all valid keys. It is also a
+     * valid host name.
+     */
     private static final String UNKNOWN = "zzzzzzzzzzzzzzzz";
 
     private static final Pattern KEYS =
@@ -37,7 +40,7 @@ final class FileSchema {
     private static final Pattern WRONG_SHAPE =
             Pattern.compile("\\d: [\\w \"-]+ must be (a mapping|a list|a single value)");
 
-    /** Keys without which a parser skips the others of their mapping. */
+    /** Required keys. If one is missing, the parser skips the other keys in the same mapping. */
     private static final Map<String, String> BESIDE =
             Map.of("sites", "{ a: https://a }", "origin", "https://a");
 
@@ -48,8 +51,8 @@ final class FileSchema {
     /**
      * Prepares a schema.
      *
-     * @param file the name that is the heading of its part of the reference
-     * @param errorsOf parses a text
+     * @param file the file name, which is also its heading in the reference
+     * @param errorsOf parses a file's content and returns the errors
      */
     private FileSchema(String file, Function<String, List<String>> errorsOf) throws IOException {
         this.errorsOf = errorsOf;
@@ -79,13 +82,16 @@ final class FileSchema {
         return schema;
     }
 
-    /** Returns the schema of a value. The place returns a whole file with a text as that value. */
+    /**
+     * Returns the schema of a value. {@code place} builds a complete file around a candidate value.
+     */
     private ObjectNode value(UnaryOperator<String> place, boolean mayBeList) {
         List<ObjectNode> forms = new ArrayList<>();
         if (takes(place, UNKNOWN)) {
             ObjectNode scalar = JSON.objectNode();
             scalar.putArray("type").add("string").add("number").add("boolean");
-            // Not an enum: any value may be a variable.
+            // List the keywords as examples rather than as an enum, because any value may be a
+            // variable.
             find(WORDS, place.apply(UNKNOWN))
                     .ifPresent(words -> add(scalar.putArray("examples"), words.split(", | or ")));
             forms.add(scalar);
@@ -110,7 +116,9 @@ final class FileSchema {
                 : any.set("additionalProperties", value(entry, true));
     }
 
-    /** Returns the schema of a mapping with fixed keys, if the place takes one. */
+    /**
+     * Returns the schema of a mapping with fixed keys, if the parser accepts one at this position.
+     */
     private Optional<ObjectNode> mapping(UnaryOperator<String> place) {
         return keys(place)
                 .map(keys -> {

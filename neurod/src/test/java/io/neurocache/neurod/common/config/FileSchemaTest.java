@@ -26,7 +26,9 @@ import org.yaml.snakeyaml.Yaml;
 class FileSchemaTest {
     @TempDir Path directory;
 
-    /** Returns what the published schema of "origins" or "nodes" finds wrong with a text. */
+    /**
+     * Validates a text against the published "origins" or "nodes" schema, and returns the errors.
+     */
     static List<String> schemaErrors(String name, String text) throws IOException {
         ObjectMapper json = new ObjectMapper();
         JsonNode schema =

@@ -36,7 +36,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The keys that decide whether a request reaches the cache, from the file to the response. */
+/**
+ * Tests the settings that decide whether a request reaches the cache, from the configuration file
+ * through to the response.
+ */
 final class GateKeysTest {
     private static final String KEY = "the-key-of-this-year";
     private static final String OLD_KEY = "the-key-of-last-year";
@@ -46,7 +49,7 @@ final class GateKeysTest {
 
     @TempDir Path folder;
 
-    /** What the origin sends instead of a page; empty for nothing else. */
+    /** The raw response that the origin sends instead of a page, or empty for normal behavior. */
     private volatile String trouble = "";
 
     private final FakeOrigin origin = FakeOrigin.inMemory(FakeOrigin.each(this::serve));
@@ -68,7 +71,9 @@ final class GateKeysTest {
         with.send(trouble.isEmpty() ? response(200, FRESH, page) : trouble);
     }
 
-    /** The cookie is the name of a user, or of what goes wrong. */
+    /**
+     * Acts as the authentication service. The cookie names either a user or a failure to simulate.
+     */
     private static void verify(Conversation.Request request, Conversation with) throws IOException {
         String user = Objects.requireNonNullElse(request.field("Cookie"), "");
         with.send(
@@ -99,7 +104,7 @@ final class GateKeysTest {
         return OriginsFile.read(Files.writeString(folder.resolve("origins.yaml"), yaml)).routes();
     }
 
-    /** Reads routes, and after them the keys for all paths. */
+    /** Parses the given routes, followed by a catch-all route with the given settings. */
     private Routes routes(String keys, String... routes) throws Exception {
         String first = routes.length == 0 ? "" : String.join(", ", routes) + ", ";
         return read("origins: [" + first + "{ pattern: '**', origin: ORIGIN, " + keys + " }]");
@@ -274,7 +279,7 @@ final class GateKeysTest {
         }
     }
 
-    // ---- max-upload. UploadLimitIT has bodies without a length.
+    // ---- max-upload. UploadLimitIT covers bodies of unknown length.
 
     @Test
     void rejectsAnOversizedBodyBeforeItIsSent() throws Exception {

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Fields and cookies in the cache key, and routes that override Cache-Control. */
+/** Tests headers and cookies in the cache key, and routes that override Cache-Control. */
 class KeysAndOverridesTest {
     private static final String KEYS = "key-cookies: [lang, 'cur*'], key-headers: [X-Device, RSC]";
 

@@ -17,8 +17,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * Runs the configurations of docs/guides/migrating.md, and expects what the applications' own files
- * for nginx, Caddy and Varnish do.
+ * Checks that the configurations in docs/guides/migrating.md behave like the applications' own
+ * configurations for nginx, Caddy and Varnish.
  */
 class MigratingGuideTest {
     private static final String MASTODON = "social.example";

@@ -25,7 +25,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Which responses guests and members share, and what that costs the origin. */
+/** Tests which responses guests and members share, and what that costs the origin. */
 class PrivatePagesTest {
     private static final String SHARED = "Cache-Control: s-maxage=60";
     private static final String NOBODY = "null";
@@ -83,7 +83,7 @@ class PrivatePagesTest {
         return response.headers().firstValue("Cache-Status").orElseThrow();
     }
 
-    /** Returns the Cookie header of each request that the origin has got. */
+    /** Returns the Cookie header of each request that the origin has received. */
     private List<String> cookiesAtOrigin() {
         return origin.requests().stream().map(each -> "" + each.field("Cookie")).toList();
     }

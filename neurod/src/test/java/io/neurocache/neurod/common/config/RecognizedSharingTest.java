@@ -26,7 +26,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Checks that a lifetime that the operator has not chosen shares only what anyone can see. */
+/**
+ * Checks that a lifetime that the operator did not configure is used only to share content that
+ * anyone can see.
+ */
 class RecognizedSharingTest {
     private static final String OFFICE = "203.0.113.7";
     private static final String OUTSIDER = "198.51.100.1";

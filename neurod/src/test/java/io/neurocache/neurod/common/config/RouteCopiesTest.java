@@ -22,8 +22,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Stored responses belong to their route, which decides what the origin sees of a shared request. A
- * purge of a URL covers those of all routes.
+ * Checks that responses are cached separately for each route, because the route determines the
+ * request that the origin sees. Purging a URL removes the copies for all routes.
  */
 class RouteCopiesTest {
     private static final String HOST = "a.example";
@@ -43,7 +43,10 @@ class RouteCopiesTest {
         other.close();
     }
 
-    /** Starts an origin that confirms any date, as one with older files does. */
+    /**
+     * Starts an origin that responds with 304 to any If-Modified-Since date, as if its files were
+     * older.
+     */
     private FakeOrigin origin(String name) {
         return FakeOrigin.inMemory(
                 FakeOrigin.each((request, with) -> with.send(answer(name, request))));

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** How the routes of a file, its sites and their presets combine. */
+/** Tests how the routes of a file, its sites and their presets combine. */
 final class RulesAddUpTest {
     private static final InetAddress OUTSIDE = InetAddress.ofLiteral("192.0.2.1");
 

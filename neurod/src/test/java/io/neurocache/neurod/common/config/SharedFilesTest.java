@@ -13,7 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Which files the configuration of the cluster may name. */
+/** Tests which files the cluster-wide configuration may refer to. */
 final class SharedFilesTest {
     private static final String ERROR_PAGE = "sites: { a: { origin: 1, error-page: 'FILE' } }";
 

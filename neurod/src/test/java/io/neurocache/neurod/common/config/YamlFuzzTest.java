@@ -119,7 +119,10 @@ final class YamlFuzzTest {
         }
     }
 
-    /** Leaves out the listeners, because the first site adds default ones, which stay. */
+    /**
+     * Omits the listeners, because adding the first site creates default listeners that are not
+     * removed with it.
+     */
     private static List<String> rules(Origins origins) {
         return origins.describe().stream().skip(origins.listeners().size()).toList();
     }

@@ -46,7 +46,7 @@ public final class FakeExchange implements Exchange {
         this.request = new RequestHead(method, "http", "localhost", target, Fields.of(fields));
     }
 
-    // ---- For the test.
+    // ---- Methods that tests call.
 
     /** Runs a task on the event loop, as a server would. */
     public void on(Runnable task) {
@@ -115,7 +115,7 @@ public final class FakeExchange implements Exchange {
         return this;
     }
 
-    // ---- For the server.
+    // ---- Methods that the server calls.
 
     @Override
     public RequestHead request() {

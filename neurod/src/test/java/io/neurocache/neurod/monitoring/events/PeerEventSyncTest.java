@@ -183,7 +183,10 @@ class PeerEventSyncTest {
 
     // ---- Events about traffic.
 
-    /** Returns the bytes that n1, n2 and n3 get while n1 fills for ten seconds. */
+    /**
+     * Returns the number of bytes that n1, n2 and n3 receive while n1 reports cache fills for ten
+     * seconds.
+     */
     private static List<Long> bytesWhileFilling(World world, int perSecond) {
         Arrays.fill(world.bytesTo, 0);
         for (int second = 0; second < 10; second++) {

@@ -25,7 +25,7 @@ final class SimNode implements EventLog {
     final int id;
     boolean isWatched;
 
-    /** How often another node has begun to be watched. */
+    /** The number of times that another node has started to be watched. */
     int newWatchers;
 
     private final Network network;

@@ -18,7 +18,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 
-/** Creates a small edge that does not listen, and a status of prediction. */
+/** Creates test fixtures: a small edge without listeners, and a prediction status. */
 final class TestEdge {
     static final long SLAB_BYTES = SlabConfig.MIN_SIZE_BYTES;
 

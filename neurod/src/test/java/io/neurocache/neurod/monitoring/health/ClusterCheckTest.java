@@ -94,7 +94,7 @@ class ClusterCheckTest {
         assertEquals(List.of("lost-disk"), found(NodeStatus.LOST_DISK, 0));
     }
 
-    /** It cannot reach the others because they reject it. */
+    /** The node cannot reach the others because they reject it. */
     @Test
     void rejectedNodeDoesNotSuggestRemovingOthers() {
         assertEquals(List.of("lost-disk"), down(NodeStatus.LOST_DISK, 0));
@@ -102,7 +102,7 @@ class ClusterCheckTest {
         assertEquals(List.of("node-down"), down("follower", 1));
     }
 
-    /** Starting it would not help: it is running. */
+    /** The member is already running, so advice to start it would not help. */
     @Test
     void rejectedMemberIsNotReportedAsDown() {
 

@@ -16,7 +16,10 @@ class ProblemTest {
         return Files.readString(Path.of("../docs", name));
     }
 
-    /** A rule that names no kind covers all; promtool's tests show that these rules fire. */
+    /**
+     * An alert rule without a kind label covers all kinds. The promtool tests check that these
+     * rules fire.
+     */
     @ParameterizedTest
     @EnumSource
     void everySeverityHasAnAlertRuleForAllKinds(Problem.Severity severity) throws IOException {

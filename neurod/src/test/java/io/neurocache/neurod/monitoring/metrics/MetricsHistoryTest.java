@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class MetricsHistoryTest {
-    /** A whole minute in 2026. */
+    /** A time in 2026 that falls on a minute boundary. */
     private static final long START = 1_797_609_600L;
 
     private static final String ORIGIN = "http://app:9001";
@@ -74,7 +74,7 @@ class MetricsHistoryTest {
         MetricsHistory history = open();
         run(history, START - 1, 62, 5);
         Map<String, Object> seconds = read(history, period(START, START + 60, 1));
-        // The first sample of a process is what the others are compared with.
+        // A process's first sample serves only as the baseline for later samples.
         assertEquals(61, first(seconds, "nodes").size());
         assertTrue(first(seconds, "nodes").stream().allMatch(each -> each == 5));
         assertEquals(first(seconds, "nodes"), first(seconds, "origins"));

@@ -134,7 +134,7 @@ class TrafficSamplerTest {
         request.agent = "\u009b2J\t" + "x".repeat(8_000);
         request.client = "2001:db8:1:2:3:4:5:6";
         send(1, request);
-        // Only the whole value looks random.
+        // This secret looks random only before it is truncated.
         send(
                 1,
                 new Request(
@@ -240,7 +240,9 @@ class TrafficSamplerTest {
                 4, top(Traffic.sum(List.of(sent, sent)), SampledRequest::url).getFirst().origin());
     }
 
-    /** All texts have the same length in both runs, so the sample's size is its memory. */
+    /**
+     * All texts have the same length in both runs, so the sample's size reflects its memory use.
+     */
     @Test
     void sampleSizeDoesNotGrowWithDistinctPathsAndClients() {
         int few = sampleSize(1_000);

@@ -19,7 +19,7 @@ import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests how the learned state survives restarts, and what prices change. */
+/** Tests how the learned state survives restarts, and how origin prices affect eviction. */
 class EvictionManagerTest {
     private static final long SLAB_BYTES = 10_000;
 

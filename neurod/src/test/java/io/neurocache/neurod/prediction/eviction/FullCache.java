@@ -73,7 +73,7 @@ final class FullCache {
         }
     }
 
-    /** Prints the size of the tables. Exits with another code than 0 if memory runs out. */
+    /** Prints the size of the tables. Exits with a nonzero code if memory runs out. */
     public static void main(String[] args) {
         Eviction eviction =
                 Arrays.stream(Eviction.values())
@@ -104,7 +104,7 @@ final class FullCache {
         }
     }
 
-    /** The words of each object, which the slab keeps in the real cache. */
+    /** Stores the policy's per-object data, which the slab holds in production. */
     private static final class SlabWords implements ObjectWords {
         private final MemorySegment words;
 

@@ -12,7 +12,10 @@ import java.util.Set;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The words of objects on a failed disk read as 0, and their removal is never reported. */
+/**
+ * Tests objects on a failed disk. Their policy data reads as zero, and their removal is never
+ * reported.
+ */
 class LostObjectsTest implements ObjectWords {
     private final Map<Integer, Long> words = new HashMap<>();
 

@@ -4,7 +4,7 @@ import io.neurocache.edge.model.insight.ObjectWords;
 import java.util.HashMap;
 import java.util.Map;
 
-/** Stores the words of objects on the heap. */
+/** Stores the policy's per-object data on the heap. */
 final class MapWords implements ObjectWords {
     private final Map<Integer, long[]> words = new HashMap<>();
 

@@ -35,7 +35,7 @@ class PolicyEvictionProperties {
             int id = 1 + (step / 3) * 100_003;
             switch (step % 3) {
                 case 0 -> {
-                    // An id returns with another key, often in another shard.
+                    // An ID is reused for a different key, often in a different shard.
                     eviction.added(id, ++keys * 0x9E3779B97F4A7C15L, 10 + step);
                     cached.add(id);
                 }

@@ -32,7 +32,7 @@ class ShardsTest {
         assertEquals(shards, PolicyEviction.shardsFor(cores, gibibytes << 30));
     }
 
-    /** With one lock for all, this would never end. */
+    /** With a single global lock, this test would hang. */
     @Test
     @Timeout(value = 300, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
     void fillsLockOneShardAndHitsNeverBlock() throws InterruptedException {

@@ -14,7 +14,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.IntConsumer;
 
-/** The archives of a cluster, on virtual time. */
+/** Simulates the event archives of a cluster in virtual time. */
 final class Nodes {
     static final long START = 1_797_609_600_000L;
     static final String ORIGIN = "origin-failing:http://app";

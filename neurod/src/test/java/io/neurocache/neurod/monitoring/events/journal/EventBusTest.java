@@ -134,7 +134,7 @@ class EventBusTest {
             }
         }
         awaitApplied(already + count);
-        // They are written in the next iteration of the thread.
+        // The bus's thread writes the events in its next iteration.
         FakeExchange reader = stream("?after=" + FIRST);
         reader.awaitText("\"text\":\"" + (already + count - 1) + "\"");
         reader.disconnect();
@@ -304,7 +304,8 @@ class EventBusTest {
 
         slow.resumeReading();
         slow.awaitText("x2999\"");
-        // The first snapshot, then the journal, which has two of its own by now.
+        // The reader gets the initial snapshot and then the journal, which by now contains two more
+        // snapshots.
         assertEquals(range(FIRST - 1, FIRST + 3_001), ids(slow));
     }
 
