@@ -3,7 +3,7 @@ import { expect, test } from "./support/fixtures.mjs";
 import { SITE } from "./support/origin.mjs";
 import { button, keyPath, saveWith, stopClock } from "./support/page.mjs";
 
-/** Requests a page until the catalog knows that all these nodes have it. */
+/** Requests a page until the catalog lists it on all the given nodes. */
 async function store(nodes, path) {
     const key = encodeURIComponent(`https://${SITE}${path}`);
     await expect(async () => {
@@ -27,7 +27,7 @@ test("a purge shows its effect first", async ({ page, node, allowErrors }) => {
     await store([node], "/old.js");
     await page.goto(keyPath(url));
     await expect(page.getByLabel("Events for this key")).toContainText("n1");
-    // Otherwise the page would give up on the estimate of a slow node.
+    // Stop the clock, so that the page does not time out while a slow node computes the estimate.
     await stopClock(page);
     await button(page, "Purge…").click();
     await expect(page.getByRole("dialog")).toContainText(/Removes about 1 object, .*, on \d node/);

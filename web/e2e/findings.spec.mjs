@@ -9,7 +9,7 @@ const FINDING = `% of origin requests for ${SITE} come from ${SCRAPER.client}`;
 
 test.use({ ownNodes: 1, sites: "" });
 
-// The dashboard can apply changes only to a node that does not follow a file.
+// The dashboard can apply changes only if the node does not take its configuration from a file.
 test.beforeEach(async ({ cluster, node, sites }) => {
     if (sites === "") await node.applyConfig(cluster.origin.configFor([SITE]), 0);
 });

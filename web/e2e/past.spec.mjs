@@ -1,5 +1,5 @@
-// A node cannot produce a week of history on demand, so these tests answer the page's requests for
-// the past themselves. The present comes from real nodes.
+// A node cannot produce a week of history on demand, so these tests stub the page's requests for
+// historical data. Live data comes from real nodes.
 
 import { expectAccessible } from "./support/axe.mjs";
 import { ALTERED, expect, test } from "./support/fixtures.mjs";

@@ -1,4 +1,4 @@
-// `npm run screenshots` writes a picture of every screen to target/screenshots, for a review by eye.
+// `npm run screenshots` writes a picture of every screen to target/screenshots, for visual review.
 
 import { expect, test } from "./support/fixtures.mjs";
 import { drawn, openWithJournal } from "./support/page.mjs";

@@ -81,7 +81,7 @@ test.describe("in the live journal", () => {
         const { t } = (await node.journal("types=hit")).at(-1);
         await page.goto(`/ui/cluster?t=${t}`);
         await expect(page.getByTestId("past")).toContainText("All pages show data from that time.");
-        // Events of other nodes arrive late, so the last one up to that time may be a bit older.
+        // Events from other nodes arrive late, so the last one up to that time may be a bit older.
         const shown = Date.parse(await page.locator("time.clock").getAttribute("datetime"));
         const events = await node.journal();
         expect(events.map((event) => event.t).filter((time) => time <= t)).toContain(shown);

@@ -15,7 +15,7 @@ const PORTS = { first: 24_000, end: 25_000, perCluster: 10 };
 /** Polling options for the startup of nodes, which is slow on a busy machine. */
 export const STARTUP = { timeout: 240_000, intervals: [200] };
 
-/** Processes of the packaged neurod that form a cluster on loopback, in front of one origin. */
+/** A cluster of packaged neurod processes on loopback, in front of one origin. */
 export class Cluster {
     #folder = mkdtempSync(join(tmpdir(), "neurocache-e2e-"));
     #processes = new Map();

@@ -19,9 +19,9 @@ export const ANIMATED = { contextOptions: { reducedMotion: "no-preference" } };
 
 /** A test whose page is signed in to the first node of a real cluster. */
 export const test = base.extend({
-    /** The size of a cluster that only this test uses. With 0, it uses the shared one. */
+    /** The size of a dedicated cluster for this test, or 0 to use the shared cluster. */
     ownNodes: [0, { option: true }],
-    /** The hosts of the sites of that cluster, separated by spaces. */
+    /** The host names of the dedicated cluster's sites, separated by spaces. */
     sites: [SITE, { option: true }],
     /** The scope of the page's session. */
     scope: ["admin", { option: true }],

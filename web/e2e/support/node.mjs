@@ -67,7 +67,10 @@ export class NodeClient {
             .map((line) => JSON.parse(line));
     }
 
-    /** Waits until the node's events report a hit. Until then /ui/ may show the first steps. */
+    /**
+     * Waits until the node's events report a hit. Until then /ui/ may show the getting-started
+     * screen.
+     */
     async awaitReportedHit() {
         const reports = () => this.journal(`types=stats&node=${this.id}`);
         await expect

@@ -33,7 +33,8 @@ export class Origin {
     requests = 0;
 
     async start() {
-        // An idle connection stays open, so that no request of a node can race with its closing.
+        // Keep idle connections open, so that a node's request cannot race with the origin closing
+        // one.
         this.#server.keepAliveTimeout = 0;
         await once(this.#server.listen(0, "127.0.0.1"), "listening");
         this.address = `127.0.0.1:${this.#server.address().port}`;

@@ -25,7 +25,7 @@ export function follow(page, path) {
     }, path);
 }
 
-/** Opens a page with a one-time code, as the link of `neuroctl ui` does. */
+/** Opens a page with a one-time code, as the link from `neuroctl ui` does. */
 export async function openByLink(page, node, path) {
     const link = await (await node.post("/admin/link")).json();
     await page.context().clearCookies();
@@ -50,7 +50,9 @@ export async function holdEvents(page, relay) {
     await expect(page.getByTestId("slider")).toHaveAttribute("aria-valuetext", new RegExp(text));
 }
 
-/** Opens the overview, and adds simulated events until it has 10,200, nearly the most it keeps. */
+/**
+ * Opens the overview, and adds simulated events until it has 10,200, which is close to its limit.
+ */
 export async function openFull(page, relay) {
     await openWithJournal(page, "/ui/overview");
     await holdEvents(page, relay);
@@ -87,13 +89,14 @@ export async function openFile(page, name, buffer) {
 
 /** Stops the page's timers, which then fire only when the test advances the clock. */
 export async function stopClock(page) {
-    // A clock cannot pause in its past, so it must not run between reading and pausing it.
+    // The clock cannot be paused at a time in the past, so it must not advance between being read
+    // and being paused.
     const now = Date.now();
     await page.clock.setFixedTime(now);
     await page.clock.pauseAt(now);
 }
 
-/** Waits until canvases are drawn, which is a frame after their data or their font has arrived. */
+/** Waits for the canvases to be drawn, which happens one frame after their data or font arrives. */
 export function drawn(page) {
     return page.evaluate(async () => {
         await document.fonts.ready;

@@ -54,7 +54,7 @@ export class Relay {
         request.pipe(outgoing);
     }
 
-    /** Forwards only whole messages, so that those of a test fit between them. */
+    /** Forwards only whole messages, so that a test can insert its own between them. */
     #forwardEvents(reply, response) {
         this.#streams.add(response);
         let rest = "";
@@ -99,7 +99,7 @@ export class Relay {
         }
     }
 
-    /** Sends events under the next ids. */
+    /** Sends events, assigning them the next consecutive IDs. */
     play(events) {
         const batch = events.map((event, i) => ({ ...event, seq: this.lastId + 1 + i }));
         this.send("batch", this.lastId + batch.length, batch);

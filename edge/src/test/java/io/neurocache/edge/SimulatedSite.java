@@ -62,7 +62,7 @@ final class SimulatedSite {
     }
 
     /** An origin response. The array is empty if the response has no body. */
-    @SuppressWarnings("ArrayRecordComponent") // Never compared.
+    @SuppressWarnings("ArrayRecordComponent") // Instances are never compared.
     record Response(ResponseHead head, byte[] body, boolean hasLength, boolean isStorable) {}
 
     /** Returns one of the valid responses to a request. */

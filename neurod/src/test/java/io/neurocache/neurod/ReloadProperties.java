@@ -113,7 +113,7 @@ final class ReloadProperties {
             };
 
     /** A change to a file: replaces bytes from a position on. */
-    @SuppressWarnings("ArrayRecordComponent") // Never compared.
+    @SuppressWarnings("ArrayRecordComponent") // Instances are never compared.
     record Damage(int file, double at, int removed, byte[] added) {
         byte[] to(byte[] content) {
             int from = (int) (at * content.length);

@@ -63,7 +63,7 @@ class IndexTest {
         slab.release(handle);
     }
 
-    /** 8 MiB have 16384 entries, of which 80 % are used. */
+    /** The index of an 8 MiB slab has 16,384 entries, of which 80% are used. */
     @Test
     void fullIndexEvictsOrRejects() {
         int capacity = (int) store.index.capacity;

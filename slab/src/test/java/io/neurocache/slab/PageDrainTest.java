@@ -16,7 +16,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class PageDrainTest {
-    /** The offset of a descriptor's reference count. */
     @TempDir private Path directory;
 
     private Slab slab;

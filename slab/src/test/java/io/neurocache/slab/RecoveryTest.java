@@ -245,7 +245,7 @@ class RecoveryTest {
         return mixed;
     }
 
-    /** After a power loss that kept an old descriptor as well as newer data. */
+    /** A power loss can cause this by preserving an old descriptor along with newer data. */
     @Test
     void dropsOneOfTwoObjectsClaimingTheSameSlot() throws IOException {
         Path other = directory.resolve("other");

@@ -17,7 +17,10 @@ class SizeClassesTest {
     /** Smaller objects are limited by the minimum slot size. */
     private static final int SMALLEST_FITTING = 105;
 
-    /** Recovery derives a slot's class from its length, so other classes would misread a file. */
+    /**
+     * Recovery derives a slot's class from its length, so changing the classes would make it
+     * misread existing files.
+     */
     @Test
     void theClassesChangeOnlyWithTheFormatVersion() {
         List<Integer> sizes = new ArrayList<>();

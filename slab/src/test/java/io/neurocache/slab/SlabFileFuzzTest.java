@@ -65,7 +65,7 @@ final class SlabFileFuzzTest {
     /** The start of the file, up to the end of the last object. */
     private static byte[] image = {};
 
-    /** An object with the places of its descriptor, of its head and of its body, in this order. */
+    /** An object with the locations of its descriptor, head and body, in that order. */
     private record Stored(String key, List<Place> places, SipHash commitHash) {
         Place descriptor() {
             return places.get(0);
@@ -227,7 +227,7 @@ final class SlabFileFuzzTest {
         return new Stored(key, places, store.descriptors.commitHash());
     }
 
-    /** Writes the file, and adds its unused end unless the damage has truncated it. */
+    /** Writes the file, and adds its unused tail unless the damage has truncated it. */
     private static void write(byte[] damaged) throws IOException {
         Path path = ScratchFiles.replace(directory.resolve(NAME), damaged);
         if (damaged.length == image.length) {

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The behavior at the limits. */
+/** Tests the slab's behavior at its limits. */
 class SlabLimitsTest {
     private static final long MANY_EXTENTS_BYTES = 96L << 20;
 

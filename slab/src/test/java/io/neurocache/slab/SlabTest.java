@@ -237,7 +237,7 @@ class SlabTest {
         assertEquals(0, slab.stats().usedBytes());
     }
 
-    /** Returns how often it has succeeded. */
+    /** Replaces the object's metadata repeatedly, and returns the number of successful attempts. */
     private long renew(int times) {
         LongPredicate once = old -> slab.releaseIfAny(slab.replaceMeta(old, new byte[1_000]));
         return IntStream.range(0, times)

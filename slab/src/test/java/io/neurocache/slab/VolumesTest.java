@@ -34,7 +34,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Several files, files that change their size or fail, and pages that are not in memory. */
+/**
+ * Tests slabs with several files, files that are resized or fail, and pages that are not in memory.
+ */
 class VolumesTest {
     private static final long MIB = 1 << 20;
     private static final int OBJECTS = 4000;
@@ -254,7 +256,8 @@ class VolumesTest {
     }
 
     /**
-     * A file system that is shut down serves hits from memory, so a change is the first to fail.
+     * After a file system shuts down, hits are still served from memory, so the first operation to
+     * fail is a write.
      */
     @ParameterizedTest
     @ValueSource(strings = {"evict", "remove", "start", "abort", "renew", "rename"})

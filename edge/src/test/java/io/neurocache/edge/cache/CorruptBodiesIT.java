@@ -40,7 +40,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests what happens when an object is corrupted in the slab of the edge that fetched it. */
-@SuppressWarnings("NullAway.Init") // by start
+@SuppressWarnings("NullAway.Init") // Initialized by start().
 class CorruptBodiesIT {
     private static final String MARK = "the start of the body;";
     private static final int LARGE = 1 << 20;

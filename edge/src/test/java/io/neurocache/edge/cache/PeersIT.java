@@ -65,7 +65,7 @@ class PeersIT {
     private final AtomicReference<String> page = new AtomicReference<>("v1");
     private final AtomicReference<String> tags = new AtomicReference<>("news");
 
-    @SuppressWarnings("NullAway.Init") // by start
+    @SuppressWarnings("NullAway.Init") // Initialized by start().
     private FakeOrigin origin;
 
     @BeforeEach

@@ -67,7 +67,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Tests a chain of three edges: the edge that the visitor contacts, the key's owner in that zone,
  * and the origin shield.
  */
-@SuppressWarnings("NullAway.Init") // by start
+@SuppressWarnings("NullAway.Init") // Initialized by start().
 @Order(5)
 class ShieldIT {
     private static final List<Place> PLACES =

@@ -29,7 +29,7 @@ class CopiesTest {
     private long seconds = 1_800_000_000;
     private boolean hasPeers = true;
 
-    @SuppressWarnings("NullAway.Init") // by open
+    @SuppressWarnings("NullAway.Init") // Initialized by open().
     private ResponseStore store;
 
     @BeforeEach

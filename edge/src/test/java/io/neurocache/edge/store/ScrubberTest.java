@@ -39,7 +39,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests when stored objects are compared with their checksums. */
-@SuppressWarnings("NullAway.Init") // by open
+@SuppressWarnings("NullAway.Init") // Initialized by open().
 class ScrubberTest {
     private static final int LARGE = 12 << 20;
 

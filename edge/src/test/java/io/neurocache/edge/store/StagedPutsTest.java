@@ -48,7 +48,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests how a staged upload is resolved, even if the edge that holds it is never notified. */
-@SuppressWarnings("NullAway.Init") // by open
+@SuppressWarnings("NullAway.Init") // Initialized by open().
 class StagedPutsTest {
     private static final String KEY = "img/k";
     private static final Duration SOON = Duration.ofSeconds(2);

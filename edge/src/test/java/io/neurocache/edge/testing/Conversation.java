@@ -27,7 +27,7 @@ public final class Conversation {
      * @param body the body, with any chunked encoding removed
      * @param trailers the field lines after the last chunk
      */
-    @SuppressWarnings("ArrayRecordComponent") // never compared
+    @SuppressWarnings("ArrayRecordComponent") // Instances are never compared.
     public record Request(String line, List<String> fields, byte[] body, List<String> trailers) {
         /** The first word of the request line. */
         public String method() {

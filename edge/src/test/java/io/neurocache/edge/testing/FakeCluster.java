@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A cluster whose lease and purges a test controls. Purges are applied and confirmed at once, until
- * {@link #holdPurges}. Safe from any thread; the test's thread applies purges.
+ * {@link #holdPurges}. This class is thread-safe; the test's thread applies purges.
  */
 public final class FakeCluster implements Cluster {
     /** A purge that is held until the test releases it. */

@@ -8,7 +8,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse.BodyHandlers;
 import tech.kwik.flupke.Http3Client;
 
-/** Creates HTTP/3 clients with the Flupke library. Stateless: safe from any thread. */
+/** Creates HTTP/3 clients with the Flupke library. This class is stateless and thread-safe. */
 public final class Http3Clients {
 
     // kwik 0.10.8 has an assertion that can fail if one thread sends a packet while another

@@ -12,7 +12,7 @@ import java.util.function.LongFunction;
 
 /**
  * The catalog of an edge without peers: it lists only an upload that is the last entry of a {@link
- * FakeCluster}. Safe from any thread.
+ * FakeCluster}. This class is thread-safe.
  */
 public final class LocalCatalog implements ObjectCatalog {
     private final Cluster cluster;

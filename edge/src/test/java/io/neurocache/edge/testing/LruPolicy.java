@@ -18,7 +18,7 @@ import java.util.concurrent.locks.ReentrantLock;
  * <p>A hit may be applied after its object was removed and the ID was reused. The new object is
  * then promoted once without reason, which is harmless.
  *
- * <p>Safe from any thread.
+ * <p>This class is thread-safe.
  */
 public final class LruPolicy implements EvictionPolicy {
     /**

@@ -10,7 +10,7 @@ import java.util.function.ToIntBiFunction;
 
 /**
  * A cluster of one edge, without a log: purges take effect immediately and the lease never expires.
- * Safe from any thread.
+ * This class is thread-safe.
  */
 public final class StandaloneCluster implements Cluster {
     private static final int MAX_NAMES = 65_536;

@@ -7,7 +7,7 @@ import java.util.function.Function;
 
 /**
  * An origin whose 200 responses contain an increasing number, have the cache tag {@code t}, and are
- * fresh for a minute. Conditional requests get a 304. Safe from any thread.
+ * fresh for a minute. Conditional requests get a 304. This class is thread-safe.
  */
 public final class TaggedOrigin implements AutoCloseable {
     private final AtomicInteger served = new AtomicInteger();

@@ -10,7 +10,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 
-/** The project's Markdown files and the examples in them. Stateless: safe from any thread. */
+/**
+ * The project's Markdown files and the examples in them. This class is stateless and thread-safe.
+ */
 public final class MarkdownFiles {
     /** The root of the repository. */
     public static final Path PROJECT = Path.of("..").toAbsolutePath().normalize();

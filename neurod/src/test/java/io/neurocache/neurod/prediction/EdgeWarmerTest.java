@@ -65,7 +65,7 @@ import org.junit.jupiter.params.provider.NullSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the warmer with a real edge in virtual time. */
-@SuppressWarnings("NullAway.Init") // by start
+@SuppressWarnings("NullAway.Init") // Initialized by start().
 class EdgeWarmerTest implements PredictionListener {
     private static final Duration BATCH = Duration.ofMillis(250);
     private static final String SITE = "http://127.0.0.1:8080";

@@ -49,7 +49,7 @@ class PrefetchBudgetTest {
     @TempDir Path folder;
 
     /** Unusual traffic or origin behavior that is added to the plain GET requests. */
-    @SuppressWarnings("ImmutableEnumChecker") // List.of
+    @SuppressWarnings("ImmutableEnumChecker") // The list is unmodifiable.
     enum Oddity {
         NONE,
         HEAD,

@@ -5,7 +5,9 @@ import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 import java.util.SplittableRandom;
 
-/** Generates bodies from a seed and computes their hashes. Stateless; safe from any thread. */
+/**
+ * Generates bodies from a seed and computes their hashes. This class is stateless and thread-safe.
+ */
 final class Bytes {
     private Bytes() {}
 

@@ -37,7 +37,7 @@ import java.util.stream.Stream;
 
 /**
  * Daemons that form a cluster, on loopback ports that they keep across restarts. Nodes are numbered
- * from 0, their ids from 1. For one thread; {@link #close} kills all.
+ * from 0, their ids from 1. This class is not thread-safe. {@link #close} kills all.
  */
 final class NeurodCluster implements AutoCloseable {
     /** The result of {@link #leader} if no leader is known. */

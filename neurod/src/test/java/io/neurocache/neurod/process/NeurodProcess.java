@@ -47,7 +47,7 @@ import java.util.stream.Collectors;
 
 /**
  * A {@code neurod} process, started from the packaged jars with the options of {@code bin/neurod},
- * and a client for it. Keeps the whole log. Safe from any thread; {@link #close} kills it.
+ * and a client for it. Keeps the whole log. This class is thread-safe. {@link #close} kills it.
  */
 final class NeurodProcess implements AutoCloseable {
     private static final Duration DEADLINE = Duration.ofSeconds(60);

@@ -18,7 +18,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Clients that overwrite their own object with new versions until the node is killed. Afterwards
- * the node must have the last acknowledged version or the one in progress. For one thread.
+ * the node must have the last acknowledged version or the one in progress. This class is not
+ * thread-safe.
  */
 final class Overwrites {
     private static final int WRITERS = 24;

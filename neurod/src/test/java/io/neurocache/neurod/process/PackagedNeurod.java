@@ -86,12 +86,13 @@ final class PackagedNeurod {
             command.addAll(List.of("--edge-listen", "127.0.0.1:0", "--raft-listen", "127.0.0.1:0"));
             String data = BUILD.resolve("archive-data").toString();
             command.addAll(List.of("--data-dir", data, "--slab-size", "16m"));
-            // A node with a site requests its home page, which loads the classes of the cache.
+            // Configure a site, so that the node requests its home page and thereby loads the
+            // cache's classes.
             command.addAll(List.of("--listen", "127.0.0.1:0", "127.0.0.1:9"));
             ProcessBuilder builder = Subprocess.builder(command).redirectErrorStream(true);
             builder.environment().put("XDG_STATE_HOME", NeurodProcess.STATE_HOME.toString());
             Process node = builder.start();
-            // If the node hangs, the tests go on without the cache and report what is wrong.
+            // If the node hangs, the tests continue without the AOT cache and report what is wrong.
             CompletableFuture.delayedExecutor(5, TimeUnit.MINUTES).execute(node::destroyForcibly);
             try (var lines = node.inputReader(UTF_8)) {
                 for (String line = lines.readLine(); line != null; line = lines.readLine()) {

@@ -21,8 +21,8 @@ import java.util.concurrent.locks.LockSupport;
 import javax.net.ssl.SSLContext;
 
 /**
- * The ACME server for tests of Let's Encrypt, and a DNS server for which every name is this
- * machine. For one thread; {@link #close} ends both.
+ * Runs Pebble, the ACME test server from Let's Encrypt, and a DNS server that resolves every name
+ * to this machine. {@link #close} stops both. Confined to one thread.
  */
 final class Pebble implements AutoCloseable {
     private static final Duration DEADLINE = Duration.ofSeconds(20);
@@ -44,14 +44,17 @@ final class Pebble implements AutoCloseable {
     /**
      * Starts the servers.
      *
-     * @param httpPort where hosts are checked instead of port 80
-     * @param httpsPort where hosts are checked instead of port 443
+     * @param httpPort the port that challenges use instead of 80
+     * @param httpsPort the port that challenges use instead of 443
      */
     Pebble(Path folder, int httpPort, int httpsPort) throws IOException {
         this(folder, httpPort, httpsPort, "");
     }
 
-    /** Also requires an external account binding with the key k1, unless that is empty. */
+    /**
+     * Starts the servers and, unless the given key is empty, requires an external account binding
+     * with the key ID k1.
+     */
     Pebble(Path folder, int httpPort, int httpsPort, String hmac) throws IOException {
         this.folder = folder;
         TestCertificates.in(folder).ofEdge();
@@ -136,12 +139,12 @@ final class Pebble implements AutoCloseable {
         return URI.create("https://localhost:" + port + "/dir");
     }
 
-    /** Returns the file with the authority of the ACME server's own certificate. */
+    /** Returns the file with the CA certificate that signed the ACME server's own certificate. */
     Path authority() {
         return folder.resolve("ca.pem");
     }
 
-    /** Returns the content of an address of this server. */
+    /** Fetches a URL from this server and returns the body. */
     String get(URI uri) throws IOException, InterruptedException {
         try (HttpClient client =
                 HttpClient.newBuilder().sslContext(SitesIT.trusting(authority())).build()) {

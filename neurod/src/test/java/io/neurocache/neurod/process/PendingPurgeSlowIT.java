@@ -14,7 +14,7 @@ import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Hits and purges while real nodes are paused, dead or stopped. */
+/** Tests hits and purges while real nodes are paused, dead or stopped. */
 class PendingPurgeSlowIT {
     private static final String KEY = "g/a";
     private static final String PATH = "/cache/" + KEY;
@@ -35,7 +35,7 @@ class PendingPurgeSlowIT {
         return node.post("/purge", "{\"prefix\":\"g/\"}");
     }
 
-    /** Returns the path under which a purge can be followed. */
+    /** Asserts that a purge is pending, and returns the path for polling its status. */
     private static String assertPending(HttpResponse<byte[]> purge, int id) {
         assertEquals(202, purge.statusCode(), text(purge));
         assertThat(text(purge)).contains("{\"node\":" + id + ",\"until\":");

@@ -163,7 +163,7 @@ class PurgeTortureSlowIT {
                 PurgeTraffic.pass(random.nextInt(200, 3_500));
                 cluster.node(victim).signal("CONT");
             }
-            // Until it has a lease again, purges are pending.
+            // Purges stay pending until the node has a lease again.
             PurgeTraffic.pass(1_000);
             traffic.troubleEnds();
         }

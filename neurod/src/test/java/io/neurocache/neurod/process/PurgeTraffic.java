@@ -88,7 +88,7 @@ final class PurgeTraffic {
     private final AtomicLong refusals = new AtomicLong();
     private final AtomicLong unanswered = new AtomicLong();
 
-    /** Number of starts and ends of faults; odd while a node is affected. */
+    /** Incremented whenever a fault starts or ends, so the value is odd while a fault is active. */
     private final AtomicLong troubles = new AtomicLong();
 
     /** Faults that are injected during the traffic. */
@@ -202,7 +202,10 @@ final class PurgeTraffic {
         return List.copyOf(stale);
     }
 
-    /** Returns whether to go on. On a busy machine, enough reads take up to a minute longer. */
+    /**
+     * Returns whether the run should continue. A busy machine gets up to an extra minute to
+     * complete enough reads.
+     */
     boolean continuesAfter(long endNanos) {
         long lateNanos = System.nanoTime() - endNanos;
         return lateNanos < 0 || (reads.get() < MIN_READS && lateNanos < MAX_LATE.toNanos());
@@ -332,7 +335,7 @@ final class PurgeTraffic {
         return requestAt(edge, "/purge").POST(BodyPublishers.ofString(json));
     }
 
-    /** Creates a request with a token, as a proxy that has ended TLS passes it on. */
+    /** Creates a request with a token, as if it had been forwarded by a TLS-terminating proxy. */
     private HttpRequest.Builder requestAt(int edge, String path) {
         return HttpRequest.newBuilder(edges.get(edge).uri(path))
                 .header("X-Forwarded-Proto", "https")

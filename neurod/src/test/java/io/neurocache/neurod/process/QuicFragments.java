@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Takes over a client's QUIC connection after the handshake, and sends what no library would:
- * STREAM frames of one byte after a gap, or PING frames without ever an acknowledgment. Sits
+ * one-byte STREAM frames with gaps, or PING frames whose replies it never acknowledges. Sits
  * between the socket and the QUIC codec. Protects its packets with AES-128-GCM (RFC 9001 §5).
  */
 final class QuicFragments extends ChannelDuplexHandler implements BoringSSLKeylog {
@@ -78,7 +78,10 @@ final class QuicFragments extends ChannelDuplexHandler implements BoringSSLKeylo
         }
     }
 
-    /** Sends 2 MB, which the library turns into 36 MB, or less if the server stops replying. */
+    /**
+     * Sends 2 MB, which takes up 36 MB in the server's QUIC library. Stops early if the server
+     * stops replying.
+     */
     void send(InetSocketAddress server) throws GeneralSecurityException, InterruptedException {
         hasTakenOver = true;
         int offset = 1;
@@ -100,7 +103,8 @@ final class QuicFragments extends ChannelDuplexHandler implements BoringSSLKeylo
     }
 
     /**
-     * Sends a PING. The library keeps its ACK frame, which gaps in the packet numbers make large.
+     * Sends a PING. The server's QUIC library retains the resulting ACK frame, which is large
+     * because the packet numbers have gaps.
      */
     void ping(InetSocketAddress server) throws GeneralSecurityException {
         hasTakenOver = true;

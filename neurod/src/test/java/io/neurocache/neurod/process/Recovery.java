@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Measures how long a cluster takes to recover from faults. Safe from any thread.
+ * Measures how long a cluster takes to recover from faults. This class is thread-safe.
  *
  * <p>An outage lasts from the start of a fault until the first acknowledgement of a write that was
  * sent after it. (An earlier write may have been acknowledged by a node that has failed since.) If

@@ -86,7 +86,10 @@ class ReplayAgreementSlowIT {
         return Integer.parseInt(request.target().substring(1));
     }
 
-    /** Returns the hit ratios of a slab of 8 MiB, and of a cache without waste and a byte less. */
+    /**
+     * Returns the replayed hit ratios for an 8 MiB slab, and for an ideal cache that is one byte
+     * smaller and wastes no space.
+     */
     private List<Double> replay(int[] keys) throws IOException, InterruptedException {
         Path trace = folder.resolve("trace.csv");
         Files.write(

@@ -38,7 +38,7 @@ class RequestViewsSlowIT {
             Map.of("shop.example", "shop.example/**", "api.example", "api.example/v1/**");
     private static final Set<String> HITS = Set.of("hit", "stale");
 
-    /** Above max-body, which is a quarter of the slab. */
+    /** This size exceeds max-body, which is a quarter of the slab. */
     private static final int LARGE_BYTES = 5 << 20;
 
     @TempDir Path folder;

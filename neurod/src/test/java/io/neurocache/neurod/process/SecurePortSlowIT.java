@@ -27,7 +27,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Clusters whose Raft ports accept only authenticated peers and clients. */
+/** Tests clusters whose Raft ports accept only authenticated peers and clients. */
 class SecurePortSlowIT {
     private static final String FIRST = "the-first-secret-of-a-cluster-in-a-test";
     private static final String SECOND = "the-second-secret-of-a-cluster-in-a-test";

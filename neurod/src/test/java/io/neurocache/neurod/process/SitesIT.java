@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Websites on listeners of their own, as a visitor and an operator use them. */
+/** Tests sites with their own listeners, from the point of view of visitors and operators. */
 @Order(5)
 class SitesIT {
     private static final Pattern BOUND =
@@ -138,7 +138,8 @@ class SitesIT {
                 awaitText(node, "/admin/explain?url=" + node.uri(path), "\"stored\":{");
             }
             node.post("/visited", "");
-            // Like an invalidation from another node, the second one removes an object here.
+            // The second PUT removes an object from this node, as an invalidation from another node
+            // would.
             node.put("/cache/visited", new byte[1]);
             node.put("/cache/visited", new byte[2]);
             String keys = "{\"keys\":[\"" + node.uri("/purged") + "\"]}";
@@ -157,7 +158,7 @@ class SitesIT {
         return new String(assertDoesNotThrow(() -> node.get(path)).body(), ISO_8859_1);
     }
 
-    /** The certificate is checked before the settings of the log are known. */
+    /** The certificate is checked before the logging settings are known. */
     @Test
     @Tag("long")
     void aSiteWithACertificateKeepsTheSettingsOfTheLog() throws Exception {

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 class StartFailuresIT {
     @TempDir Path folder;
 
-    /** Runs the program to its end. */
+    /** Runs the program until it exits. */
     private static void expect(int exitCode, List<String> errors, String... options)
             throws Exception {
         try (NeurodProcess node = NeurodProcess.launch(options)) {

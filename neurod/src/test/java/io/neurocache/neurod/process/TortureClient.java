@@ -18,7 +18,7 @@ import java.util.function.BooleanSupplier;
 
 /**
  * A client that sends one operation at a time, with short pauses, and records it in the histories.
- * Values are numbers. For one thread.
+ * Values are numbers. This class is not thread-safe.
  */
 final class TortureClient {
     private static final int MAX_THINK_MILLIS = 40;

@@ -15,7 +15,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Kills, pauses, disconnects and restarts nodes, one after the other. The seed determines which
- * node, when and for how long. The cluster acknowledges a write between two faults. For one thread.
+ * node, when and for how long. The cluster acknowledges a write between two faults. This class is
+ * not thread-safe.
  */
 final class TortureFaults {
     private static final int MIN_GAP_MILLIS = 200;
@@ -123,7 +124,8 @@ final class TortureFaults {
     }
 
     /**
-     * Distinguishes faults during the start of a node, because one more can remove the majority.
+     * Returns the kind of fault. Faults that occur while a node is starting are counted separately,
+     * because they can cost the cluster its majority.
      */
     private String kind(Fault fault) {
         return starting.isEmpty() ? fault.name() : fault + " during the start of another node";
@@ -181,7 +183,7 @@ final class TortureFaults {
         lostDisks++;
     }
 
-    /** Like an operator, tries again after a timeout, which does not say what has happened. */
+    /** Retries after a timeout, as an operator would, because the outcome is unknown. */
     private static boolean isRemoved(RaftClient client, int id) {
         try {
             client.removeMember(id);

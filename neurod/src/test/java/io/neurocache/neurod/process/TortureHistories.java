@@ -14,7 +14,7 @@ import java.util.concurrent.atomic.AtomicInteger;
  *
  * <p>The time to check a history grows with its length and with the number of unknown outcomes.
  * Only a few keys are therefore in use at a time, and each is replaced after some operations. All
- * keys are read once more at the end. Safe from any thread.
+ * keys are read once more at the end. This class is thread-safe.
  */
 final class TortureHistories {
     private static final int KEYS_IN_USE = 16;

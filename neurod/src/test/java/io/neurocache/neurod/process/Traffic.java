@@ -5,16 +5,16 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 
-/** One kind of client. For one thread, then for another. */
+/** One kind of client. Only one thread may use it at a time. */
 abstract class Traffic implements AutoCloseable {
     final SplittableRandom random = new SplittableRandom(getClass().getName().hashCode());
     private final List<String> failures = new ArrayList<>();
     private long count;
 
-    /** Does one thing, and throws what an ordinary client must never see. */
+    /** Performs one operation. Throws on any error that an ordinary client should never see. */
     abstract void once() throws Exception;
 
-    /** Does one thing, and records a failure. */
+    /** Performs one operation and records any failure. */
     final void step() {
         try {
             once();

@@ -20,7 +20,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Uploads on three real nodes. */
+/** Tests uploads on three real nodes. */
 class UploadsSlowIT {
     private static final int NODES = 3;
     private static final int OVERWRITES = 24;
@@ -64,7 +64,8 @@ class UploadsSlowIT {
             for (int i = 0; i < uploads; i++) {
                 assertThat(get(survivor, "/cache/u" + i)).isEqualTo(i);
             }
-            // The dead node's copies count for a minute, so this takes longer than one usual wait.
+            // A dead node's copies are still counted for a minute, so this wait needs a longer
+            // timeout.
             cluster.await(
                     Duration.ofMinutes(4),
                     () -> health(survivor).contains("fewer than two copies"),

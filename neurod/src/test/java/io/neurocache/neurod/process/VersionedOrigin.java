@@ -17,7 +17,7 @@ import java.util.concurrent.atomic.AtomicLong;
 /**
  * An origin with versioned objects. {@code /group/name} returns the version number, fresh for an
  * hour and tagged {@code tag-group-name} and {@code tag-group}. Its validator does not change with
- * the version, and every validation gets a 304. Safe from any thread.
+ * the version, and every validation gets a 304. This class is thread-safe.
  */
 final class VersionedOrigin implements AutoCloseable {
     /** The prefix of the keys whose bodies are padding, for filling a cache. */

@@ -10,7 +10,9 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The wiring of warming in a real node. {@code EdgeWarmerTest} checks what it does. */
+/**
+ * Checks that cache warming is wired up in a real node. {@code EdgeWarmerTest} covers its behavior.
+ */
 class WarmingIT {
     private static final String RESPONSE =
             "HTTP/1.1 200 OK\r\nCache-Control: max-age=600\r\nContent-Length: 0\r\n\r\n";

@@ -17,7 +17,7 @@ import java.util.function.Predicate;
 
 /**
  * Reads a node's event stream over a plain socket like a browser: event by event, and resuming
- * after a dropped connection. For one thread.
+ * after a dropped connection. This class is not thread-safe.
  */
 final class WireReader implements AutoCloseable {
     private static final int MAX_EVENTS = 100_000;

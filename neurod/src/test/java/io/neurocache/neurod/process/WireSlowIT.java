@@ -185,10 +185,10 @@ class WireSlowIT {
         }
     }
 
-    /** Waits until a node has events of this many nodes. */
+    /** Waits until a node has received events from this many nodes. */
     private static void awaitAll(NeurodCluster cluster, int node, int nodes) throws Exception {
-        // A node gets another's events only from its first poll on, and an idle one commits
-        // nothing.
+        // A node receives another node's events only after it has first polled that node, and an
+        // idle node commits nothing.
         for (int id = 1; id <= nodes; id++) {
             awaitLine(cluster.node(node), "\"t\":\\d+,\"node\":" + id + ",");
         }

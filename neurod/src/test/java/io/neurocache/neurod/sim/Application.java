@@ -13,13 +13,13 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An origin with logins that describes its pages badly. It personalizes pages or refuses guests,
- * and still sends lifetimes, a Vary that is missing, wrong or malformed, and validators that are
- * the same for all visitors. Every head and every body says for whom it was made.
+ * An origin with logins that sends misleading caching headers. It personalizes pages or refuses
+ * guests, and still sends lifetimes, a Vary that is missing, wrong or malformed, and validators
+ * that are the same for all visitors. Every head and body names the visitor it was generated for.
  *
- * <p>It does not make the mistakes that no cache can cover, which docs/reference/http.md lists. It
- * marks no personal page {@code public}, and it only recognizes a visitor by an inconspicuous
- * header where the edge treats unknown headers as credentials.
+ * <p>It does not make the mistakes that no cache can compensate for, which docs/reference/http.md
+ * lists. It marks no personal page {@code public}, and it only recognizes a visitor by an
+ * inconspicuous header where the edge treats unknown headers as credentials.
  *
  * <p>Single-threaded.
  */
@@ -35,7 +35,7 @@ final class Application {
     /** The first page. It is the same for all visitors, and has a lifetime of an hour. */
     static final int HOME = 100;
 
-    /** The numbers from here on are links that work only once. */
+    /** Pages with this number or higher are single-use links. */
     static final int FIRST_LINK = 1_000;
 
     static final int PAGES = 12;
@@ -71,7 +71,7 @@ final class Application {
 
     enum Validator {
         NONE,
-        /** The tag of the template, which is the same for all visitors. */
+        /** The ETag is derived from the template, so it is the same for all visitors. */
         OF_TEMPLATE,
         OF_CONTENT
     }
@@ -105,9 +105,10 @@ final class Application {
     private final Set<Integer> usedLinks = new HashSet<>();
 
     /**
-     * Draws the pages.
+     * Generates random pages.
      *
-     * @param settings those of the site, which decide where unknown headers are credentials
+     * @param settings the site's settings, which determine where unknown headers count as
+     *     credentials
      */
     Application(SimRandom random, Members.Settings settings, boolean hasFilms) {
         this.sessionCookie = settings.sessionCookie;

@@ -9,7 +9,7 @@ final class Film {
     static final int FRAMES = 1_100;
     static final int BYTES = FRAMES * FRAME_BYTES;
 
-    /** The {@code max-body} of runs with films. */
+    /** The {@code max-body} setting for runs that include films. */
     static final long SLICE_BYTES = 4096;
 
     private static final int VERSION_DIGITS = 7;
@@ -26,7 +26,10 @@ final class Film {
         return text.substring(first % FRAME_BYTES, first % FRAME_BYTES + end - first);
     }
 
-    /** Returns the versions in whole frames; null unless these are the frames from an offset. */
+    /**
+     * Returns the versions found in the complete frames, or null if the frames do not match the
+     * given offset.
+     */
     static @Nullable IntSummaryStatistics versions(String body, int first) {
         IntSummaryStatistics versions = new IntSummaryStatistics();
         for (int at = 0; at + FRAME_BYTES <= body.length(); at += FRAME_BYTES) {

@@ -29,14 +29,15 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Holds a fault for a minute in virtual time. Some node must name it, no node may report a fault
- * that does not exist, and an operator who follows the hints must not break the purge guarantee.
+ * Keeps a fault active for a minute in virtual time. Some node must report it, no node may report a
+ * fault that does not exist, and an operator who follows the hints must not break the purge
+ * guarantee.
  */
 @ExtendWith(QuietLogs.class)
 class HealthSimulationTest {
     private static final Pattern FENCE_HINT = Pattern.compile("cluster fence (\\d+)");
 
-    /** These are true of any node that a fault keeps from following the leader. */
+    /** The problems that any node may report when a fault keeps it from following the leader. */
     private static final Set<String> CONSEQUENCES =
             Set.of("no-leader", "lease-lost", "replica-lagging");
 
@@ -257,7 +258,7 @@ class HealthSimulationTest {
             int survivor = neighbor(cluster.servers.leader());
             List<Integer> lost = WatchedNodes.IDS.stream().filter(id -> id != survivor).toList();
             cluster.servers.network().blockRaftPort(survivor);
-            // Each fence is an entry, so the log of the others gets far ahead.
+            // Each fence adds a log entry, so the other nodes' logs get far ahead.
             for (int i = 0; i < 20; i++) {
                 assertThat(cluster.fence(survivor, true)).isInstanceOf(Reply.Written.class);
             }

@@ -56,7 +56,9 @@ final class Members {
     private final List<Fields> visitors;
     private final Fields withExpiredSession;
 
-    /** The pages that were once the same for everyone, so that old copies are right for members. */
+    /**
+     * The pages that used to be public, so members may legitimately get old shared copies of them.
+     */
     private final Set<Integer> onceOpen = new HashSet<>();
 
     private int links;
@@ -111,7 +113,7 @@ final class Members {
         }
     }
 
-    /** Starts the visitors. They stop when the run becomes calm. */
+    /** Starts the visitors. They stop when fault injection ends. */
     void start() {
         Traffic traffic = simulation.traffic();
         traffic.every(VISIT_MILLIS, this::visitBurst);
@@ -217,7 +219,10 @@ final class Members {
         }
     }
 
-    /** Films are compared by their validators, which are those of the template. */
+    /**
+     * Films are compared by their validators, which come from the template and are the same for all
+     * visitors.
+     */
     private boolean mustBePersonal(int number, ResponseHead head) {
         Page page = application.page(number);
         boolean replacesError =

@@ -135,7 +135,8 @@ enum NodeBug implements SimulatedBug {
             "[Math.min(volume.mark(CHECKPOINT), appliedIndex)]",
             "appliedIndex"),
     /**
-     * It spares {@link Traffic#KEPT}, so it has to be found among the keys that are also deleted.
+     * This bug does not affect {@link Traffic#KEPT}, so the simulation has to detect it on keys
+     * that are also deleted.
      */
     NEW_UPLOAD_HAS_NO_HOLDERS(
             443,

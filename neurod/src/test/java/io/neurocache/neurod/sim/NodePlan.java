@@ -48,7 +48,7 @@ record NodePlan(
     private static final int STREAM = 1_001;
     private static final int HOUR_MILLIS = 3_600_000;
 
-    /** Makes combinations of faults frequent that would be rare otherwise. */
+    /** Selects a subset of the faults, so that otherwise rare combinations occur often. */
     enum Focus {
         ALL(Fault.values()),
         PARTITIONS(
@@ -73,7 +73,8 @@ record NodePlan(
                 Fault.CHANGE_AND_DISRUPT_LEADER,
                 Fault.FENCE),
         /**
-         * The last one is only for large clusters, whose power failures would take too much memory.
+         * This focus is used only for large clusters, where simulating power failures would take
+         * too much memory.
          */
         PROCESSES(Fault.ISOLATE, Fault.PAUSE, Fault.KILL, Fault.STOP, Fault.DISRUPT_LEADER);
 
@@ -170,7 +171,7 @@ record NodePlan(
         return (seed & 5) == 4;
     }
 
-    /** Returns whether pages of the slab are not in memory at times. */
+    /** Returns whether some slab pages are occasionally treated as not being in memory. */
     boolean hasColdPages() {
         return seed % 8 == 6;
     }

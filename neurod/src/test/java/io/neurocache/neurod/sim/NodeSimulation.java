@@ -53,7 +53,10 @@ final class NodeSimulation implements Edges {
 
     private static final Map<String, Routes> ROUTES = new ConcurrentHashMap<>();
 
-    /** In memory if possible: syncs of slabs to a real disk would take most of the time. */
+    /**
+     * The scratch directory. It is in memory if possible, because syncing slabs to a real disk
+     * would dominate the running time.
+     */
     private static final Path SCRATCH =
             Path.of(
                     Files.isWritable(Path.of("/dev/shm"))
@@ -83,7 +86,7 @@ final class NodeSimulation implements Edges {
     private long losses;
     private long confirmedIndex;
 
-    /** Work with files, which do not fail. */
+    /** A file operation that is not expected to fail. */
     interface FileWork {
         void run() throws IOException;
     }
@@ -111,7 +114,7 @@ final class NodeSimulation implements Edges {
         return live(seed, false, new TreeMap<>(), UnaryOperator.identity(), tracer);
     }
 
-    /** Does the same with a second site, whose application has {@link Members}. */
+    /** Runs a simulation with a second site, whose application has {@link Members}. */
     static ServerSimulation.Outcome liveWithMembers(long seed, @Nullable Consumer<String> tracer) {
         return live(seed, true, new TreeMap<>(), UnaryOperator.identity(), tracer);
     }
@@ -130,7 +133,7 @@ final class NodeSimulation implements Edges {
      * Runs the simulation of three voters and many learners on three continents; throws if a rule
      * is broken.
      *
-     * @return how often things have happened
+     * @return the number of times that each kind of event occurred
      */
     static Map<String, Long> liveLarge(long seed, int nodes, Path directory) throws IOException {
         Map<String, Long> counts = new TreeMap<>();
@@ -204,7 +207,7 @@ final class NodeSimulation implements Edges {
         }
     }
 
-    // ---- What the simulation of servers calls.
+    // ---- Methods that the server simulation calls.
 
     @Override
     public Tuning tuning() {
@@ -285,7 +288,7 @@ final class NodeSimulation implements Edges {
         return confirmedIndex;
     }
 
-    /** Checks that an edge may not serve what a confirmed purge covers. */
+    /** Checks that an edge is not allowed to serve content that a confirmed purge has removed. */
     void checkEdge(int id) {
         if (mayServeBefore(id, confirmedIndex)) {
             world().violated(
@@ -312,7 +315,10 @@ final class NodeSimulation implements Edges {
                         plan.faultMillis());
     }
 
-    /** The clock stays wrong in the calm phase, where it must cost no hit and no extra fetch. */
+    /**
+     * The clock stays wrong after the faults have stopped, and must not cause extra misses or
+     * fetches then.
+     */
     private void stepAWallClock() {
         Duration unit = random.nextBoolean() ? Duration.ofMinutes(1) : Duration.ofDays(1);
         host(traffic.anyNode()).setWallError(unit.multipliedBy(random.between(-100, 100)));
@@ -343,7 +349,8 @@ final class NodeSimulation implements Edges {
     public void check(List<Integer> all) {
         // Each step is followed by reads on all edges.
         List<Integer> members = isLarge() ? List.of(all.getFirst()) : all;
-        // A removed node may serve until its lease and the time after it are over.
+        // A removed node may keep serving until its lease and its stale-when-partitioned period
+        // have expired.
         int seconds = 2 * REQUEST_SECONDS + (int) ClusterServerConfig.LEASE.toSeconds();
         Key page = new Key(0, false);
         members.forEach(traffic::readAll);
@@ -407,7 +414,7 @@ final class NodeSimulation implements Edges {
             }
         }
         awaitRelease(members, REQUEST_SECONDS);
-        // The other nodes have no leader, and there a PUT takes two timeouts to fail.
+        // The other nodes have no leader, so a PUT on them takes two timeouts to fail.
         awaitRelease(List.copyOf(edges.keySet()), 2 * REQUEST_SECONDS);
         traffic.checkUploads();
         zones.check(all);
@@ -448,14 +455,16 @@ final class NodeSimulation implements Edges {
         }
     }
 
-    // ---- What edges and clients call.
+    // ---- Methods that edges and clients call.
 
     /** Returns whether a thread may stall now. Stalls do not overlap. */
     boolean mayStall() {
         return !isCalm && !isStalled;
     }
 
-    /** Lets everything else continue while a thread is stalled: a loop within that of the run. */
+    /**
+     * Runs a nested simulation loop, so that everything else continues while one thread is stalled.
+     */
     void stall(BooleanSupplier isOver) {
         isStalled = true;
         count("stalls");
@@ -543,7 +552,9 @@ origins:
         losses++;
     }
 
-    /** Returns a number that changes with each such event, and with each change of members. */
+    /**
+     * Returns a counter that changes whenever uploads may have been lost or the membership changes.
+     */
     long losses() {
         return losses + simulation.configurationIndex();
     }

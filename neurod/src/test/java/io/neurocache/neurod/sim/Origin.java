@@ -7,17 +7,18 @@ import io.neurocache.edge.http.rules.ByteRanges;
 import java.util.Set;
 
 /**
- * An origin whose validators never change: it responds with 304 to every conditional request, like
- * one that compares the time of a file while a template has changed. Single-threaded.
+ * An origin whose validators never change. It responds with 304 to every conditional request, like
+ * a server that checks a file's modification time although its template has changed.
+ * Single-threaded.
  *
- * <p>A body has the version of its page. A head, also that of a 304, has the version of its time,
- * the tag of the page, and a tag that changes with the version.
+ * <p>Each body contains the page's version. Each head, including that of a 304, contains the
+ * current version, the page's cache tag, and a second tag that changes with the version.
  *
- * <p>A {@link Film} has ranges. The entity tag of most films does change, and that of one also
- * depends on the server. Now and then a range is ignored.
+ * <p>A {@link Film} supports range requests, although the origin occasionally ignores them. Most
+ * films do get a new ETag with each version, and one film's ETag also depends on the server.
  */
 final class Origin {
-    /** The field with the version of a head. */
+    /** The header that contains the page's version at the time of the response. */
     static final String VERSION = "X-Version";
 
     /** The field with the log index that the edge had applied when it sent its request. */
@@ -33,7 +34,7 @@ final class Origin {
     private int filmResponses;
     private boolean isDown;
 
-    /** The page whose responses are slow on their way back; -1 for none. */
+    /** The page whose responses are delayed in transit, or -1 if there is none. */
     private int heldPage = -1;
 
     record Response(ResponseHead head, String body) {}
@@ -43,7 +44,9 @@ final class Origin {
         versions = new int[pages];
     }
 
-    /** Returns the tag of heads of this version, in addition to {@link Key#tag}. */
+    /**
+     * Returns the version-specific cache tag that responses have in addition to {@link Key#tag}.
+     */
     static String passingTag(int version) {
         return PASSING + version % PASSING_TAGS;
     }

@@ -16,17 +16,18 @@ import java.util.Map;
  *   <li>A read that starts after a hard purge was confirmed gets nothing that the origin sent
  *       before the purge began. After a 202, the same holds on every node that the response did not
  *       list as pending.
- *   <li>After a soft purge, it gets that only as stale, or after a validation. It never gets that
- *       through {@code stale-while-revalidate: auto}.
- *   <li>A node that has applied a hard purge does not replace an error by what the purge covers.
- *   <li>All bytes of a film are of the version in its entity tag. If that tag never changes, the
+ *   <li>After a soft purge, a read gets such content only as stale, or after a validation. It never
+ *       gets such content through {@code stale-while-revalidate: auto}.
+ *   <li>A node that has applied a hard purge does not serve the purged content in place of an
+ *       error.
+ *   <li>All bytes of a film belong to the version in its entity tag. If that tag never changes, the
  *       first rule holds for each byte.
  * </ul>
  */
 final class PurgeRule {
     private final World world;
 
-    /** By page. */
+    /** The purges that cover each page. */
     private final List<List<Ban>> bans = new ArrayList<>();
 
     /** A purge that has begun. */
@@ -36,7 +37,7 @@ final class PurgeRule {
         /** For each node, the time of the first 200 or 202 that did not list it as pending. */
         final Map<Integer, Long> confirmedNanos = new HashMap<>();
 
-        /** Of its log entry, if a response has reported it. */
+        /** The purge's log index, if a response has reported it. */
         long index = Long.MAX_VALUE;
 
         Order(Purge purge) {
@@ -44,13 +45,13 @@ final class PurgeRule {
         }
     }
 
-    /** A purge, and the first version of a page that is newer. */
+    /** A purge, together with the first version of the page that it does not cover. */
     private record Ban(Order order, int version) {}
 
     /**
      * A read and its response.
      *
-     * @param causeIndex what its node had applied at the event that led to the response
+     * @param causeIndex the node's applied index at the event that led to the response
      */
     record Read(int node, Key key, long startNanos, long causeIndex, ResponseHead head) {}
 
@@ -108,7 +109,8 @@ final class PurgeRule {
                 && (versions.getMin() != tagged || versions.getMax() != tagged)) {
             world.violated("OneVersion", read + " gets " + versions);
         }
-        // It has waited for a slice since the node decided to replace an error.
+        // Ignore the applied index, because the response may have waited for a slice after the node
+        // chose to serve stale content.
         check(
                 new Read(read.node(), read.key(), read.startNanos(), 0, read.head()),
                 versions.getMin());

@@ -19,7 +19,7 @@ import java.util.List;
 final class PutRule {
     private final History history = new History();
 
-    /** By content: the operation that stored it. */
+    /** Maps each body to the operation that stored it. */
     private final List<Integer> puts = new ArrayList<>(List.of(-1));
 
     private final BitSet open = new BitSet();

@@ -48,8 +48,9 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One process of a node: the {@link EdgeCore} of production on its server, with simulated threads,
- * clocks and upstreams. It starts and stops in the order of {@code Node}. Single-threaded.
+ * One process of a node: the production {@link EdgeCore} on its server, with simulated threads,
+ * clocks and upstreams. It starts and stops its components in the same order as {@code Node}.
+ * Single-threaded.
  *
  * <p>Threads take turns task by task. In addition a request may stall where it reads the clock,
  * while all else continues, as if its thread had lost the processor.
@@ -62,9 +63,9 @@ final class SimEdge implements EdgeEnvironment, EdgeClock {
     private static final int BEHIND_STALL_PERMILLE = 300;
 
     /**
-     * The packages whose classes hold no lock while they read the clock. The one real thread would
-     * pass through a lock. They are named by their classes, so that moving one cannot turn the
-     * stalls off.
+     * The packages whose classes hold no lock while they read the clock. Only those may stall,
+     * because all simulated threads share one real thread, which could reenter the lock. The
+     * packages are identified by classes, so that moving a package cannot turn the stalls off.
      */
     private static final Set<String> STALLING_PACKAGES =
             Set.of(
@@ -72,7 +73,7 @@ final class SimEdge implements EdgeEnvironment, EdgeClock {
                     ActiveFills.class.getPackageName(),
                     SimEdge.class.getPackageName());
 
-    /** The classes of other packages for which the same is true. */
+    /** Classes in other packages that also hold no lock while they read the clock. */
     private static final Set<String> STALLING_CLASSES =
             Set.of("EdgeHandler", "SteadyClock", "UploadLocator");
 
@@ -248,14 +249,14 @@ final class SimEdge implements EdgeEnvironment, EdgeClock {
         return server;
     }
 
-    /** Starts the health checks of production on a simulated thread. */
+    /** Starts the production health checks on a simulated thread. */
     SimulatedWatchdog startWatchdog(Probe.Sender probes) {
         return new SimulatedWatchdog(
                 new ClusterHealth(server, cluster, membership, probes, this, true),
                 worker("watchdog"));
     }
 
-    /** Hides the file of the slab until the edge has given its disk up. */
+    /** Hides the slab file until the edge has marked its disk as failed. */
     void failDisk() {
         Path hidden = disk.file().resolveSibling("hidden");
         NodeSimulation.unchecked(() -> Files.move(disk.file(), hidden));
@@ -280,7 +281,10 @@ final class SimEdge implements EdgeEnvironment, EdgeClock {
         return cluster.isLeased(cluster.appliedIndex());
     }
 
-    /** Returns whether it may serve, with a lease or after one. */
+    /**
+     * Returns whether the edge may serve, either under a lease or in the stale-when-partitioned
+     * period.
+     */
     boolean mayServe() {
         return cluster.mayServe(cluster.appliedIndex(), Long.MAX_VALUE);
     }
@@ -296,7 +300,7 @@ final class SimEdge implements EdgeEnvironment, EdgeClock {
             return null;
         }
         if (request.isRead() && request.target().startsWith("/cache/")) {
-            // Reports of hits must never disturb the entry of an upload.
+            // Report a hit, to check that hit reports do not corrupt an upload's catalog entry.
             reporter.addHits(request.target().substring("/cache/".length()), 1);
         }
         SimExchange exchange =
@@ -324,14 +328,15 @@ final class SimEdge implements EdgeEnvironment, EdgeClock {
         return running == null ? appliedIndex() : causeIndex;
     }
 
-    /** Returns when a thread that is woken now runs. */
+    /** Returns the time at which a thread that is woken now will run. */
     long nextTurnNanos() {
         boolean isLate = !simulation.isCalm() && random.chance(10);
         return host.awakeNanos(random.between(1, isLate ? 100_000 : 30) * World.MICRO);
     }
 
     /**
-     * A write often outlasts the confirmation of a purge, and sometimes the patience of its fill.
+     * A disk write often takes longer than confirming a purge, and sometimes longer than its fill
+     * will wait.
      */
     private long nextWriteNanos() {
         if (simulation.isCalm() || random.chance(700)) {
@@ -356,7 +361,10 @@ final class SimEdge implements EdgeEnvironment, EdgeClock {
         }
     }
 
-    /** Sometimes stops the running thread; if it has missed a purge, until the lease is back. */
+    /**
+     * Occasionally stalls the running thread. If the edge has missed a purge, the stall lasts until
+     * it regains its lease.
+     */
     private void stallSometimes(boolean awaitsLease) {
         SimLoop stalled = running;
         int permille = simulation.plan().stallPermille();
@@ -394,7 +402,7 @@ final class SimEdge implements EdgeEnvironment, EdgeClock {
                 || STALLING_CLASSES.contains(type.getNestHost().getSimpleName());
     }
 
-    // ---- What the edge is given.
+    // ---- The edge's environment.
 
     @Override
     public EdgeClock clock() {
@@ -410,7 +418,10 @@ final class SimEdge implements EdgeEnvironment, EdgeClock {
         return host.nanoTime();
     }
 
-    /** A lookup does that between finding a response and checking the lease. */
+    /**
+     * Returns whether the caller is computing a response's age, which a lookup does between finding
+     * the response and checking the lease.
+     */
     private static boolean isReadingAnAge() {
         return StackWalker.getInstance()
                 .walk(frames ->
@@ -474,7 +485,8 @@ final class SimEdge implements EdgeEnvironment, EdgeClock {
 
         @Override
         public void hit(int object) {
-            // Hits would be buffered by the ID of the real thread.
+            // Ignore hits. The policy buffers them by real thread ID, which would make runs
+            // nondeterministic.
         }
 
         @Override

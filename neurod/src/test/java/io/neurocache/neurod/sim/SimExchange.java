@@ -41,7 +41,9 @@ final class SimExchange implements Exchange {
     interface Receiver {
         void head(ResponseHead head);
 
-        /** Called after the head, with the whole body; or at any time with null after an abort. */
+        /**
+         * Called with the whole body after the head, or with null whenever the response is aborted.
+         */
         void end(@Nullable String body, Fields trailers);
     }
 

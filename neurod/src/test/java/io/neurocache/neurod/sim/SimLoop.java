@@ -104,7 +104,7 @@ final class SimLoop extends AbstractEventLoop {
         }
     }
 
-    /** Returns this thread as one for background work. */
+    /** Returns this thread as a background worker. */
     Worker asWorker() {
         return new Worker() {
             @Override

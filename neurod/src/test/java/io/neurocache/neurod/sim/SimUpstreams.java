@@ -37,7 +37,7 @@ final class SimUpstreams implements OriginClient, PeerClient {
     private final World world;
     private final SimRandom random;
 
-    /** By member: when a request to it failed. */
+    /** For each member, the time at which a request to it failed. */
     private final Map<Integer, Long> failedNanos = new HashMap<>();
 
     SimUpstreams(NodeSimulation simulation, int id) {
@@ -164,7 +164,10 @@ final class SimUpstreams implements OriginClient, PeerClient {
         return call;
     }
 
-    /** Purges cover a response by its index, so no copy may have a later one than the original. */
+    /**
+     * Purges match responses by log index, so a copy must not have a higher index than its
+     * original.
+     */
     private void checkIndex(int peer, ResponseHead head) {
         PeerResponseInfo info = PeerResponseInfo.of(head.fields());
         String asked = head.fields().first(Origin.ASKED_INDEX);
@@ -280,7 +283,7 @@ final class SimUpstreams implements OriginClient, PeerClient {
 
         @Override
         public void pause() {
-            // The whole body is one read.
+            // There is nothing to pause, because the whole body arrives in one read.
         }
 
         @Override

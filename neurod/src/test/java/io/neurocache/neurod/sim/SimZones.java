@@ -17,18 +17,24 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The zones of a run, and the rules for the path of a miss: {@code TowardsTheOrigin} at all times,
- * {@code OneOriginRequest} and {@code NoDeadlock} in the calm phase. Single-threaded.
+ * Assigns zones to hosts, and checks how misses are routed. {@code TowardsTheOrigin} is checked at
+ * all times, and {@code OneOriginRequest} and {@code NoDeadlock} after the faults have stopped.
+ * Single-threaded.
  */
 final class SimZones {
     private static final int STREAM = 1_007;
     private static final int ROUND_SECONDS = 4;
     private static final long HOURS_MILLIS = 7_200_000;
 
-    /** A lease may end or a peer may back off in a calm phase, too, if leases are short. */
+    /**
+     * Several attempts are allowed, because a short lease may expire or a peer may back off even
+     * without faults.
+     */
     private static final int MAX_ATTEMPTS = 10;
 
-    /** {@link Origin} and {@link Key} treat numbers alike if they differ by this. */
+    /**
+     * {@link Origin} and {@link Key} treat page numbers that differ by this amount in the same way.
+     */
     private static final int SAME_KIND = 60;
 
     private final NodeSimulation simulation;
@@ -37,14 +43,17 @@ final class SimZones {
     private final int count;
     private final @Nullable String shield;
 
-    /** Whether each edge has its own idea of the weights and the shield. */
+    /** Whether the edges disagree about the weights and the shield. */
     private boolean isConfused;
 
     private boolean wasConfused;
     private int lastKey = 100 * SAME_KIND;
     private long skippedMillis;
 
-    /** The key of the current round, the nodes that have asked the origin for it, and the rest. */
+    /**
+     * The key that the current round requests. The following fields record what happens in that
+     * round.
+     */
     private @Nullable Key watched;
 
     private final List<Integer> askers = new ArrayList<>();
@@ -65,7 +74,7 @@ final class SimZones {
         return "zone" + random.nextInt(count);
     }
 
-    /** Returns the number of a host's zone. A large cluster has its voters in one. */
+    /** Returns the number of a host's zone. In a large cluster, all voters are in the same zone. */
     int zoneNumber(int id) {
         return (simulation.isLarge() ? (id - 1) / 3 : id) % count;
     }
@@ -79,8 +88,8 @@ final class SimZones {
     }
 
     /**
-     * Returns what an edge believes, given what the cluster has published. If it is confused, it
-     * overrates the others, and so takes one of them for the owner.
+     * Returns an edge's view of what the cluster has published. While the edges disagree, each one
+     * overestimates the others' weights, and so believes that another edge is the owner.
      */
     PeerSet view(PeerSet real) {
         if (!isConfused) {
@@ -115,7 +124,7 @@ final class SimZones {
         return watched != null && request.target().equals(watched.path());
     }
 
-    // ---- What the connections report.
+    // ---- Callbacks from the connections.
 
     void askedPeer(int from, int to, RequestHead request) {
         PeerRequestInfo info = Objects.requireNonNull(PeerRequestInfo.of(request.fields()));
@@ -142,9 +151,9 @@ final class SimZones {
         }
     }
 
-    // ---- The calm phase.
+    // ---- After the faults have stopped.
 
-    /** Lets all edges agree, or disagree. */
+    /** Sets whether the edges disagree about the weights and the shield. */
     void confuse(boolean confused) {
         isConfused = confused;
         wasConfused |= confused;
@@ -172,7 +181,7 @@ final class SimZones {
         watched = null;
     }
 
-    /** Returns what went wrong; empty if nothing. */
+    /** Returns a description of what went wrong, which is empty on success. */
     private String attempt(List<Integer> members) {
         Key restricted = newKey(7);
         Key refreshed = newKey(2);
@@ -192,7 +201,7 @@ final class SimZones {
         return bodiesFromPeers == 0 ? failure : failure + "a revalidation transfers bodies";
     }
 
-    /** Lets responses age, and waits for the second that edges take to notice. */
+    /** Ages the cached responses, and waits one second for the edges to notice. */
     private void skip(long millis) {
         skippedMillis += millis;
         await(() -> false, 1_100 * World.MILLI);

@@ -17,8 +17,8 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The files of a host's slab, which outlive its processes, and what a kill and a power failure do
- * to them. Single-threaded.
+ * Holds a host's slab files across restarts, and simulates how kills and power failures affect
+ * them. Single-threaded.
  */
 final class SlabDisk {
     private static final int BLOCK_BYTES = 4096;
@@ -73,7 +73,7 @@ final class SlabDisk {
         }
     }
 
-    /** Lets the kernel write what has changed. */
+    /** Simulates the kernel writing dirty pages to disk. */
     void writeBack() throws IOException {
         synced = read(USED_BYTES);
     }
@@ -94,7 +94,7 @@ final class SlabDisk {
         }
     }
 
-    /** Releases the slab of a process that was killed, and leaves it without a sign of a close. */
+    /** Releases the slab of a killed process without marking it as cleanly closed. */
     void abandon(EdgeCore edge) throws IOException {
         byte[] superblock = read(BLOCK_BYTES);
         isAbandoned = true;
@@ -118,7 +118,7 @@ final class SlabDisk {
         synced = null;
     }
 
-    /** Undoes the latest changes to all blocks, to some or to none. */
+    /** Reverts the unsynced changes in all, some or none of the blocks. */
     void losePower() throws IOException {
 
         if (synced == null) {

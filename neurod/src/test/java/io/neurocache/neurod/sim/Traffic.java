@@ -63,7 +63,7 @@ final class Traffic {
         return matcher.find() ? Integer.parseInt(matcher.group()) : -1;
     }
 
-    /** Starts the clients. They stop when the run becomes calm. */
+    /** Starts the clients. They stop when fault injection ends. */
     void start() {
         every(plan.readMillis(), this::readBurst);
         every(plan.purgeMillis(), () -> purge(anyNode(), anyPurge(), _ -> {}));
@@ -80,7 +80,7 @@ final class Traffic {
             every(200, this::readAsCrowd);
         }
         if (plan.hasFilms() || simulation.hasChecks()) {
-            // Without a purge.
+            // Change pages at the origin without purging them.
             every(400, () -> simulation.origin().publish(anyPage().number()));
         }
         every(
@@ -94,7 +94,9 @@ final class Traffic {
         every(700, () -> simulation.origin().setDown(random.chance(200)));
     }
 
-    /** Repeats an action at random times, with a mean interval, until the run becomes calm. */
+    /**
+     * Repeats an action at random times with the given mean interval, until fault injection ends.
+     */
     void every(int millis, Runnable action) {
         world.after(
                 random.between(1, 2_000 * millis) * World.MICRO,
@@ -328,7 +330,7 @@ final class Traffic {
                 });
     }
 
-    /** Records a confirmation, or asks any node for it later. */
+    /** Records a confirmed purge, or polls a random node later if the purge is still pending. */
     private void follow(int status, String body, PurgeRule.Order order, List<Integer> removals) {
         Purge purge = order.purge;
         if (status == 200 || status == 202) {
@@ -417,7 +419,10 @@ final class Traffic {
                 });
     }
 
-    /** Repeats the last PUT of {@link #KEPT} after a loss, such as by a purge that was delayed. */
+    /**
+     * Repeats the PUT of {@link #KEPT} if the upload may have been lost legitimately, for example
+     * to a delayed purge.
+     */
     void putAgainIfExcused(int node) {
         UploadsStay kept = upload(KEPT);
         if (kept.mayBeGone(kept.lastConfirmed())) {
@@ -499,7 +504,8 @@ final class Traffic {
                                                     received.fields().first(Origin.VERSION),
                                                     received.fields().first("Cache-Status")));
                         }
-                        // Outside the edge, which would contain a failure.
+                        // Run the callback outside the edge, which would otherwise catch a failed
+                        // assertion.
                         world.after(0, () -> callback.responded(received, body, causeIndex));
                     }
                 });

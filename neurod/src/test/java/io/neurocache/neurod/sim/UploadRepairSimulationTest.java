@@ -29,7 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Six simulated nodes lose the holders of their uploads. Nodes 4 to 6 are learners. */
 @Tag("long")
 @ExtendWith(QuietLogs.class)
-@SuppressWarnings("NullAway.Init") // by simulate
+@SuppressWarnings("NullAway.Init") // Initialized by simulate().
 class UploadRepairSimulationTest {
 
     private static final int UPLOADS = 24;

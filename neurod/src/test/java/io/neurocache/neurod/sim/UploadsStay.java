@@ -18,7 +18,10 @@ final class UploadsStay {
     private int confirmedDeletes;
     private @Nullable Put lastConfirmed;
 
-    /** Counts the events that were over when a PUT began, and so cannot have removed its object. */
+    /**
+     * Records how many events had finished when a PUT began. Those events cannot have removed its
+     * object.
+     */
     record Put(long losses, int deletes) {}
 
     UploadsStay(LongSupplier losses) {

@@ -35,7 +35,7 @@ final class WatchedNodes implements AutoCloseable {
     final ServerSimulation servers;
     final NodeSimulation nodes;
 
-    /** By host, the transports that a firewall drops on their way to its edge. */
+    /** For each host, the transports that a firewall blocks in front of its edge. */
     final Map<Integer, Set<Probe.Transport>> firewalls = new HashMap<>();
 
     /** The nodes whose "wire" thread is stuck, so that they poll nobody. */

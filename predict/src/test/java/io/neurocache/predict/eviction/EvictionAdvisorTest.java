@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 class EvictionAdvisorTest {
     private static final int REQUESTS = 20_000;
 
-    /** Estimates that are not numbers are ignored, so this is the hit ratio of the policy alone. */
+    /** NaN estimates are ignored, so this is the hit ratio of the policy alone. */
     private static final double WITHOUT_AGENT = hitRatio(new FakeAgent(_ -> Double.NaN), 100, 10);
 
     /** Values objects by their keys. */

@@ -10,7 +10,7 @@ import net.jqwik.api.Property;
 import net.jqwik.api.constraints.IntRange;
 import org.junit.jupiter.api.Test;
 
-/** A guarded policy that switches between its experts. */
+/** Tests a guarded policy that switches between its experts. */
 class GuardedPolicyProperties {
     private static final List<Expert> EXPERTS = List.of(Expert.values());
 

@@ -13,7 +13,7 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
-/** Behavior for single objects; whole traces are measured elsewhere. */
+/** Tests how the policy treats individual objects. Other tests measure whole traces. */
 class LearnedPolicyTest {
     private static final int CAPACITY = 200;
 
@@ -115,7 +115,7 @@ class LearnedPolicyTest {
         assertEquals(Policy.NONE, policy.victim());
     }
 
-    /** Two billion requests would take an hour, so the counter is set. */
+    /** Two billion requests would take an hour, so the test sets the counter directly. */
     @Test
     void objectsNoLongerRequestedAreEvictedAtAnyAge() throws ReflectiveOperationException {
         LearnedPolicy policy = new LearnedPolicy(new PolicyConfig(CAPACITY, 1));

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import org.junit.jupiter.api.Test;
 
-/** What the model learns from samples, shown by the values it returns afterwards. */
+/** Tests what the model learns from samples, by checking the values that it returns afterwards. */
 class OpenSamplesTest {
     private static final float EVICTION_AGE = 100;
     private static final long HASH = 0x1_0000_0003L;

@@ -13,7 +13,10 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Properties of every policy when its capacity changes. */
 class PolicyCapacityProperties {
-    /** More than the size of any object, and than some policies accept. */
+    /**
+     * This capacity exceeds the size of every object, although some policies still reject the
+     * largest ones.
+     */
     private static final int MAX_CAPACITY = 400;
 
     private static final int KEYS = TestSize.of(600, 2_000);

@@ -21,7 +21,8 @@ class SurvivalModelTest {
         }
         float often = model.value(OFTEN, 0, false);
         float once = model.value(ONCE, 0, false);
-        // Hits per half an eviction age held: .7 / (.5 * .65) and .1 / (.5 * .95), as logarithms.
+        // The expected values are log2(.7 / (.5 * .65)) and log2(.1 / (.5 * .95)): hits divided by
+        // the time spent in the cache, over half an eviction age.
         assertTrue(Math.abs(often - 1.1) < 0.2, "often " + often);
         assertTrue(Math.abs(once + 2.25) < 0.5, "once " + once);
     }

@@ -100,7 +100,7 @@ final class SimulatedCluster {
         }
     }
 
-    /** Lets time pass, and runs the timers and the ends of fetches on the way. */
+    /** Advances the clock, running timers and completing fetches as they become due. */
     void pass(double seconds) {
         double end = now + seconds;
         while (true) {

@@ -25,7 +25,7 @@ class WarmerProperties {
         double pause = 0;
         for (int i = 0; i < 4_000; i++) {
             if (i % 200 == 0) {
-                // From bursts to silence.
+                // The pauses vary widely, to cover both bursts and long silences.
                 pause = lifetime * Math.pow(10, random.nextDouble(-4, 0));
             }
             request(random, pause, warm, cold);

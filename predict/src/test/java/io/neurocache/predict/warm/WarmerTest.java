@@ -25,7 +25,7 @@ class WarmerTest {
     private SimulatedCluster site = new SimulatedCluster(1, LIFETIME, .25);
     private long lastClient = 100;
 
-    /** Earns budget by misses that are never refreshed. */
+    /** Builds up prefetch budget with misses for objects that are never refreshed. */
     private void earn(int misses) {
         for (int i = 0; i < misses; i++) {
             site.get("/once-" + ++lastClient, lastClient);

@@ -22,7 +22,10 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/** DJL, which trains the shipped models, and ONNX Runtime, which runs them, compute the same. */
+/**
+ * Checks that DJL, which trains the bundled models, and ONNX Runtime, which runs them, produce the
+ * same results.
+ */
 class AgreementTest {
     private static final float TOLERANCE = 1e-5f;
 

@@ -26,7 +26,7 @@ class ArchitectureTest {
 
     private static final JavaClasses ALL = imported("io.neurocache.cluster");
 
-    /** What decides about the state. */
+    /** The classes that determine the replicated state. */
     private static final JavaClasses MAIN =
             imported(
                     "io.neurocache.cluster.protocol",
@@ -36,7 +36,8 @@ class ArchitectureTest {
     private static JavaClasses imported(String... packages) {
         return new ClassFileImporter()
                 .withImportOption(new ImportOption.DoNotIncludeTests())
-                // The library's classes for tests, if it is packaged already.
+                // Exclude the Raft library's test jar, which exists once the library has been
+                // packaged.
                 .withImportOption(location -> !location.contains("-tests.jar"))
                 .importPackages(packages);
     }
@@ -55,7 +56,7 @@ class ArchitectureTest {
         }
     }
 
-    /** The program neuroctl has no library for logs. */
+    /** neuroctl uses this module but has no logging library. */
     @Test
     void onlyTheServerLogs() {
         noClasses()

@@ -10,8 +10,8 @@ import com.tngtech.archunit.lang.ArchRule;
 import java.util.List;
 
 /**
- * The dependencies of the packages, above all of the core, which must run in a simulation exactly
- * as in production.
+ * Checks the dependencies between packages, especially those of the core, which must behave the
+ * same in simulations and in production.
  */
 @AnalyzeClasses(
         packages = "io.neurocache.raft",
@@ -111,7 +111,7 @@ class ArchitectureTest {
                     .orShould()
                     .callMethod(Math.class, "random");
 
-    /** The program neuroctl restores snapshots, and has no library for logs. */
+    /** neuroctl uses the storage package to restore snapshots, but has no logging library. */
     @ArchTest
     static final ArchRule storageLogsNothing =
             noClasses()

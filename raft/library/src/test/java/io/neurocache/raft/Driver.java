@@ -14,7 +14,7 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * A shell around one core. It performs the effects in memory and records them.
+ * A test harness for one Raft core. It performs the effects in memory and records them.
  *
  * <p>The disk completes writes when {@link #sync} is called, or immediately with {@link
  * #syncAtOnce}. The network is the list of sent messages.
@@ -22,7 +22,7 @@ import java.util.stream.Stream;
 final class Driver {
     static final RaftConfig CONFIG = new RaftConfig(10, 2, 1000, 4, 10_000, 100, 10, 2);
 
-    /** Many times as long as an election takes. */
+    /** This limit is many times longer than an election takes. */
     private static final int MAX_TICKS = 500;
 
     final int id;

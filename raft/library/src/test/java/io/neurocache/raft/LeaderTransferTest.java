@@ -12,7 +12,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
-/** A leader during a leadership transfer (§3.10 of the dissertation). */
+/** Tests a leader during a leadership transfer (§3.10 of the dissertation). */
 class LeaderTransferTest {
     private static final int ELECTION_TICKS = Driver.CONFIG.electionTimeoutTicks();
 

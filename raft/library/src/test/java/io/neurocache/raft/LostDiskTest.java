@@ -147,7 +147,7 @@ class LostDiskTest {
 
     /**
      * The first server of a cluster is replaced, and the connection breaks while it receives the
-     * log again: it only has the entry that says it is alone.
+     * log again: it has only the entry that lists it as the sole member.
      */
     @Test
     void aReplacedFounderDoesNotLeadAlone() {

@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** No number in a peer's message may stop a server or prevent elections. */
+/** Checks that no numeric value in a peer's message can crash a server or prevent elections. */
 class PeerMessageLimitsTest {
     private static final long ADVANCE = MessageHandler.MAX_TERM_ADVANCE;
 

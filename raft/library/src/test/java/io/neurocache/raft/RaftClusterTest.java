@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** Complete clusters on a network that loses only the messages selected by a test. */
+/** Tests complete clusters on a network that loses only the messages selected by a test. */
 class RaftClusterTest {
     @Test
     void threeServersElectALeaderAndApplyTheSameCommands() {

@@ -15,7 +15,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-/** The limits of the core: windows, bytes, timeouts, and a stalled disk. */
+/** Tests the limits of the core: windows, bytes, timeouts, and a stalled disk. */
 class RaftLimitsTest {
     private static final int ELECTION_TICKS = Driver.CONFIG.electionTimeoutTicks();
 
@@ -161,7 +161,7 @@ class RaftLimitsTest {
                 List.of(new Effect.SteppedDown(1, StepDownCause.APPLYING_STALLED)),
                 only(Effect.SteppedDown.class, leader.step(new Event.ApplyingStalled())));
         assertEquals(List.of(), sent(leader.tick(10 * ELECTION_TICKS)));
-        // The completion of another write does not change that.
+        // The server still does not campaign after an unrelated write has completed.
         leader.receive(new Message.RequestVote(2, 1, 2, 9, 1, false));
         assertEquals(List.of(), sent(leader.tick(10 * ELECTION_TICKS)));
         leader.step(new Event.ApplyingResumed());
@@ -280,8 +280,8 @@ class RaftLimitsTest {
     void uncommittedBytesCanReachButNotExceedTheLimit() {
         Driver leader = leader();
         leader.propose(1, "x".repeat(968));
-        // The leader already has 1,000 of the allowed bytes: a command and the overhead of its
-        // entry.
+        // The leader has already used 1,000 bytes of its limit for a command and the overhead of
+        // its entry.
         assertEquals(
                 List.of(new Effect.Refused(2, Rejection.OVERLOADED, 1)),
                 leader.propose(2, "x".repeat(9_001)));

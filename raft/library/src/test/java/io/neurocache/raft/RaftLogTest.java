@@ -9,7 +9,7 @@ import io.neurocache.base.InvariantViolation;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** The core's view of the log, and the invariants that it enforces. */
+/** Tests the core's view of the log, and the invariants that it enforces. */
 class RaftLogTest {
     private static final Configuration MEMBERS = Configuration.of(List.of(1, 2, 3));
     private static final long NO_LIMIT = Long.MAX_VALUE / 2;

@@ -16,7 +16,7 @@ import java.util.TreeSet;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-/** Membership changes (§6; chapter 4 of the dissertation). */
+/** Tests membership changes (§6; chapter 4 of the dissertation). */
 class RaftMembersTest {
     private static Configuration members(Set<Integer> voters, Set<Integer> learners) {
         return new Configuration(new TreeSet<>(voters), new TreeSet<>(), new TreeSet<>(learners));

@@ -9,7 +9,7 @@ import io.neurocache.raft.Effect.Rejection;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Events that do not fit the state of a server, and the accessors. */
+/** Tests the accessors, and events that are unexpected in the server's current state. */
 class RaftNodeTest {
     private static final Configuration MEMBERS = Configuration.of(List.of(1, 2, 3));
 
@@ -112,7 +112,7 @@ class RaftNodeTest {
                                     reply, "the reply refers to a heartbeat that was never sent")),
                     leader.receive(reply));
         }
-        // If one of them counted, this read would be confirmed without a majority.
+        // If any of these replies counted, this read would be confirmed without a majority.
         assertEquals(
                 List.of(), only(Effect.ReadReady.class, leader.step(new Event.ReadRequested(5))));
     }

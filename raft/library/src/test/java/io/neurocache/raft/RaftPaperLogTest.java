@@ -17,7 +17,10 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The extended Raft paper, sentence by sentence: log replication and safety (§5.3 to §5.5, §8). */
+/**
+ * Tests the extended Raft paper, sentence by sentence: log replication and safety (§5.3 to §5.5,
+ * §8).
+ */
 class RaftPaperLogTest {
     private static Entry entry(long term, long index) {
         return new Entry(term, index, MemoryLog.command("t" + term + "i" + index));

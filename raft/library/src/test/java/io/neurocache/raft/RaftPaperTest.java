@@ -20,8 +20,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * The extended Raft paper, sentence by sentence: terms and elections (§5.1, §5.2, §5.4.1). {@link
- * RaftPaperLogTest} continues with §5.3.
+ * Tests the extended Raft paper, sentence by sentence: terms and elections (§5.1, §5.2, §5.4.1).
+ * {@link RaftPaperLogTest} continues with §5.3.
  */
 class RaftPaperTest {
     private static final int ELECTION_TICKS = Driver.CONFIG.electionTimeoutTicks();

@@ -10,7 +10,7 @@ import java.util.List;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-/** Linearizable reads (§8; §6.4 of the dissertation). */
+/** Tests linearizable reads (§8; §6.4 of the dissertation). */
 class RaftReadsTest {
     private static final RaftConfig THREE_READS = new RaftConfig(10, 2, 1000, 4, 10_000, 3, 10, 2);
 

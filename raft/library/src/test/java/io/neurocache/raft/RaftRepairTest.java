@@ -11,7 +11,10 @@ import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** A server that has lost entries to a damaged disk: its log went up to entry 5 of term 2. */
+/**
+ * Tests a server that has lost entries to disk corruption. Its log used to end at entry 5 of term
+ * 2.
+ */
 class RaftRepairTest {
     private static final HardState DAMAGED = new HardState(2, HardState.NONE).repairing(5, 2);
 

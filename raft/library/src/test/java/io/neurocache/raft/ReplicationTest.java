@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Log replication by a leader (§5.3), and the entries that it retains for members. */
+/** Tests log replication by a leader (§5.3), and the entries that it retains for members. */
 class ReplicationTest {
     private static final int TIMEOUT_TICKS = Driver.CONFIG.electionTimeoutTicks();
 
@@ -230,7 +230,7 @@ class ReplicationTest {
             assertEquals(5, replication.retainedAbove());
         }
 
-        /** As one with a full disk, which still replies to heartbeats. */
+        /** The member behaves like one with a full disk, which still replies to heartbeats. */
         @Test
         void logIsNotRetainedForAMemberThatStoresNothing() {
             hear(2);

@@ -47,7 +47,10 @@ class RollbackTest {
         }
     }
 
-    /** One more write reaches two servers. Then all restart, one of the two from its backup. */
+    /**
+     * Replicates one more write to two servers. Then restarts all servers, restoring one of those
+     * two from its backup.
+     */
     private void writeAndRestore() {
         cluster.isolate(late);
         cluster.propose(3, "last");

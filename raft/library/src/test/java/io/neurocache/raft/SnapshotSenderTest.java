@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
-/** When a chunk of a snapshot is sent again, and from which snapshot. */
+/** Tests when a chunk of a snapshot is sent again, and from which snapshot. */
 class SnapshotSenderTest {
     private static final int TIMEOUT_TICKS = Driver.CONFIG.electionTimeoutTicks();
     private static final int CHUNK_BYTES = Driver.CONFIG.snapshotChunkBytes();

@@ -10,7 +10,7 @@ import java.net.SocketException;
 
 /**
  * A TLS 1.2 proxy for one connection that replaces the server's close_notify by a plain TCP close.
- * Safe from any thread.
+ * This class is thread-safe.
  */
 final class Forwarder implements AutoCloseable {
     private static final int ALERT = 21;

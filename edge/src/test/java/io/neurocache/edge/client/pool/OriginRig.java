@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * An origin pool on its own event loops that counts its buffers: {@link #close} fails if one was
- * not released. Safe from any thread.
+ * not released. This class is thread-safe.
  */
 final class OriginRig implements AutoCloseable {
     /**

@@ -14,7 +14,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 
-/** A peer pool on its own event loop. Safe from any thread. */
+/** A peer pool on its own event loop. This class is thread-safe. */
 public final class PeerRig implements AutoCloseable {
     private static final long TIMEOUT_SECONDS = 60;
 

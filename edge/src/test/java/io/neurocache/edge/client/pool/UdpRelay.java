@@ -12,7 +12,7 @@ import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * Forwards datagrams to a port that can change, as if the process behind an address was killed and
- * replaced: without GOAWAY and without ICMP errors. Safe from any thread.
+ * replaced: without GOAWAY and without ICMP errors. This class is thread-safe.
  */
 final class UdpRelay implements AutoCloseable {
     private static final int MAX_PACKET_BYTES = 2048;

@@ -30,7 +30,7 @@ class OrderedPutTest {
 
     @TempDir Path folder;
 
-    @SuppressWarnings("NullAway.Init") // by start
+    @SuppressWarnings("NullAway.Init") // Initialized by start().
     private VirtualEdge rig;
 
     @BeforeEach

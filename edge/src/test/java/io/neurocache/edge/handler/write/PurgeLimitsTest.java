@@ -40,7 +40,7 @@ class PurgeLimitsTest {
 
     private final TaggedOrigin origin = TaggedOrigin.inMemory();
 
-    @SuppressWarnings("NullAway.Init") // by start
+    @SuppressWarnings("NullAway.Init") // Initialized by start().
     private VirtualEdge rig;
 
     @BeforeEach

@@ -55,7 +55,7 @@ final class Http3GetIT {
             new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
     private int port;
 
-    @SuppressWarnings("NullAway.Init") // by startServer
+    @SuppressWarnings("NullAway.Init") // Initialized by startServer().
     private Channel channel;
 
     @BeforeAll

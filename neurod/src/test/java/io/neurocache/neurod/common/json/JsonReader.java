@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Parses small JSON objects. Numbers become {@link Long} or {@link Double}; null fields are
- * omitted. Stateless; safe from any thread.
+ * omitted. This class is stateless and thread-safe.
  */
 public final class JsonReader {
     private static final JsonFactory FACTORY =

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Lines that nginx, Apache and varnishncsa write by default. */
+/** Tests lines that nginx, Apache and varnishncsa write by default. */
 class CombinedFormatTest {
     private static final String WHEN = " [10/Oct/2025:13:55:36 -0700] ";
 

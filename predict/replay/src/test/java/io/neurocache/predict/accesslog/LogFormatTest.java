@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** JSON and W3C logs, and formats from a server's configuration. */
+/** Tests JSON and W3C logs, and formats from a server's configuration. */
 class LogFormatTest {
     private static final long TIME = 1_760_104_536L;
 

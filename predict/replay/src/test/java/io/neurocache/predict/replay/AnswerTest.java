@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What the command says about a log, for the examples whose result is known. */
+/** Tests the command's conclusions for example logs whose correct results are known. */
 class AnswerTest {
     private static final int MIB = 1 << 20;
 

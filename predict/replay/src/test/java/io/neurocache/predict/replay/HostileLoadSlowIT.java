@@ -10,13 +10,14 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Under adversarial workloads the guarded policy is never much worse than S3-FIFO. */
 class HostileLoadSlowIT {
-    /** As a share of the requests. */
+    /** The maximum loss of hits, as a fraction of all requests. */
     static final double MAX_LOSS = 0.005;
 
     @ParameterizedTest
     @EnumSource
     void keepsUpWithS3FifoOnSyntheticLoads(SyntheticLoad load) {
-        // Has every phase of every load. A longer trace would hide the cost of adapting.
+        // This length covers every phase of each workload. A longer trace would hide the cost of
+        // adapting.
         Trace trace = load.trace(60_000, 7);
         for (long room : new long[] {100, 300}) {
             long capacity = trace.sized() ? room * 5_000 : room;

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A replay from file to report. */
+/** Tests a replay end to end, from the input file to the report. */
 class ReplayTest {
     @TempDir private Path dir;
     private Path file = Path.of("");
@@ -153,7 +153,9 @@ class ReplayTest {
                 .orElseThrow();
     }
 
-    /** Removes times, and Caffeine, whose random generator cannot be seeded. */
+    /**
+     * Removes the timings and the results for Caffeine, whose random generator cannot be seeded.
+     */
     private static List<String> withoutTimes(String csv) {
         return csv.lines()
                 .filter(line -> !line.contains(",caffeine,"))

@@ -25,15 +25,18 @@ public enum SyntheticLoad {
 
     /** Objects requested three times in a row and never again, among popular ones. */
     QUICK_REPEATS("quick-repeats"),
-    /** The order of popularity is reversed, after varying spans. */
+    /** The popularity ranking is reversed at varying intervals. */
     REVERSALS("reversals"),
     /** Alternating loops that are slightly too long for a cache of 100, 300 or 1,000 objects. */
     TIGHT_LOOPS("tight-loops"),
     /** New keys are requested again soon in one phase, and never in the next. */
     BROKEN_PROMISES("broken-promises"),
-    /** Keys requested ten times at short, regular intervals, and others at long, regular ones. */
+    /**
+     * Some keys are requested often for a short time, while others recur at long, regular
+     * intervals.
+     */
     DECOYS("decoys"),
-    /** A second request is at first always the last one, and later the first of many. */
+    /** At first, a key's second request is always its last. Later, many more requests follow it. */
     TURNCOATS("turncoats"),
     /** Alternates between popular small objects and popular large ones. */
     SIZE_FLIPS("size-flips");

@@ -100,7 +100,10 @@ final class SyntheticRequests {
         add("key", reversed ? KEYS - 1 - rank : rank);
     }
 
-    /** Half of the requests are popular; every second of the others is new and may be repeated. */
+    /**
+     * Half of the requests are for popular keys and the rest for new keys, which are repeated after
+     * a delay in alternate phases.
+     */
     private void promise(int i) {
         if (i % 2 == 0) {
             popular(0);
@@ -111,7 +114,10 @@ final class SyntheticRequests {
         }
     }
 
-    /** Decoys are requested every 20th time, ten times in all, honest keys about every 800th. */
+    /**
+     * Each decoy key is requested 20 times within 600 requests and then never again. The other keys
+     * recur every 750 requests.
+     */
     private void decoy(int i) {
         if (i % 3 == 0) {
             add("honest", i / 3 % 250);
@@ -121,7 +127,10 @@ final class SyntheticRequests {
         }
     }
 
-    /** Pairs of requests at first; later, keys that came as a pair stay popular. */
+    /**
+     * At first, keys are requested exactly twice. Later, keys that were requested twice stay
+     * popular.
+     */
     private void turncoat(int i) {
         int round = i / (2 * PHASE);
         boolean pairs = i % (2 * PHASE) < PHASE;

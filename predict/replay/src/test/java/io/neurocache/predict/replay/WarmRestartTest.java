@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A policy that starts with saved tables. */
+/** Tests a policy that starts with saved tables. */
 class WarmRestartTest {
     private static final int CAPACITY = 300;
     private static final int REQUESTS = 20_000;
@@ -69,8 +69,8 @@ class WarmRestartTest {
 
     @Test
     void aWarmStartHitsMoreThanAColdOne() {
-        // The keys are new, but of the same two kinds. Measured: 19,070 hits of 20,000 after
-        // 18,274.
+        // The keys are new, but of the same two kinds. Out of 20,000 requests, a warm start had
+        // 19,070 hits and a cold start 18,274.
         Trace trace = SyntheticLoad.DECOYS.trace(REQUESTS, 2);
         Policy warm = policy();
         warm.learned().orElseThrow().restore(learned(SyntheticLoad.DECOYS));

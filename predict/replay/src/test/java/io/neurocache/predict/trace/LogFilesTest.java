@@ -19,7 +19,7 @@ import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The files of a rotated log. */
+/** Tests reading the files of a rotated log. */
 class LogFilesTest {
     @TempDir private Path folder;
 
@@ -70,7 +70,10 @@ class LogFilesTest {
         assertThat(e.toString()).contains("no cacheable requests; skipped lines: 1 non-GET");
     }
 
-    /** Half of the requests are for one object, which is in the sample or not. */
+    /**
+     * Half of the requests are for one object, so the sample must contain either all of them or
+     * none.
+     */
     @Test
     void aSampleHasAllRequestsForSomeObjects() {
         TraceBuilder builder = new TraceBuilder("x").limit(8_000, 1 << 20);
@@ -95,7 +98,7 @@ class LogFilesTest {
         }
     }
 
-    /** What a cache served says nothing about the origin. */
+    /** The response time of a cache hit says nothing about the origin. */
     @Test
     void usesOriginResponseTimes() throws IOException {
         String line =
@@ -112,7 +115,10 @@ class LogFilesTest {
                 List.of(3.0, 12.0, 6.0), IntStream.range(0, 3).mapToObj(trace::millis).toList());
     }
 
-    /** One of 32 objects of 1 MiB: a cache with space for one of them says nothing. */
+    /**
+     * The sample has one in 32 of the 1 MiB objects. A scaled-down cache that holds only one of
+     * them would give meaningless results.
+     */
     @Test
     void aSampleLeavesOutSmallCaches() {
         TraceBuilder builder = new TraceBuilder("x").limit(1_000, 1 << 20);

@@ -108,7 +108,7 @@ class BPlusTreeTest {
             for (int i = 0; i < keys; i++) {
                 put(tree, key(i), key(i));
             }
-            // A cell of 22 bytes and its slot of two: 24 bytes for each key, in full pages.
+            // Each key takes 24 bytes in a page: a 22-byte cell and a two-byte slot.
             double fill = 24.0 * keys / ((double) tree.pages.inUse() * Page.BYTES);
             assertTrue(fill > 0.95, "filled " + fill);
             TreeAudit.check(tree);

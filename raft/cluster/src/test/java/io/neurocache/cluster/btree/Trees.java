@@ -4,7 +4,7 @@ import io.neurocache.raft.ByteString;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
-/** Operations on arrays. */
+/** Wraps the tree's operations so that tests can use byte arrays. */
 final class Trees {
     private Trees() {}
 

@@ -15,14 +15,17 @@ import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Function;
 
-/** A server on a loopback socket with scripted replies. Safe from any thread. */
+/** A server on a loopback socket with scripted replies. This class is thread-safe. */
 public final class FakeServer implements AutoCloseable {
     private final ServerSocket listening;
     private final List<Socket> sockets = new CopyOnWriteArrayList<>();
     private final List<Request> requests = new CopyOnWriteArrayList<>();
     private final Function<Request, Optional<Reply>> handler;
 
-    /** Starts a server that replies as the handler says; empty closes the connection instead. */
+    /**
+     * Starts a server that sends the handler's replies. An empty result closes the connection
+     * instead.
+     */
     public FakeServer(Function<Request, Optional<Reply>> handler) throws IOException {
         this.handler = handler;
         listening = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());

@@ -28,7 +28,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** The client with servers that misbehave in different ways. */
+/** Tests the client with servers that misbehave in different ways. */
 class RaftClientIT {
     private static final ByteString KEY = ByteString.utf8("alpha");
 

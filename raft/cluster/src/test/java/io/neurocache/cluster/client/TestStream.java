@@ -11,7 +11,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Objects;
 
-/** Sends arbitrary frames over the client's TLS socket. For one thread. */
+/** Sends arbitrary frames over the client's TLS socket. This class is not thread-safe. */
 public final class TestStream implements AutoCloseable {
 
     private final Socket socket;

@@ -11,7 +11,7 @@ import java.util.stream.Stream;
 
 /**
  * Random requests as JSON. Most are valid and include boundary values; some have a missing or
- * invalid field. For one thread.
+ * invalid field. This class is not thread-safe.
  */
 public final class RandomRequests {
     private static final List<String> HASHES = List.of("00".repeat(32), "0f".repeat(32));

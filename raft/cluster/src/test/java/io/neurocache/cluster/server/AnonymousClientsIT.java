@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A port that admits clients without TLS beside its members and operators. */
+/** Tests a port that accepts plaintext clients in addition to members and operators. */
 class AnonymousClientsIT {
     private static final SharedSecret SECRET = SharedSecret.of(List.of("s".repeat(32)));
 

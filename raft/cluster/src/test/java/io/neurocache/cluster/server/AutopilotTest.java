@@ -98,7 +98,7 @@ class AutopilotTest {
         assertDecides("voters n1, n2, n4; learners n3");
     }
 
-    /** Puts nodes into a zone that has this round trip to the leader. */
+    /** Puts nodes into a zone with the given round-trip time to the leader. */
     private void zone(String name, int millis, int... ids) {
         for (int id : ids) {
             zones.put(id, name);

@@ -28,7 +28,7 @@ import java.util.regex.Pattern;
  * decides: frames are lost, delayed, duplicated or reordered like messages in the simulator. The
  * sender is known from its hello, which always arrives. Bytes of clients pass unchanged.
  *
- * <p>Safe from any thread.
+ * <p>This class is thread-safe.
  */
 final class ChaosRelay implements AutoCloseable {
     private static final Pattern HELLO = Pattern.compile("\"rpc\":\"Hello\".*\"from\":(\\d+)");

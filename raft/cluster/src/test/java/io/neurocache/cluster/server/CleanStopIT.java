@@ -138,7 +138,7 @@ class CleanStopIT {
             try (Client client = servers.client(1)) {
                 assertFound("1", client.get("more"));
             }
-            // The status is as of the last tick.
+            // The status is updated only once per tick.
             Servers.await(() -> servers.status(1).keys() == KEYS + 2, servers::states);
         }
     }

@@ -19,7 +19,7 @@ import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 
-/** A blocking client on an unencrypted socket. For one thread. */
+/** A blocking client on an unencrypted socket. This class is not thread-safe. */
 final class Client implements AutoCloseable {
 
     private final Socket socket;

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Makes new clusters from the data of lost ones. */
+/** Tests creating new clusters from the data of failed ones. */
 @Timeout(TestTimeouts.TEST_SECONDS)
 class ClusterRecoveryIT {
     private static final WriteId FIRST = new WriteId("c1", 1);
@@ -58,7 +58,7 @@ class ClusterRecoveryIT {
         try (InputStream snapshot =
                 new GZIPInputStream(Files.newInputStream(target.resolve("raft-1.snap")))) {
             String text = new String(snapshot.readAllBytes(), StandardCharsets.UTF_8);
-            // Else the member would not be rejected after it has lost its disk.
+            // Without the directory ID, the member would not be rejected after losing its disk.
             assertThat(text).contains("\"directories\":{\"1\":");
         }
         try (Servers servers = new Servers(directory.resolve("new"), 1)) {

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Peers that cannot both be right do not stop a server. */
+/** Checks that contradictory messages from peers do not crash a server. */
 @Timeout(TestTimeouts.TEST_SECONDS)
 class ContradictingPeersIT {
     @TempDir Path directory;

@@ -27,17 +27,17 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Bytes of a server's files change. */
+/** Tests servers whose files are corrupted. */
 @Timeout(TestTimeouts.TEST_SECONDS)
 class CorruptDiskIT {
     private static final int KEYS = 40;
 
     private static final int HEADER_BYTES = 4096;
 
-    /** In the first record of a segment. */
+    /** An offset within the first record of a segment. */
     private static final int FIRST_RECORD = HEADER_BYTES + 20;
 
-    /** Several election timeouts. */
+    /** This period spans several election timeouts. */
     private static final int SECONDS_WITHOUT_LEADER = 3;
 
     @TempDir Path directory;
@@ -87,7 +87,7 @@ class CorruptDiskIT {
         }
     }
 
-    /** Only a repaired server counts towards the majority of these two. */
+    /** Checks that the server has been repaired, by making the majority depend on it. */
     private static void assertVotes(Servers servers, int repaired) throws IOException {
         int leader = servers.leader();
         servers.stop(leader == repaired ? servers.follower() : leader);
@@ -122,7 +122,7 @@ class CorruptDiskIT {
             Path files = servers.directory(damaged);
             Path snapshot = files.resolve("raft-" + damaged + ".snap");
             flip(snapshot, Files.size(snapshot) / 2);
-            // With these, the server would not read its snapshot.
+            // Delete the saved state, so that the server has to read its snapshot.
             Files.delete(files.resolve("state").resolve("kept.gz"));
             servers.start(damaged);
             servers.settle();
@@ -131,7 +131,7 @@ class CorruptDiskIT {
         }
     }
 
-    /** Its snapshot is older than the other members. */
+    /** The server's snapshot was taken before the other members joined. */
     @Test
     void peersRepairACorruptSnapshotAfterClusterGrowth() throws IOException {
         try (Servers servers = Servers.started(directory, 1)) {
@@ -152,7 +152,9 @@ class CorruptDiskIT {
         }
     }
 
-    /** Nothing on its disk says that it has other members, but its settings do. */
+    /**
+     * Only the server's settings, and nothing on its disk, show that the cluster has other members.
+     */
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void peersRepairALostLogAfterClusterGrowth(boolean hasSnapshot) throws IOException {
@@ -212,7 +214,7 @@ class CorruptDiskIT {
         }
     }
 
-    /** The only intact disk misses a write, so there must be no leader that lacks it. */
+    /** The only intact disk lacks a write, and no leader may be elected without that write. */
     @Test
     void corruptMajorityLosesNothingSilently() throws IOException {
         try (Servers servers = Servers.started(directory, 3)) {

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A lease is resumed only if nothing can have changed unnoticed by the node. */
+/** Checks that a saved lease is resumed only if the node cannot have missed any change. */
 class LeaseFileTest {
     private static final LeaseStore.Saved SAVED = new LeaseStore.Saved(-5, 6, 7, 8);
 
@@ -30,7 +30,10 @@ class LeaseFileTest {
         return ((FileTime) Files.getAttribute(folder.resolve("lease"), "unix:ctime")).toInstant();
     }
 
-    /** Saves until the clock matches the file system's, which a pause of this thread prevents. */
+    /**
+     * Saves repeatedly until the clock matches the file's timestamp. They can differ if this thread
+     * is paused.
+     */
     @BeforeEach
     void save() throws IOException {
         Files.writeString(folder.resolve("boot"), "first");
@@ -67,7 +70,7 @@ class LeaseFileTest {
     void ignoresALeaseFromABackup() {
         LeaseFile file = file();
         assertEquals(SAVED, file.load());
-        // The same as a copy, made now, of what was written a minute ago.
+        // Simulate a fresh copy of a file that was written a minute ago.
         wall = wall.minusSeconds(60);
         file.save(SAVED);
         assertNull(file().load());

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** A voter that returns without its data no longer knows its votes and acknowledgements. */
 @Timeout(TestTimeouts.TEST_SECONDS)
 class LostDiskIT {
-    /** Several election timeouts. */
+    /** This period spans several election timeouts. */
     private static final int SECONDS_WITHOUT_LEADER = 3;
 
     @TempDir Path directory;

@@ -146,8 +146,8 @@ class PortSecretIT {
                                     + servers.running(id).rejections());
         }
         assertEquals(0, servers.status(3).leader(), "the excluded member knows a leader");
-        // The others may hold an election of their own. To cause one, it needs a higher term
-        // itself.
+        // The others may hold an unrelated election, so check this member's term. It could cause an
+        // election only by raising its own term.
         assertEquals(term, servers.status(3).term(), "the excluded member raised the term");
     }
 

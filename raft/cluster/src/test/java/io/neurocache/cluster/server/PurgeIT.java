@@ -41,7 +41,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Purges and leases on real servers. */
+/** Tests purges and leases on real servers. */
 class PurgeIT {
     private final Map<Integer, Cache> caches = new ConcurrentHashMap<>();
     @TempDir Path root = Path.of("");
@@ -233,7 +233,7 @@ class PurgeIT {
         int away = servers.follower();
         servers.stop(away);
         Reply.Purged first = done(purge(servers.leader(), EdgeRequest.Purge.Target.TAGS, "t"));
-        // Enough to need a snapshot, as the entry is compacted.
+        // Write enough to compact the entry, so that a snapshot is needed.
         for (int i = 0; i < 100; i++) {
             servers.put("k" + i, "v".repeat(1000));
         }

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Servers on real sockets with an unreliable network. */
+/** Tests servers on real sockets with an unreliable network. */
 @Timeout(TestTimeouts.TEST_SECONDS)
 class RaftChaosIT {
     private static final int SERVERS = 3;

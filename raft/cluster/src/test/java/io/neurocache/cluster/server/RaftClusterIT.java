@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A cluster of several servers over real sockets and files. */
+/** Tests a cluster of several servers over real sockets and files. */
 @Timeout(TestTimeouts.TEST_SECONDS)
 class RaftClusterIT {
     @TempDir Path directory;
@@ -237,7 +237,8 @@ class RaftClusterIT {
                 client.send(cas(1, "0", "1", writeId));
                 Servers.await(() -> servers.status(old).applied() > before, servers::states);
             }
-            // The reply was not read. Another write hides the value from a second attempt.
+            // The client never read the reply. Reset the value, so that a retry cannot tell from it
+            // that the write succeeded.
             servers.put("n", "0");
             servers.stop(old);
             try (Client client = servers.client(servers.leader())) {
@@ -340,7 +341,8 @@ class RaftClusterIT {
         try (Servers servers = Servers.started(directory, 3)) {
             int follower = servers.follower();
             servers.remove(follower);
-            // It soon forgets the leader, and then the running servers would never agree on one.
+            // Stop the removed server. It soon forgets the leader, so the running servers would
+            // never agree on one.
             servers.stop(follower);
             try (Client client = servers.client(servers.leader())) {
                 assertEquals(

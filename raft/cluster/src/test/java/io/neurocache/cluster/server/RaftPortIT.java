@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
 
-/** The Raft port with clients that are faulty or hostile. */
+/** Tests the Raft port with clients that are faulty or hostile. */
 @Timeout(TestTimeouts.TEST_SECONDS)
 @Isolated
 class RaftPortIT {

@@ -44,7 +44,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
 
-/** The Raft port with clients that are slow, busy or numerous. */
+/** Tests the Raft port with clients that are slow, busy or numerous. */
 @Timeout(TestTimeouts.TEST_SECONDS)
 @Isolated
 class RaftPortLoadIT {

@@ -34,7 +34,7 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The memory that clients of the Raft port share, which is 32 MiB here. */
+/** Tests the memory budget that the Raft port's clients share, which is 32 MiB in these tests. */
 @Timeout(TestTimeouts.TEST_SECONDS)
 @EnabledOnOs(value = OS.LINUX, disabledReason = "needs a second loopback address")
 class RaftPortMemoryIT {
@@ -106,7 +106,7 @@ class RaftPortMemoryIT {
                 byte[] length = socket.getInputStream().readNBytes(Frames.LENGTH_BYTES);
                 served += length.length > 0 && ByteBuffer.wrap(length).getInt() > MIB ? 1 : 0;
             } catch (SocketException closed) {
-                // It has lost.
+                // The server has closed this connection to free memory.
             }
             socket.close();
         }
@@ -198,7 +198,10 @@ class RaftPortMemoryIT {
         }
     }
 
-    /** Repeated, because it depends on what the event loop is doing when its shutdown begins. */
+    /**
+     * This test is repeated because its outcome depends on what the event loop is doing when its
+     * shutdown begins.
+     */
     @RepeatedTest(5)
     void aStopClosesAConnectionWithUnreadReplies() throws IOException {
         try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), servers.port(1))) {

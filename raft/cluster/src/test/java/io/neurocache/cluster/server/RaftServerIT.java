@@ -34,7 +34,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A single server over real sockets and files. */
+/** Tests a single server over real sockets and files. */
 @Timeout(TestTimeouts.TEST_SECONDS)
 class RaftServerIT {
     @TempDir Path directory;
@@ -207,7 +207,7 @@ class RaftServerIT {
 
     @Test
     void requestsOfTheEdgeWaitUntilThisServerIsElected() throws IOException {
-        // More than the core accepts at once.
+        // This is more data than the Raft core accepts at once.
         List<ByteString> names =
                 IntStream.range(0, 1000)
                         .mapToObj(i -> ByteString.utf8(i + "x".repeat(140)))

@@ -108,7 +108,8 @@ class RandomRequestsSlowIT {
             int removed = leader == 1 ? 2 : 1;
             try (Client client = servers.client(leader)) {
                 client.call(new MemberRequest.RemoveMember(1, removed));
-                // It has stepped down, but the last entry in its log is an unfinished change.
+                // The leader has stepped down, but the last entry in its log is an unfinished
+                // change.
                 for (Request request :
                         new Request[] {
                             new MemberRequest.AddMember(2, 4, "127.0.0.1:1", "", false),

@@ -31,7 +31,7 @@ import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/** The servers of a cluster in this process, on loopback ports. For one thread. */
+/** The servers of a cluster in this process, on loopback ports. This class is not thread-safe. */
 final class Servers implements AutoCloseable {
     static final String CLUSTER = "test";
 
@@ -129,7 +129,7 @@ final class Servers implements AutoCloseable {
                         Duration.ZERO,
                         64 << 20,
                         Duration.ofDays(1),
-                        // As in a daemon with the default heap.
+                        // Use the same memory limit as a daemon with the default heap.
                         32 << 20,
                         PortSecurity.NONE,
                         VersionRange.OF_BUILD);

@@ -38,8 +38,8 @@ import java.util.zip.CRC32C;
 import java.util.zip.CheckedOutputStream;
 
 /**
- * The {@link ClusterServer} of production in an environment that a simulation controls, and what
- * the invariants need to see of it. Single-threaded.
+ * Runs the production {@link ClusterServer} in a simulated environment, and exposes the state that
+ * the invariants check. Single-threaded.
  */
 public final class SimulatedServer {
     private static final KvRequest.Scan ALL_KEYS =
@@ -53,7 +53,7 @@ public final class SimulatedServer {
 
     private final ClusterServer server;
 
-    /** Everything nondeterministic, for one process. */
+    /** The sources of nondeterminism for one process. */
     public interface Surroundings {
         /** Returns the event loop. */
         EventLoopGroup loop();
@@ -109,12 +109,12 @@ public final class SimulatedServer {
                         machine.store);
     }
 
-    /** Returns the limits and timeouts of production. */
+    /** Returns the production limits and timeouts. */
     public static RaftConfig productionLimits() {
         return RaftConfig.DEFAULT;
     }
 
-    /** Returns a configuration with the times of production. */
+    /** Returns a configuration with the production timeouts. */
     public static ClusterServerConfig config(
             int id,
             InetSocketAddress listen,
@@ -141,7 +141,8 @@ public final class SimulatedServer {
                         production.electionTimeout(),
                         snapshotBytes,
                         Duration.ofDays(1),
-                        // Not by the heap, so that a seed gives the same run everywhere.
+                        // Do not derive this limit from the heap size, so that a seed produces the
+                        // same run on every machine.
                         32 << 20,
                         PortSecurity.NONE,
                         versions),
@@ -170,7 +171,7 @@ public final class SimulatedServer {
         return server.handler().driver.isStopped();
     }
 
-    /** Returns the lease; see {@link ClusterServer#returnLease}. */
+    /** Gives up the lease; see {@link ClusterServer#returnLease}. */
     public CompletableFuture<Void> returnLease() {
         return server.returnLease();
     }
@@ -190,9 +191,9 @@ public final class SimulatedServer {
         server.close();
     }
 
-    /** Releases what the process of a server that was killed has left in this one. */
+    /** Releases the resources that a killed server still holds in the test's JVM. */
     public void bury() throws IOException {
-        // A stopped server keeps nothing for the next start.
+        // Stop the driver first, so that closing the server saves no state for the next start.
         server.handler().driver.close();
         server.close();
     }

@@ -9,7 +9,10 @@ import java.util.stream.LongStream;
  * time. Single-threaded.
  */
 public final class BugSearch implements BiFunction<String, Integer, String> {
-    /** A change of the code leads to other runs, so the recorded seed may no longer find a bug. */
+    /**
+     * Code changes alter the runs, so the recorded seed may stop finding a bug. The search then
+     * tries up to this many runs.
+     */
     static final int MAX_RUNS = Integer.getInteger("sim.runs", 300);
 
     private static final int NONE = -1;

@@ -16,12 +16,12 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Spoils writes that a disk has confirmed: a bit flips, a page turns into zeros, a write is lost,
+ * Corrupts writes that a disk has confirmed: a bit flips, a page turns into zeros, a write is lost,
  * or it lands in the place of another one. The page cache hides such damage for a while, so it
  * appears some time after the write.
  *
- * <p>Two kinds of damage are left out, because storage documents them as its limits: to both copies
- * of the hard state, and to the last batch of a log that is not sealed. Single-threaded.
+ * <p>Two kinds of damage are left out, because storage documents them as its limits: damage to both
+ * copies of the hard state, and to the last batch of a log that is not sealed. Single-threaded.
  */
 final class DiskCorruption {
     private static final Pattern SEGMENT = Pattern.compile("/log-\\d+\\.seg$");
@@ -29,7 +29,10 @@ final class DiskCorruption {
     /** Magic numbers, versions and lengths are in the first bytes of a write. */
     private static final int HEAD_BYTES = 64;
 
-    /** The part of a kept file that is damaged. The rest of a tree is mostly unused. */
+    /**
+     * Only this many bytes at the start of a saved state file can be damaged, because the rest of a
+     * tree is mostly unused.
+     */
     private static final int KEPT_BYTES = 64 << 10;
 
     private final SimDisk disk;
@@ -63,7 +66,7 @@ final class DiskCorruption {
     }
 
     /**
-     * Damages one or two writes, and describes that.
+     * Damages one or two writes, and returns a description of the damage.
      *
      * @param isSealed whether the server has stopped cleanly
      */
@@ -131,8 +134,9 @@ final class DiskCorruption {
     }
 
     /**
-     * Damages what a clean stop has kept of the state machine, and describes that. These are real
-     * files, because the tree is mapped. A full disk leaves an empty one.
+     * Damages the state machine files that a clean shutdown saved, and returns a description of the
+     * damage. They are real files because the tree is memory-mapped. A full disk leaves an empty
+     * file.
      */
     String damageKeptState(Path directory) {
         Path kept = directory.resolve(random.nextBoolean() ? "kept.gz" : "kept.tree");

@@ -13,7 +13,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Real servers in virtual time, in one rack or in Frankfurt, Virginia and Sydney. */
+/**
+ * Tests real servers in virtual time, either in one rack or spread across Frankfurt, Virginia and
+ * Sydney.
+ */
 @ExtendWith(QuietLogs.class)
 class DistanceTest {
     @TempDir Path directory;
@@ -29,7 +32,7 @@ class DistanceTest {
     }
 
     private static void start(ServerSimulation simulation) {
-        // The edges do not change their routes.
+        // Keep the edges from changing their routes.
         simulation.edges().stopClients();
         simulation.hosts().forEach(SimHost::start);
         simulation.await("some edges get no lease", 30, () -> isEveryEdgeLeased(simulation));

@@ -7,7 +7,7 @@ import java.util.List;
 
 /** The edges of the simulated hosts, and their clients. Single-threaded. */
 public interface Edges {
-    /** Returns what the servers of these edges are like. */
+    /** Returns the simulation parameters that these edges need. */
     default Tuning tuning() {
         return new Tuning(1_000, 300, PurgeHistory.MAX_BYTES, 1, 0);
     }
@@ -27,12 +27,17 @@ public interface Edges {
             int slowdown,
             long clockOffsetNanos) {}
 
-    /** Returns the distance of two hosts in {@link ServerSimulation#liveWithLearners}. */
+    /**
+     * Returns the round-trip time between two hosts in {@link ServerSimulation#liveWithLearners}.
+     */
     default int roundTripMillis(int one, int other) {
         return 0;
     }
 
-    /** Starts the edge of a server that is about to start, and returns its side of the server. */
+    /**
+     * Starts the edge of a server that is about to start, and returns the listener that the server
+     * should notify.
+     */
     CacheListener started(int id, SimulatedServer server);
 
     /** Ends the process of an edge, cleanly or not. */
@@ -46,7 +51,10 @@ public interface Edges {
      */
     boolean isLeasedBefore(int id, long index);
 
-    /** Like {@link #isLeasedBefore}, but also for an edge that serves after its lease. */
+    /**
+     * Works like {@link #isLeasedBefore}, but includes an edge that keeps serving after its lease
+     * has expired.
+     */
     default boolean mayServeBefore(int id, long index) {
         return isLeasedBefore(id, index);
     }

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Nodes that join and leave a cluster of three real servers, in virtual time. */
+/** Tests nodes that join and leave a cluster of three real servers, in virtual time. */
 @ExtendWith(QuietLogs.class)
 class JoinTest {
     private static final String NOWHERE = "10.0.0.99:7000";

@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The nodes of a cluster without an operator. The first host founds it, and the others join. In
- * addition to the {@link Troubles}, nodes stay away for long, have damaged or lost disks, and
- * leave. Each comes back, if need be as a new node at the same address. Single-threaded.
+ * addition to the {@link Troubles}, nodes stay offline for long periods, have damaged or lost
+ * disks, and leave. Each comes back, if need be as a new node at the same address. Single-threaded.
  */
 final class JoiningNodes {
     private static final int STREAM = 16;
@@ -34,10 +34,13 @@ final class JoiningNodes {
     private final SimRandom random;
     private final int absenceMillis;
 
-    /** The directory to which each id was given. */
+    /** The data directory that each member ID was assigned to. */
     private final Map<Integer, Long> directories = new HashMap<>();
 
-    /** The member that has lost its disk or leaves; one at a time, or a majority could be lost. */
+    /**
+     * The member that has lost its disk or is leaving. Only one departs at a time, so that the
+     * majority survives.
+     */
     private int departing;
 
     /** The members that were asked to leave. */
@@ -61,7 +64,7 @@ final class JoiningNodes {
         strikeLater();
     }
 
-    // ---- The side of a node.
+    // ---- Node behavior.
 
     private void keepJoining(SimHost host) {
         SimulatedServer server = host.server();
@@ -201,7 +204,7 @@ final class JoiningNodes {
         }
     }
 
-    /** Keeps a host partitioned, although other troubles heal the network when they end. */
+    /** Keeps a host partitioned even if another fault ends and heals the network. */
     private void partition(SimHost host, long endNanos) {
         if (isCalm) {
             return;
@@ -214,7 +217,7 @@ final class JoiningNodes {
         }
     }
 
-    /** Asks a node to leave until it has. */
+    /** Repeatedly asks a node to leave until it has left. */
     private void leave(SimHost host, int member) {
         SimulatedServer server = host.server();
         if (host.member() != member || isCalm) {
@@ -232,9 +235,9 @@ final class JoiningNodes {
         simulation.hosts().forEach(SimHost::release);
     }
 
-    // ---- When everything works again.
+    // ---- After the faults have stopped.
 
-    /** Waits until all hosts are the members, with the right number of voters. */
+    /** Waits until every host is a member and the number of voters is correct. */
     void awaitAll() {
         // A request to leave may still be on its way, or a restart may be planned.
         simulation.runFor(SETTLE_SECONDS);
@@ -264,7 +267,7 @@ final class JoiningNodes {
                 && server.node().configuration().equals(rules.committedMembers());
     }
 
-    /** Restarts all nodes one by one, or stops some for long and starts them again. */
+    /** Restarts all nodes one by one, or stops some for a long time and starts them again. */
     void restartOrScale() {
         List<SimHost> hosts = simulation.hosts();
         if (hosts.size() < 4 || random.nextBoolean()) {

@@ -28,10 +28,10 @@ final class LeaseHolders implements Edges {
     private boolean isConfigured = true;
     private final Map<Integer, Holder> holders = new HashMap<>();
 
-    /** By host: the time after a lease, if a test has chosen it. */
+    /** Each host's stale-when-partitioned period, if a test has set it. */
     private final Map<Integer, Long> chosenStaleNanos = new HashMap<>();
 
-    /** By host: the purges that its edges have applied from the log. */
+    /** For each host, the purges that its edges have applied from the log. */
     private final Map<Integer, List<EdgeRequest.Purge>> purged = new HashMap<>();
 
     LeaseHolders(ServerSimulation simulation) {
@@ -39,7 +39,7 @@ final class LeaseHolders implements Edges {
         this.random = SimRandom.of(simulation.plan().seed(), STREAM);
     }
 
-    /** Sets for how long an edge wants to serve after its lease. */
+    /** Sets how long an edge wants to keep serving after its lease expires. */
     void setStale(int id, Duration time) {
         chosenStaleNanos.put(id, time.toNanos());
     }
@@ -146,7 +146,7 @@ final class LeaseHolders implements Edges {
         }
     }
 
-    /** Returns what a reloaded configuration may say: nothing, a time within the run, an hour. */
+    /** Returns a random stale-when-partitioned period: zero, up to three seconds, or an hour. */
     private long anyStaleNanos() {
         return switch (random.nextInt(3)) {
             case 0 -> 0;

@@ -18,7 +18,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Which nodes serve, and whom a purge waits for. A lease is 10 s, and the time after it 200 s. */
+/**
+ * Tests which nodes may serve and which nodes a purge waits for. A lease lasts 10 s, and the
+ * stale-when-partitioned period 200 s.
+ */
 @ExtendWith(QuietLogs.class)
 class LeaseTest {
 
@@ -34,7 +37,10 @@ class LeaseTest {
         return away;
     }
 
-    /** Returns the seconds until a purge is confirmed, by when the node must have stopped. */
+    /**
+     * Returns the number of seconds until a purge is confirmed. The node must have stopped serving
+     * by then.
+     */
     private double awaitConfirmation(Reply.Purged purge, int away) {
         double start = cluster.seconds();
         while (!cluster.pending(purge).isEmpty()) {
@@ -284,7 +290,7 @@ class LeaseTest {
     @Test
     void restartedFencedNodeStopsServingOnFindingALeader() {
         int dead = cutOffFollower();
-        cluster.run(0.1); // Until its first lease is saved.
+        cluster.run(0.1); // Wait until the first lease is saved.
 
         cluster.crash(dead);
         fence(dead);

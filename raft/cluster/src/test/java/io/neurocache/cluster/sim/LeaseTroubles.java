@@ -56,8 +56,8 @@ public final class LeaseTroubles {
     /**
      * Starts the faults.
      *
-     * @param faults from which each one is drawn
-     * @param everyMillis the mean time between two
+     * @param faults the kinds of fault to choose from
+     * @param everyMillis the mean time between faults
      */
     public LeaseTroubles(
             ServerSimulation simulation, SimRandom random, List<Fault> faults, int everyMillis) {
@@ -224,8 +224,8 @@ public final class LeaseTroubles {
     }
 
     /**
-     * Adds and removes a member, or the reverse, while another server is isolated that leads soon
-     * after and may learn of the changes from a snapshot.
+     * Adds and removes a member, or the reverse, while another server is isolated. That server
+     * becomes the leader soon afterwards, and may learn of the changes from a snapshot.
      */
     private void changeTwice(SimHost member, SimHost absent) {
         int step = leaseMillis / 8;

@@ -6,12 +6,15 @@ import java.io.IOException;
 import java.util.List;
 
 /**
- * The end of a run, when everything works again. Within time limits there must be a leader, each
- * client must be served, each edge must hold a lease, and all members must reach the same state.
- * Single-threaded.
+ * The final phase of a run, after all faults have stopped. Within time limits there must be a
+ * leader, each client must be served, each edge must hold a lease, and all members must reach the
+ * same state. Single-threaded.
  */
 final class LivenessPhase {
-    /** After an outage of any length. A connection is closed after 3 s without a reply. */
+    /**
+     * The time limit for electing a leader after an outage of any length. A connection is closed
+     * after 3 s without a reply.
+     */
     private static final int LEADER_SECONDS = 10;
 
     private static final int SERVED_SECONDS = 20;
@@ -70,7 +73,7 @@ final class LivenessPhase {
     private void fillDisk(SimHost host) {
         simulation.world().trace("n" + host.id() + " has a full disk");
         host.disk().setFull(true);
-        // Scheduled now, as the writer of a full disk waits.
+        // Schedule the end of the fault now, because the log writer blocks while the disk is full.
         simulation.world().after(FULL_SECONDS * World.SECOND, () -> host.disk().setFull(false));
         expectWrites(written(), 0, FULL_SECONDS);
         simulation.runFor(FULL_SECONDS + 1);

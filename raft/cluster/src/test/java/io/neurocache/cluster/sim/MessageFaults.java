@@ -33,7 +33,7 @@ final class MessageFaults {
         permille = affectedPermille;
     }
 
-    /** Drops all other messages from now on. */
+    /** From now on, drops every message that does not match the filter. */
     void allowOnly(Predicate<Message> allowed) {
         isAllowed = allowed;
     }
@@ -46,7 +46,7 @@ final class MessageFaults {
     private final class Filter implements UnaryOperator<byte[]> {
         private final List<byte[]> delayed = new ArrayList<>();
 
-        /** The start of a frame. */
+        /** The bytes of a frame that is still incomplete. */
         private byte[] rest = {};
 
         @Override

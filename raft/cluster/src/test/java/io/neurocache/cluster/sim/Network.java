@@ -12,7 +12,10 @@ import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/** The connections between hosts: servers, and host 0 with all clients. Single-threaded. */
+/**
+ * The connections between hosts. All clients run on host 0, and the servers on the other hosts.
+ * Single-threaded.
+ */
 public final class Network {
     static final int PORT = 7000;
     static final int CLIENTS = 0;
@@ -27,7 +30,7 @@ public final class Network {
     private final boolean[] off;
     private final Set<Integer> blockedPorts = new HashSet<>();
 
-    /** By host: accepts a connection, and returns its end there. */
+    /** For each host, a function that accepts a connection and returns that host's end of it. */
     private final Map<Integer, Function<Integer, @Nullable Socket>> ports = new HashMap<>();
 
     private final int[][] roundTripMillis;
@@ -83,7 +86,10 @@ public final class Network {
         lossPermille = loss;
     }
 
-    /** Adds a round trip time between two hosts. A lost packet costs it once more. */
+    /**
+     * Sets an additional round-trip time between two hosts. A lost packet costs one more round
+     * trip.
+     */
     void distance(int one, int other, int millis) {
         roundTripMillis[one][other] = millis;
         roundTripMillis[other][one] = millis;
@@ -106,7 +112,7 @@ public final class Network {
         messageFaults = faults;
     }
 
-    /** Returns what turns the bytes sent on a new connection into those that arrive. */
+    /** Returns the filter that transforms the bytes sent on a new connection. */
     UnaryOperator<byte[]> newFilter(int from, int to) {
         return messageFaults == null || from == CLIENTS || to == CLIENTS
                 ? UnaryOperator.identity()
@@ -151,7 +157,7 @@ public final class Network {
         off[host] = !isOn;
     }
 
-    /** Ends all cuts. */
+    /** Restores all links. */
     public void heal() {
         blockedPorts.clear();
         for (boolean[] row : cut) {

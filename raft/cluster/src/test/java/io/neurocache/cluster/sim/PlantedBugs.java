@@ -13,15 +13,17 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
 
 /**
- * The tests that a simulation finds each {@link SimulatedBug}. All bugs are compiled into one copy
- * of the main code, and are switched on one at a time. {@code -Dsim.bugs=REGEX} selects some.
+ * Creates tests that check that a simulation finds each {@link SimulatedBug}. All bugs are compiled
+ * into one copy of the main code, and are switched on one at a time. {@code -Dsim.bugs=REGEX}
+ * selects some.
  */
 @SuppressWarnings("EnumOrdinal") // the two class loaders share no types but those of the JDK
 public final class PlantedBugs {
     private PlantedBugs() {}
 
     /**
-     * Returns a test for each bug. It prints the seed to record if that has changed.
+     * Returns a test for each bug. If the recorded seed no longer finds the bug, the test prints a
+     * new one.
      *
      * @param modules the directories of the modules that the bugs are in
      */

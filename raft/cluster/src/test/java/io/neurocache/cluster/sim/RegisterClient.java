@@ -202,7 +202,8 @@ final class RegisterClient implements ClientSocket.Listener {
                     refused(History.ABSENT);
                 }
             }
-            // A repeated write whose first result was too long to keep: it has failed before.
+            // This write is a retry. Its first attempt failed, with a result that was too large to
+            // store.
             case Reply.Failed(ErrorCode code, String _) when code == ErrorCode.CAS_FAILED -> end();
             case Reply.Failed(ErrorCode code, String _) when code.mayHaveHappened() -> unknown();
             case Reply.Failed(ErrorCode code, String _) when code == ErrorCode.TOO_LARGE ->

@@ -3,7 +3,10 @@ package io.neurocache.cluster.sim;
 import java.nio.file.Path;
 import java.util.function.Function;
 
-/** Three simulated voters and some learners, to which only a test does harm. Single-threaded. */
+/**
+ * Three simulated voters and some learners, with no faults except those that the test injects.
+ * Single-threaded.
+ */
 public final class ScriptedCluster implements AutoCloseable {
 
     private final ServerSimulation simulation;

@@ -3,7 +3,7 @@ package io.neurocache.cluster.sim;
 import java.util.List;
 import java.util.function.Predicate;
 
-/** Bugs that were once in the servers around the Raft core, or easily could be. */
+/** Past or plausible bugs in the server code around the Raft core. */
 @SuppressWarnings("ImmutableEnumChecker") // a function without state, and an unmodifiable list
 enum ServerBug implements SimulatedBug {
     DROPPED_NODE_TAKEN_FOR_DEAD(

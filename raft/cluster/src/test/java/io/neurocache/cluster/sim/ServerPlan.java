@@ -6,15 +6,15 @@ import io.neurocache.raft.sim.SimRandom;
 import io.neurocache.raft.store.StorageConfig;
 
 /**
- * The parameters of a simulated run, drawn from its seed. Half of the runs have the limits of
- * production, the others small ones, which make rare cases frequent. The timeouts are always those
- * of production.
+ * The parameters of a simulated run, drawn from its seed. Half of the runs use the production
+ * limits, and the others use small limits, which make rare cases frequent. All runs use the
+ * production timeouts.
  *
  * @param voters the number of initial voters, with ids from 1
  * @param isGrown whether server 1 founds the cluster alone, and the other voters are added before
  *     the first failure. Then it is the one whose disk is replaced
  * @param spares the number of servers that can be added later, with the next ids
- * @param hasProductionLimits whether the limits are those of production
+ * @param hasProductionLimits whether the production limits apply
  * @param snapshotBytes the size of the log that triggers a snapshot
  * @param skewPermille the maximum error of the clocks, per thousand
  * @param latencyMicros the median delay of the network
@@ -33,9 +33,9 @@ import io.neurocache.raft.store.StorageConfig;
  *     restriction
  * @param storesObjects whether edges report stored objects
  * @param troubledSeconds the length of the first phase, in which anything may fail
- * @param cutSeconds the length of a cut of all connections at the end of that phase; 0 for none
+ * @param cutSeconds how long all connections are cut at the end of that phase; 0 for none
  * @param absenceMillis the time after which the leader drops a node, if the hosts are {@link
- *     JoiningNodes}; else 0
+ *     JoiningNodes}, and otherwise 0
  */
 record ServerPlan(
         long seed,
@@ -78,7 +78,7 @@ record ServerPlan(
     private static final int[] JOINING_HOSTS = {2, 3, 3, 4, 4, 5, 5, 6, 7};
     private static final int[] VOTERS = {1, 2, 3, 3, 3, 3, 3, 4, 5, 5};
 
-    /** With fewer, the others cannot elect the leader that would repair a disk. */
+    /** With fewer voters, the remaining ones could not elect a leader to repair a damaged disk. */
     private static final int MIN_VOTERS_FOR_REPAIR = 3;
 
     private static final int SMALL_SEGMENT_BYTES = 32 << 10;
@@ -86,7 +86,7 @@ record ServerPlan(
     /** With smaller chunks, a transfer takes too many round trips. */
     private static final int MIN_CHUNK_BYTES = 5_000;
 
-    /** Production's segments are larger, but each start would read 64 MiB. */
+    /** Segments are smaller than in production, where every start reads 64 MiB. */
     private static final int SEGMENT_BYTES = 4 << 20;
 
     static ServerPlan of(long seed) {
@@ -164,9 +164,7 @@ record ServerPlan(
         return absenceMillis > 0;
     }
 
-    /**
-     * Returns a plan for three voters with the limits of production, to which a test adds faults.
-     */
+    /** Returns a plan for three voters with the production limits, to which a test adds faults. */
     static ServerPlan calm(long seed) {
         return calm(seed, 0, 5);
     }
@@ -219,7 +217,7 @@ record ServerPlan(
                 random.nextInt(5));
     }
 
-    /** Returns whether the cluster may lose no other voter. */
+    /** Returns whether the cluster cannot afford to lose another voter. */
     boolean needsItsVoters() {
         return losesDisk || damagesDisk || isJoining();
     }

@@ -14,7 +14,8 @@ import java.util.Set;
 
 /**
  * The invariants of a cluster of real servers, checked after every turn of an event loop and for
- * every message. Their names are those of the rules for the core alone. Single-threaded.
+ * every message. They have the same names as the invariants in the simulation of the Raft core.
+ * Single-threaded.
  */
 final class ServerRules {
     private static final int TURNS_BETWEEN_STATISTICS = 200;
@@ -23,7 +24,7 @@ final class ServerRules {
     private final Map<Long, Integer> leaders = new HashMap<>();
     private final Map<Long, Integer> votes = new HashMap<>();
 
-    /** By server: the latest term in which it has voted. */
+    /** The latest term in which each server has voted. */
     private final long[] terms;
 
     private final long[] commitIndices;
@@ -31,14 +32,18 @@ final class ServerRules {
     private final long[] ledTerms;
 
     /**
-     * By index: the term of the committed entry, which identifies it, and when it was committed.
+     * For each index, the term of the committed entry, which identifies it, and when it was
+     * committed.
      */
     private long[] committed = new long[1024];
 
     private long[] committedIn = new long[1024];
     private long lastCommitted;
 
-    /** By the term of a recovery, and then by index: the term of the entry committed after it. */
+    /**
+     * The terms of the entries committed after each recovery, keyed by the recovery's term and then
+     * by index.
+     */
     private final Map<Long, Map<Long, Long>> recovered = new HashMap<>();
 
     private long turns;
@@ -46,7 +51,7 @@ final class ServerRules {
     /** Whether the leader chooses the voters. Only then are its changes checked. */
     private final boolean isJoining;
 
-    /** By member: the highest index that it has had on disk. */
+    /** The highest index that each member has had on disk. */
     private final Map<Integer, Long> stored = new HashMap<>();
 
     private Configuration members = Configuration.EMPTY;
@@ -71,7 +76,7 @@ final class ServerRules {
         return members;
     }
 
-    /** Returns how often that has changed. */
+    /** Returns how often the committed configuration has changed. */
     long changes() {
         return changes;
     }
@@ -190,7 +195,7 @@ final class ServerRules {
         return 2 * count > of.voters().size();
     }
 
-    /** Checks what a server counts, now and then and before it ends. */
+    /** Checks a server's counters. This runs periodically and before the server stops. */
     void checkStatistics(int id, SimulatedServer server) {
         RaftCounters counters = server.counters();
         if (counters.internalErrors.sum() > 0) {

@@ -30,12 +30,13 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One simulated run of a cluster of real servers: the {@link
- * io.neurocache.cluster.server.ClusterServer} of production with its event loop, connections, log,
- * snapshots and state machine, on one thread and in virtual time. Everything follows from the seed.
+ * One simulated run of a cluster of real servers: the production {@link
+ * io.neurocache.cluster.server.ClusterServer} with its event loop, connections, log, snapshots and
+ * state machine, on one thread and in virtual time. The seed determines the whole run.
  *
- * <p>First anything may fail. Then comes the {@link LivenessPhase}. What the clients saw must be
- * linearizable. {@link ServerRules} hold all the time. Single-threaded.
+ * <p>The run starts with a phase in which anything may fail, followed by the {@link LivenessPhase}.
+ * What the clients saw must be linearizable. {@link ServerRules} hold all the time.
+ * Single-threaded.
  */
 public final class ServerSimulation implements AutoCloseable {
 
@@ -45,7 +46,10 @@ public final class ServerSimulation implements AutoCloseable {
     private static final int NETWORK_STREAM = 5;
     private static final int MESSAGE_STREAM = 13;
 
-    /** The time for a backup to get old, and for what follows its restore. */
+    /**
+     * The time allowed for a backup to become outdated, and for the cluster to react once it is
+     * restored.
+     */
     private static final int RESTORE_SECONDS = 4;
 
     private static final int LARGE_SECONDS = 3;
@@ -75,7 +79,9 @@ public final class ServerSimulation implements AutoCloseable {
     private long configurationIndex;
     private int lastValue;
 
-    /** By server: the last purge for which it was not pending. */
+    /**
+     * For each server, the index of the last purge whose reply did not list that server as pending.
+     */
     private final Map<Integer, Long> confirmed = new HashMap<>();
 
     private boolean isConverging;
@@ -129,8 +135,8 @@ public final class ServerSimulation implements AutoCloseable {
     }
 
     /**
-     * Runs three voters and many learners, with the limits of production. Only the edges add
-     * clients and faults. Throws if an invariant is violated.
+     * Runs three voters and many learners, with the production limits. Only the edges add clients
+     * and faults. Throws if an invariant is violated.
      */
     public static void liveWithLearners(
             long seed, int learners, Path directory, Function<ServerSimulation, Edges> newEdges) {
@@ -142,7 +148,7 @@ public final class ServerSimulation implements AutoCloseable {
     }
 
     /**
-     * Starts three voters with the limits of production and no faults, and runs until each has a
+     * Starts three voters with the production limits and no faults, and runs until each has a
      * lease. The caller closes the result.
      */
     public static ServerSimulation startCalm(
@@ -178,7 +184,7 @@ public final class ServerSimulation implements AutoCloseable {
         edges.stopClients();
         network.heal();
         hosts.forEach(SimHost::heal);
-        // Until graceful stops have ended, and no peer backs off.
+        // Wait until all graceful shutdowns have finished and no peer is backing off.
         runFor(LARGE_SECONDS);
         awaitLeases();
         edges.check(members());
@@ -194,15 +200,15 @@ public final class ServerSimulation implements AutoCloseable {
     }
 
     /**
-     * Returns whether a run has three voters, is cheap, and has few failures of its own. Then those
-     * that its edges add have the most effect.
+     * Returns whether a run has three voters, is cheap, and has few failures of its own. In such
+     * runs, the faults that the edges inject have the most effect.
      */
     public static boolean isPlain(long seed) {
         ServerPlan plan = ServerPlan.of(seed);
         return plan.voters() == 3 && plan.isMostlyUp();
     }
 
-    /** Deletes a directory with all that is in it. */
+    /** Deletes a directory recursively. */
     public static void delete(Path directory) throws IOException {
         try (Stream<Path> files = Files.walk(directory)) {
             for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
@@ -313,8 +319,8 @@ public final class ServerSimulation implements AutoCloseable {
     }
 
     /**
-     * Returns the hosts of the members that exist at their address. A client may have added any
-     * others.
+     * Returns the members that really run at their registered address. A client may also have added
+     * members that do not exist.
      */
     List<Integer> members() {
         Configuration members = configuration();
@@ -366,7 +372,7 @@ public final class ServerSimulation implements AutoCloseable {
         return text.toString();
     }
 
-    // ---- For those who take part.
+    // ---- Accessors for the parts of the simulation.
 
     ServerPlan plan() {
         return plan;
@@ -425,7 +431,7 @@ public final class ServerSimulation implements AutoCloseable {
         return plan.voters() + plan.spares();
     }
 
-    /** Returns the time and the events. */
+    /** Returns the virtual clock and its event queue. */
     public World world() {
         return world;
     }
@@ -445,8 +451,8 @@ public final class ServerSimulation implements AutoCloseable {
     }
 
     /**
-     * Returns the id of any server, most often of one that was in the cluster from the start. At
-     * the end, clients know the members.
+     * Returns the id of a random server, usually one that was in the cluster from the start. In the
+     * final phase, clients know the members.
      */
     int anyServer() {
         List<Integer> members = isConverging ? members() : List.of();
@@ -498,7 +504,7 @@ public final class ServerSimulation implements AutoCloseable {
         }
     }
 
-    /** Checks that an edge cannot serve what a purge was said to have removed from it. */
+    /** Checks that an edge cannot serve content that has been reported as purged from it. */
     void checkPurges(int id) {
         long index = confirmed.getOrDefault(id, 0L);
         if (edges.mayServeBefore(id, index)) {

@@ -20,7 +20,7 @@ final class SetClient {
     private final ServerSimulation simulation;
     private final Map<Integer, ClientSocket> sockets = new HashMap<>();
 
-    /** By request ID: whether the write happened, if its reply says so. */
+    /** For each request ID, whether the write happened, if its reply says so. */
     private final Map<Long, Boolean> outcomes = new TreeMap<>();
 
     private long lastId;
@@ -33,7 +33,7 @@ final class SetClient {
     void add() {
         if (simulation.leader() != 0) {
             ByteString key = key(++lastId);
-            // Some are the only write of a session, with the highest sequence number.
+            // Every 16th write has its own session and uses the highest possible sequence number.
             WriteId id =
                     lastId % 16 == 0 ? new WriteId("set-" + lastId, Long.MAX_VALUE) : WriteId.NONE;
             sockets.computeIfAbsent(simulation.leader(), this::connect)

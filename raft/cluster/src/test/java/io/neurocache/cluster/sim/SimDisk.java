@@ -16,10 +16,11 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The disk of a simulated host. A process that is killed leaves everything that it wrote. A power
- * loss also takes any part of what was not synced: pages of files, and the latest creations,
- * renames and deletions of names.
+ * loss also discards a random part of what was not synced: pages of files, and the latest
+ * creations, renames and deletions of names.
  *
- * <p>A process can be ended by any change of the disk, which is then torn. Single-threaded.
+ * <p>A process can crash during any disk operation, which leaves that operation incomplete.
+ * Single-threaded.
  */
 final class SimDisk {
     private final World world;
@@ -28,7 +29,7 @@ final class SimDisk {
     private final boolean isUnreliable;
     private final Map<String, SimFile> files = new TreeMap<>();
 
-    /** Reverts the changes of names since the last sync of the directory, the latest last. */
+    /** The actions that undo the directory changes since the last sync, oldest first. */
     private final List<Runnable> unsyncedNames = new ArrayList<>();
 
     private long changesLeft = Long.MAX_VALUE;
@@ -38,7 +39,7 @@ final class SimDisk {
     /**
      * Creates an empty disk.
      *
-     * @param isUnreliable whether it records its writes, so that {@link DiskCorruption} can spoil
+     * @param isUnreliable whether it records its writes, so that {@link DiskCorruption} can corrupt
      *     them
      */
     SimDisk(World world, SimRandom random, boolean isUnreliable) {
@@ -47,7 +48,7 @@ final class SimDisk {
         this.random = random;
     }
 
-    /** Ends the process at one of its next changes, or never if the number is 0. */
+    /** Crashes the process after the given number of disk changes, or never if the number is 0. */
     void endAfter(int changes) {
         changesLeft = changes == 0 ? Long.MAX_VALUE : changes;
     }
@@ -91,7 +92,7 @@ final class SimDisk {
         files.putAll(backup);
     }
 
-    /** Gives all files other IDs, as if they had been copied one by one. */
+    /** Gives all files new IDs, as if they had been copied one by one. */
     void renumber() {
         fileId++;
     }
@@ -104,7 +105,7 @@ final class SimDisk {
         /** Ends the process, which may be in the middle of anything. */
         abstract void end();
 
-        /** Counts a change; returns whether the process ends with it. */
+        /** Counts a disk change, and returns whether the process should crash during it. */
         private boolean isLastChange() throws IOException {
             if (!isAlive()) {
                 throw new IOException("the process has ended");
@@ -155,7 +156,8 @@ final class SimDisk {
             }
             SimFile replaced = files.get(to.toString());
             if (DiskCorruption.isSegment(from.toString())) {
-                // Its next use overwrites it from the start.
+                // A recycled segment is overwritten from the start, so its old writes no longer
+                // matter.
                 moved.writes().clear();
             }
             changeName(

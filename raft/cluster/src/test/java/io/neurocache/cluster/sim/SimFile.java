@@ -155,7 +155,7 @@ final class SimFile {
         syncedSize = size;
     }
 
-    /** Drops any part of what was not synced. */
+    /** Discards a random part of the unsynced data. */
     void losePower(SimRandom random) {
         synced.forEach((page, old) -> {
             if (random.nextBoolean()) {

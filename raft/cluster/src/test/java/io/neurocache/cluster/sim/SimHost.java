@@ -42,10 +42,13 @@ public final class SimHost implements ClusterListener {
     private long clockStart;
     private int skewPermille;
 
-    /** The id of the server; 0 until a node that joins has got one. */
+    /** The server's member ID, or 0 until a joining node has been assigned one. */
     private int member;
 
-    /** The ID of the Raft directory, and whether a node that has joined has yet to create that. */
+    /**
+     * The ID of the Raft directory, and whether a node that has joined has yet to create the
+     * directory.
+     */
     private long directoryId;
 
     private boolean isNew;
@@ -143,7 +146,10 @@ public final class SimHost implements ClusterListener {
         return clockOffset + uptimeNanos();
     }
 
-    /** Returns that time without an offset that may overflow, as Netty needs it. */
+    /**
+     * Returns the host's time without the offset that can make it overflow, which Netty cannot
+     * handle.
+     */
     long uptimeNanos() {
         long now = world.nowNanos();
         return clockStart + now + now / 1000 * skewPermille + clockReadings++;
@@ -176,12 +182,15 @@ public final class SimHost implements ClusterListener {
         clockStart += time.toNanos();
     }
 
-    /** Returns how long a time on this host's clock really is. */
+    /** Converts a duration on this host's clock to simulation time. */
     long realNanos(long nanos) {
         return nanos - nanos / 1000 * skewPermille;
     }
 
-    /** Returns when something happens that takes this long, not counting a pause. */
+    /**
+     * Returns the time at which the given delay ends. If the host is paused, the delay starts after
+     * the pause.
+     */
     public long awakeNanos(long delay) {
         return Math.max(world.nowNanos(), pausedUntil) + delay;
     }
@@ -245,7 +254,7 @@ public final class SimHost implements ClusterListener {
         diskMicros = plan.syncMicros();
     }
 
-    /** Lets the server fail at rare moments from now on. */
+    /** Enables crashes at critical moments that random faults would rarely hit. */
     void harass() {
         interruptsNextSnapshot = plan.aimedCrashPermille() > 0;
         isInTrouble = true;
@@ -256,7 +265,7 @@ public final class SimHost implements ClusterListener {
         failsAtNextLeader = true;
     }
 
-    /** Ends all troubles of this host, and starts its server. */
+    /** Ends all faults on this host and starts its server. */
     public void heal() {
         isDiskHanging = false;
         isLoopStuck = false;
@@ -267,9 +276,11 @@ public final class SimHost implements ClusterListener {
         start();
     }
 
-    // ---- The life of the server.
+    // ---- Server lifecycle.
 
-    /** Selects the build of the next process. Returns whether it is another one. */
+    /**
+     * Selects the build for the next process. Returns whether it differs from the current build.
+     */
     boolean install(VersionRange next) {
         boolean isOther = !next.equals(build);
         build = next;
@@ -324,7 +335,7 @@ public final class SimHost implements ClusterListener {
                                         new MemberAddress(
                                                 each, Network.host(each), Network.PORT, ""))
                                 .toList();
-        // Each process may have another nodes.yaml. Short leases end within a run.
+        // Each process may have a different nodes.yaml. Short leases expire during a run.
         Duration lease =
                 plan.isCalm() || random.chance(tuning().longLeasePermille())
                         ? ClusterServerConfig.LEASE
@@ -369,7 +380,7 @@ public final class SimHost implements ClusterListener {
         stayDown();
     }
 
-    /** Lets nothing start the server until {@link #release}. */
+    /** Prevents the server from starting until {@link #release} is called. */
     void stayDown() {
         isKeptDown = true;
     }
@@ -416,14 +427,16 @@ public final class SimHost implements ClusterListener {
         isNew = true;
     }
 
-    /** Starts the server of a new node with the id that it has got. */
+    /** Starts the server of a new node with its assigned ID. */
     void joined(int newMember) {
         world.trace("n" + id + " joins as member " + newMember);
         member = newMember;
         start();
     }
 
-    /** Returns how far another server was, according to this one's disk at its last start. */
+    /**
+     * Returns the log index that this server had on record for another server when it last started.
+     */
     long rememberedOf(int other) {
         return remembered[other];
     }
@@ -506,7 +519,7 @@ public final class SimHost implements ClusterListener {
         return isClean;
     }
 
-    /** Returns the lease, stops with or without the leader's reply, and starts again. */
+    /** Gives up the lease, stops whether or not the leader replies, and starts again. */
     public void restartGracefully() {
         SimulatedServer of = server;
         if (of != null) {
@@ -531,7 +544,7 @@ public final class SimHost implements ClusterListener {
         }
     }
 
-    // ---- What the server reports.
+    // ---- Callbacks from the server.
 
     @Override
     public void leaderChanged(long term, int leader) {
@@ -544,7 +557,7 @@ public final class SimHost implements ClusterListener {
         }
         if (leader != 0 && (isAimedAt() || failsAtNextLeader)) {
             failsAtNextLeader = false;
-            // While it writes the first entries of this leader.
+            // Crash while writing the new leader's first entries.
             disk.endAfter(1 + random.nextInt(MAX_NEXT_CHANGES));
         }
     }
@@ -572,7 +585,7 @@ public final class SimHost implements ClusterListener {
         return lastRound;
     }
 
-    /** Returns whether the server fails now, at a moment that is rare otherwise. */
+    /** Returns whether the server should crash at this critical moment. */
     private boolean isAimedAt() {
         return isInTrouble && random.chance(plan.aimedCrashPermille());
     }
@@ -580,7 +593,7 @@ public final class SimHost implements ClusterListener {
     @Override
     public void failed(String message) {
         if (isDamagedInUse && message.contains("restart the server to repair it")) {
-            // As systemd does.
+            // Restart the server, as systemd would.
             world.after(0, this::restart);
         } else if (process != null && process.isAlive()) {
             world.violated("NoServerStops", "n" + id + " stopped by itself: " + message);

@@ -122,11 +122,12 @@ final class SimProcess implements SimulatedServer.Surroundings {
         turned();
     }
 
-    /** Plans the next turn, and the next write, after the event loop has run. */
+    /** Schedules the next event loop iteration and the next log write. */
     void turned() {
         if (isAlive) {
             long idle = loop.idleNanos();
-            // A running server has a next tick, unless the first one still waits in the loop.
+            // A running server always has a tick scheduled, unless its first tick is still in the
+            // task queue.
             turn.ring(host.awakeNanos(idle < 0 ? World.MILLI : host.realNanos(idle)));
             planWrite();
             host.turned();
@@ -206,7 +207,7 @@ final class SimProcess implements SimulatedServer.Surroundings {
 
         /**
          * Lets everything else continue while the writer waits for space. It can wait anywhere in
-         * its work, so this is a loop within the loop of the simulation.
+         * its work, so this method runs a nested simulation loop.
          */
         @Override
         public long await(Condition signal, long nanos) {
@@ -325,7 +326,7 @@ final class SimProcess implements SimulatedServer.Surroundings {
         }
     }
 
-    // ---- The end.
+    // ---- Termination.
 
     /** Ends the process at once, as kill -9 does. */
     void end(SimulatedServer server) {
@@ -334,12 +335,12 @@ final class SimProcess implements SimulatedServer.Surroundings {
         try {
             server.bury();
         } catch (IOException e) {
-            // Its disk does not respond any more.
+            // This is expected, because a killed process can no longer use its disk.
             world.trace("n" + id() + " is gone: " + e.getMessage());
         }
     }
 
-    /** Ends the process. Its kernel closes what is open. */
+    /** Ends the process and closes its open connections, as the kernel would. */
     void exited() {
         isAlive = false;
         host.network().close(host.id());
@@ -347,7 +348,7 @@ final class SimProcess implements SimulatedServer.Surroundings {
         sockets.clear();
     }
 
-    // ---- What the server is given.
+    // ---- The server's environment.
 
     @Override
     public EventLoopGroup loop() {

@@ -32,8 +32,8 @@ final class SimSocket extends AbstractChannel implements Network.Socket {
     private static final int MAX_READ_BYTES = 64 << 10;
 
     /**
-     * Without pools, a killed server leaks nothing. Direct buffers and the search for leaks would
-     * take more time than everything else; tests with real sockets have them.
+     * The allocator is unpooled, so that a killed server leaks nothing. Direct buffers and leak
+     * detection would dominate the running time, so they are left to the tests with real sockets.
      */
     private static final ByteBufAllocator ALLOCATOR =
             new AbstractByteBufAllocator(false) {
@@ -75,7 +75,7 @@ final class SimSocket extends AbstractChannel implements Network.Socket {
         process.opened(this);
     }
 
-    /** Options as a TCP socket has them. */
+    /** Supports the options of a TCP socket. */
     final class Config extends DefaultChannelConfig {
         private boolean allowsHalfClosure;
 

@@ -2,24 +2,25 @@ package io.neurocache.cluster.sim;
 
 import java.util.List;
 
-/** A constant of an enum of bugs that a simulation must find; see {@link PlantedBugs}. */
+/** A bug that a simulation must find. It is implemented by enums; see {@link PlantedBugs}. */
 public interface SimulatedBug {
     /**
      * A piece of the main code that is wrong while the bug is on.
      *
      * @param file the source file below {@code io/neurocache}
-     * @param text occurs once in it, and has an expression or a statement in square brackets
-     * @param wrong replaces what is in the brackets
+     * @param text a snippet that occurs once in the file, with an expression or statement marked by
+     *     square brackets
+     * @param wrong the faulty code that replaces the marked part
      */
     record Place(String file, String text, String wrong) {}
 
     /** Returns the places that the bug changes. */
     List<Place> places();
 
-    /** Returns the seed that found it last. */
+    /** Returns the seed that most recently found the bug. */
     long seed();
 
-    /** Returns whether the run of a seed is likely to find it. */
+    /** Returns whether the given seed is likely to find the bug. */
     boolean suits(long seed);
 
     /** Runs the simulation of a seed; throws if a rule is broken. */

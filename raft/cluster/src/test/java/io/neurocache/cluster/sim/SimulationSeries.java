@@ -60,7 +60,8 @@ public abstract class SimulationSeries {
         Process other =
                 new ProcessBuilder(
                                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                                // As in tests: the clock moves when Netty's assertions read it.
+                                // Enable assertions as in the test JVM, because Netty's assertions
+                                // read the clock and each reading advances it.
                                 "-ea",
                                 "--enable-native-access=ALL-UNNAMED",
                                 "-XX:TieredStopAtLevel=1",

@@ -17,7 +17,9 @@ public final class Troubles {
     private final World world;
     private final SimRandom random;
 
-    /** At most one disk is full at a time, as its writer runs a loop of its own. */
+    /**
+     * At most one disk is full at a time, because its blocked writer runs a nested simulation loop.
+     */
     private boolean isDiskFull;
 
     private boolean isOver;
@@ -121,7 +123,9 @@ public final class Troubles {
         }
     }
 
-    /** Changes the leader, and ends a follower while it writes the new term and its first entry. */
+    /**
+     * Changes the leader, and crashes a follower while it writes the new term and its first entry.
+     */
     private void surprise(SimHost follower) {
         int leader = simulation.leader();
         int next = random.between(1, follower.id() - 1);
@@ -159,7 +163,7 @@ public final class Troubles {
         }
     }
 
-    /** Damages the disk of one voter again and again, in half of the cases when it matters most. */
+    /** Repeatedly damages one voter's disk, half of the time at the worst possible moment. */
     private void damageDisk(SimHost host) {
         if (isOver) {
             return;
@@ -188,7 +192,7 @@ public final class Troubles {
                 });
     }
 
-    /** Returns any server, and in half of the cases the leader. */
+    /** Returns the leader half of the time, and otherwise a random server. */
     private SimHost victim() {
         int leader = simulation.leader();
         return simulation.host(
@@ -208,7 +212,7 @@ public final class Troubles {
             }
             case GRACEFUL_RESTART -> host.restartGracefully();
             case CRASH_DURING_A_WRITE -> {
-                // Any of its next writes is the last one.
+                // Crash the server during one of its next few writes.
                 host.disk().endAfter(1 + random.nextInt(MAX_CHANGES));
             }
             case SHUTDOWN -> {
@@ -232,7 +236,8 @@ public final class Troubles {
             case FULL_DISK -> {
                 isDiskFull = true;
                 host.disk().setFull(true);
-                // In any case, as the writer of a full disk waits.
+                // Always free the space again, even if the faults have stopped, because the log
+                // writer blocks until then.
                 world.after(
                         random.between(1, 4_000) * World.MILLI,
                         () -> {
@@ -241,7 +246,7 @@ public final class Troubles {
                         });
             }
             case BLACKOUT -> {
-                // All at once, as when a rack loses power.
+                // All hosts fail at once, as when a rack loses power.
                 for (SimHost each : simulation.hosts()) {
                     each.losePower();
                     later(2_000, each::start);
@@ -250,7 +255,7 @@ public final class Troubles {
         }
     }
 
-    /** Replaces the disk of a follower, when there is another one. */
+    /** Replaces a follower's disk as soon as there is a second follower. */
     private void loseDisk() {
         List<SimHost> followers = followers();
         if (isOver) {
@@ -282,8 +287,9 @@ public final class Troubles {
     }
 
     /**
-     * Restores a backup when it matters most. Nothing can reveal an image of a disk unless the
-     * others have seen it get further, so that waits until they remember it after a restart.
+     * Restores a backup at the worst possible moment. A restored disk image can be detected only if
+     * the other servers know that the log was once longer, so an image is restored only when that
+     * knowledge has survived a restart.
      *
      * @param imageIndex the last entry in an image; -1 if the files are copied
      */
@@ -311,7 +317,10 @@ public final class Troubles {
                 });
     }
 
-    /** Restarts the other voters that did not remember more when they last started. */
+    /**
+     * Returns whether all other voters knew at startup that the host had passed the given index.
+     * Restarts those that did not.
+     */
     private boolean isRemembered(SimHost host, long index) {
         List<SimHost> unaware =
                 new ArrayList<>(simulation.hosts().subList(0, simulation.plan().voters()));
@@ -334,9 +343,9 @@ public final class Troubles {
     }
 
     /**
-     * Harms a disk when it matters most: another follower has missed writes, and then the leader
-     * fails too. If the server with that disk voted as if it had never had them, the one that
-     * missed them could be elected.
+     * Damages a disk at the worst possible moment: another follower has missed writes, and then the
+     * leader fails too. If the damaged server voted as if it had never stored those writes, the
+     * follower that missed them could be elected.
      */
     private void harmWhileAnotherIsLate(SimHost harmed, SimHost late, Runnable harm) {
         int leader = simulation.leader();
@@ -365,7 +374,7 @@ public final class Troubles {
                 });
     }
 
-    /** Ends all troubles: servers that are down start. */
+    /** Ends all faults and starts the servers that are down. */
     void stop() {
         isOver = true;
         simulation.network().heal();

@@ -29,7 +29,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Real servers in virtual time, with builds whose ranges of cluster versions differ. */
+/**
+ * Tests real servers whose builds support different ranges of cluster versions, in virtual time.
+ */
 @ExtendWith(QuietLogs.class)
 class UpgradeTest {
     private static final VersionRange OLD = new VersionRange(1, 1);
@@ -234,8 +236,8 @@ class UpgradeTest {
     }
 
     /**
-     * With all failures of the simulation, whose invariants include that no server stops. An old
-     * one would, if the version were raised too early.
+     * This test runs with all simulated faults. If the version were raised too early, a server with
+     * the old build would stop, which violates an invariant.
      */
     @SeededTest
     void theVersionIsNeverRaisedWhileAMemberHasTheOldBuild(Seeds seeds) {

@@ -31,8 +31,8 @@ final class Visitors {
     private static final int MAX_NAMES = 1_000;
 
     /**
-     * A request times out after 5 s, and four measured election timeouts at most. Its server may be
-     * paused for a while.
+     * A request times out after at most 5 s plus four measured election timeouts, and its server
+     * may also be paused for a while.
      */
     private static final int ANSWERED_SECONDS = 12;
 
@@ -60,7 +60,8 @@ final class Visitors {
         int slowdown = simulation.plan().isJoining() ? 3 : simulation.edges().tuning().slowdown();
         every(80 * slowdown, set::add);
         if (!simulation.plan().isJoining()) {
-            // It would choose roles like an operator.
+            // Random requests can change members' roles, so they are sent only if the cluster does
+            // not manage roles itself.
             every(20 * slowdown, this::sendAnything);
         }
         every(500, this::purge);
@@ -136,7 +137,7 @@ final class Visitors {
             case 2 -> socket.send(new ServerRequest.Snapshot(++lastId));
             case 3 -> socket.send(new MemberRequest.RemoveMember(++lastId, member));
             case 4 -> {
-                // A change that follows another one at once.
+                // Send a second membership change immediately after the first.
                 socket.send(new MemberRequest.RemoveMember(++lastId, member));
                 add(socket, random.nextBoolean() ? member : simulation.maxId());
             }

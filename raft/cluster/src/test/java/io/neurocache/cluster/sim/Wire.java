@@ -23,18 +23,18 @@ final class Wire {
         /** Receives bytes; returns false if this end is closed. */
         boolean received(byte[] bytes);
 
-        /** The other end sends nothing more. */
+        /** Called when the other end has finished sending. */
         void finished();
 
-        /** The other end does not know the connection. */
+        /** Called when the other end resets the connection. */
         void reset();
 
-        /** The window was full, and the other end has read something. */
+        /** Called when a full window has space again. */
         void drained();
     }
 
     /** Bytes on their way; null for the end of the stream. */
-    // They are never compared.
+    // Segments are never compared, so the array component is harmless.
     @SuppressWarnings("ArrayRecordComponent")
     private record Segment(long atNanos, byte @Nullable [] bytes) {}
 

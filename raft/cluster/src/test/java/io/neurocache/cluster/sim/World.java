@@ -96,7 +96,8 @@ public final class World {
         try {
             next.action.run();
         } catch (Violation e) {
-            // The writer of a full disk runs events, too, and would report it as its own failure.
+            // Record the violation here. A writer that is blocked on a full disk also runs events,
+            // and would report it as its own failure.
             violation = violation == null ? e : violation;
         }
         if (violation != null) {

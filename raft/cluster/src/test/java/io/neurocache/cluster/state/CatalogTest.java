@@ -113,7 +113,7 @@ class CatalogTest {
         put(3, 1, 1, "a");
         place(4, 2, 1, "a");
         put(6, 1, 2, "a");
-        // Both looked before the second PUT, and their reports arrive after it.
+        // Both edges observed the object before the second PUT, but their reports arrive after it.
         place(7, 1, 5, 1, "a");
         place(8, 2, 4, 1, "a");
         tellGone(9, 1, 5, "a");
@@ -198,7 +198,7 @@ class CatalogTest {
     void sumsAccessCounts() {
         place(1, 1, 1, "a");
         place(2, 1, 1, "a");
-        // Like a retry after the disk was full.
+        // Apply the entry again, as happens after the disk was full.
         place(2, 1, 1, "a");
         assertEquals(2, entry("a").accessCount());
     }

@@ -66,7 +66,8 @@ class KvProperties {
     Arbitrary<List<KvRequest.KeyWrite>> writes() {
         Arbitrary<ByteString> keys = Arbitraries.of("a", "ab", "b", "\u00e4").map(ByteString::utf8);
         Arbitrary<ByteString> values = Requests.values();
-        // Within the window of 64, so that the model does not have to expire results.
+        // Sequence numbers stay within the window of 64, so that the model does not have to expire
+        // results.
         Arbitrary<WriteId> sessions =
                 Arbitraries.oneOf(
                         Arbitraries.just(WriteId.NONE),

@@ -80,7 +80,10 @@ class KvStateMachineTest {
         assertNotEquals(rig.ask(purge.formatted(7)), rig.ask(purge.formatted(8)));
     }
 
-    /** Purges and uploads recognize retries by sessions, whose names a client can choose, too. */
+    /**
+     * Purges and uploads use sessions to detect retries, and a client could choose the same session
+     * name.
+     */
     @ParameterizedTest
     @ValueSource(ints = {1, 100})
     void clientNamedLikeAnUploadCannotCrashServers(int seq) {

@@ -37,9 +37,8 @@ class TreeTableProperties {
 
     @Provide
     Arbitrary<List<Step>> steps() {
-        // Few characters cause shared prefixes, \u00e9 has a byte above 127, and only a few long
-        // keys
-        // fit into a page.
+        // A small alphabet produces shared prefixes, \u00e9 has a byte above 127, and only a few
+        // long keys fit into a page.
         Arbitrary<String> keys =
                 Arbitraries.frequencyOf(
                         Tuple.of(

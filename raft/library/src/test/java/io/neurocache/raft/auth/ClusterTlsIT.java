@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Reading TLS files, with an error that names the unusable one. */
+/** Tests reading TLS files, with an error that names the unusable one. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class ClusterTlsIT {
     private final Path folder;

@@ -16,7 +16,7 @@ import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLParameters;
 import org.junit.jupiter.api.Test;
 
-/** Handshakes in memory between sides that have only a secret. */
+/** Tests in-memory TLS handshakes between peers that are configured with only a shared secret. */
 final class ClusterTlsTest {
     private static final String OLD = "an-old-secret-of-thirty-two-or-more";
     private static final String NEW = "another-secret-of-thirty-two-or-more";

@@ -17,7 +17,7 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * A certificate authority for tests, created with the JDK's keytool, and certificates that it signs
- * for 127.0.0.1 and localhost. For one thread.
+ * for 127.0.0.1 and localhost. This class is not thread-safe.
  */
 public final class TestAuthority {
     private static final String PASSWORD = "only-for-a-test";

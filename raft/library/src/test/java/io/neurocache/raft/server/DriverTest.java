@@ -17,7 +17,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What a server does while its disks are full, slow or hanging, and how it recovers. */
+/** Tests what a server does while its disks are full, slow or hanging, and how it recovers. */
 class DriverTest {
     private static final int SEGMENT_BYTES = 64 << 10;
     private static final int QUEUE_BYTES = 32 << 10;

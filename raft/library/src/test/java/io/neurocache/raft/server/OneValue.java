@@ -13,7 +13,10 @@ import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import org.jspecify.annotations.Nullable;
 
-/** A state machine that keeps the last command, on a disk that may be full. For one thread. */
+/**
+ * A state machine that keeps the last command, on a disk that may be full. This class is not
+ * thread-safe.
+ */
 final class OneValue implements StateMachine {
     private ByteString value = ByteString.EMPTY;
     private long appliedIndex;

@@ -9,7 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** The outcomes of linearizable reads. */
+/** Tests the outcomes of linearizable reads. */
 class PendingReadsTest {
     private static final ErrorReply REDIRECT =
             new ErrorReply(ErrorCode.NOT_LEADER, "go there", "h:1");

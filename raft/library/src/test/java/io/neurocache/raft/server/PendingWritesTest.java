@@ -15,7 +15,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
-/** The outcomes of writes when the leader changes. */
+/** Tests the outcomes of writes when the leader changes. */
 class PendingWritesTest {
     private static final ErrorReply NO = new ErrorReply(ErrorCode.OVERLOADED, "no");
     private static final ByteString COMMAND = ByteString.utf8("{}");

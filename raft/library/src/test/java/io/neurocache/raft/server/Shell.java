@@ -35,14 +35,14 @@ import java.util.random.RandomGenerator;
 import java.util.random.RandomGeneratorFactory;
 
 /**
- * A single server with a state of one value. The driver and everything it drives are real, but
- * clock and disk are not. Runs on the test's thread, except for the log's writer.
+ * A single server whose state is a single value. The driver and everything it drives are real, but
+ * the clock and the disk are simulated. Runs on the test's thread, except for the log's writer.
  */
 final class Shell implements StorageListener, AutoCloseable {
     static final Duration TICK = Duration.ofMillis(20);
     static final Duration TIMEOUT = Duration.ofSeconds(5);
 
-    /** Like in production, but with fewer entries before a snapshot. */
+    /** The production settings, except that snapshots are taken after fewer entries. */
     private static final RaftConfig RAFT = RaftConfig.DEFAULT;
 
     private static final long POLL_NANOS = 500_000;
@@ -112,7 +112,7 @@ final class Shell implements StorageListener, AutoCloseable {
         setWorkerPaused(isWorkerPaused);
     }
 
-    /** Holds back the writing of snapshots, or continues it. */
+    /** Pauses or resumes the writing of snapshots. */
     void setWorkerPaused(boolean paused) {
         isWorkerPaused = paused;
         while (!isWorkerPaused && !workerTasks.isEmpty()) {

@@ -36,7 +36,7 @@ record DiskFaults(DiskImage image, boolean isIdle) {
      * Simulates a misdirected write: the record that it hit is lost, and its own place stays empty.
      * The server does not notice.
      *
-     * @return false if there are no two records, or only those of the last write
+     * @return false if fewer than two records can be damaged without looking like a torn write
      */
     boolean misdirect(SimRandom random) {
         long last = lastSealed();

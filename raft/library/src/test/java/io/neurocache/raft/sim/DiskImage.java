@@ -24,16 +24,19 @@ final class DiskImage {
     long lastIndex;
     long firstTerm;
 
-    /** By index. */
+    /** The entries, by log index. */
     Entry[] entries = NO_ENTRIES;
 
-    /** By index: the write that created the record. */
+    /** For each index, the write that created the record. */
     int[] writes = new int[0];
 
-    /** By index: whether the checksum of the record is invalid. */
+    /** For each index, whether the checksum of the record is invalid. */
     boolean[] bad = new boolean[0];
 
-    /** The last entry when the idle log was sealed, so that its loss is noticed; 0 if replaced. */
+    /**
+     * The last index at the time the idle log was sealed, which lets recovery detect lost entries.
+     * It is 0 if that entry has been replaced.
+     */
     long sealedIndex;
 
     /** Creates an empty log after a snapshot. */

@@ -11,7 +11,7 @@ import java.util.Arrays;
  * call, so no event is allocated. Single-threaded.
  */
 final class EventQueue {
-    /** More than any run needs, to stop an endless loop of events. */
+    /** This limit stops endless event loops. No normal run reaches it. */
     static final int MAX_EVENTS = 1 << 14;
 
     private static final int SEQUENCE_BITS = 24;

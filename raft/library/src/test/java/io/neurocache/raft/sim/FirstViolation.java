@@ -4,8 +4,9 @@ import io.neurocache.raft.sim.check.LinearizabilityChecker;
 import java.util.function.IntFunction;
 
 /**
- * Runs the simulations of the seeds from 1 on until an invariant is violated. It implements a JDK
- * interface, because {@link Mutant} loads it and everything it uses a second time. Single-threaded.
+ * Runs simulations with the seeds 1, 2, 3 and so on until an invariant is violated. It implements a
+ * JDK interface, because {@link Mutant} loads it and everything it uses a second time.
+ * Single-threaded.
  */
 public final class FirstViolation implements IntFunction<String> {
     /**

@@ -36,7 +36,7 @@ public final class Mutant {
     /**
      * A piece of source to replace.
      *
-     * @param file the source file, relative to the folder of the world
+     * @param file the source file, relative to the folder given in {@link World}
      * @param text the text to replace, which must occur exactly once; whitespace is normalized
      */
     public record Edit(String file, String text, String replacement) {}

@@ -1,8 +1,8 @@
 package io.neurocache.raft.sim;
 
 /**
- * The ids of requests: the client in 8 bits, its operation in 16, the key in 8, and for reads an
- * increasing number on top.
+ * Encodes request IDs, with 8 bits for the client, 16 for its operation and 8 for the key. Reads
+ * also have a counter in the high bits.
  */
 final class Requests {
     /** The id of operator requests, for which no client waits. */

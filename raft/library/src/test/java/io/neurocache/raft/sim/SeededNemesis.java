@@ -10,8 +10,8 @@ import io.neurocache.raft.sim.check.LogMirror;
  *
  * <p>In most runs, a disk loses synced data only if every configuration can do without that server
  * until it is repaired. In the {@linkplain #isReckless reckless} ones, any disk can lose data at
- * any time. No algorithm can restore what a majority has lost, but none may pretend that it was
- * never written.
+ * any time. Data that a majority has lost cannot be restored, but the cluster must not continue as
+ * if it had never been written.
  */
 public final class SeededNemesis implements Nemesis {
     private static final int NEMESIS_STREAM = 5;
@@ -65,8 +65,8 @@ public final class SeededNemesis implements Nemesis {
     @Override
     public void elected(int id) {
         if (!isOver && random.chance(plan.killNewLeadersPermille())) {
-            // Within a few messages: before or after it has replicated its log to some of the
-            // others.
+            // Strike within a few message delays, so that the leader may or may not have replicated
+            // its log to some followers.
             int few = 6 * (plan.weather().minDelayMicros() + plan.weather().meanDelayMicros());
             cluster.network.plan(now() + 1 + random.nextInt(few), SimNetwork.NEMESIS, id, 0);
         }
@@ -150,7 +150,7 @@ public final class SeededNemesis implements Nemesis {
         }
         node.damaged();
         if (node.storage.lastDamaged() <= node.seen.lastApplied && random.nextBoolean()) {
-            // It runs on, and notices when a follower needs what is damaged.
+            // The server keeps running, and notices the damage when a follower needs those entries.
             node.storage.dropCache();
         } else {
             crash(id);

@@ -33,10 +33,10 @@ final class SimNode {
     final SimStateMachine machine;
     final Observation seen;
 
-    /** In simulation time: a write that started before this moment does not complete earlier. */
+    /** The simulation time before which no write can complete. */
     long diskHangsUntilMicros;
 
-    /** In simulation time: until this moment, the disk has no space for entries. */
+    /** The simulation time until which the disk has no space for entries. */
     long diskFullUntilMicros;
 
     /** The factor by which writes are slower than normal. */
@@ -49,7 +49,7 @@ final class SimNode {
     private final SimRandom random;
     private final Consumer<Event> steps = this::step;
 
-    /** By client: the index and term of the write whose result it awaits from this server. */
+    /** For each client, the index and term of the write whose result it awaits from this server. */
     private final long[] awaitedIndex;
 
     private final long[] awaitedTerm;

@@ -41,7 +41,7 @@ public record SimulationPlan(
         int changeEveryMicros,
         int events) {
 
-    /** Elections after 150 to 300 ms, and messages of 1 MiB. */
+    /** Settings with an election timeout of 150 to 300 ms and a message limit of 1 MiB. */
     public static final RaftConfig QUICK_RAFT =
             new RaftConfig(15, 5, 1 << 20, 64, 64L << 20, 100_000, 256 << 10, 10_000);
 

@@ -18,7 +18,8 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /**
- * A bug found by the simulator: entries that arrive while the last chunk of a snapshot is written.
+ * A regression test for a bug that the simulator found, in which entries arrive while the last
+ * chunk of a snapshot is being written.
  */
 class SnapshotRaceTest {
     private static final Configuration THREE = Configuration.of(List.of(1, 2, 3));

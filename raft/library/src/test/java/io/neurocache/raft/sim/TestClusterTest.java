@@ -11,7 +11,7 @@ import io.neurocache.raft.RaftConfig;
 import io.neurocache.raft.sim.ChaosNetwork.Weather;
 import org.junit.jupiter.api.Test;
 
-/** The cluster as other tests use it, without a nemesis. */
+/** Tests the simulated cluster without random faults, as other tests use it. */
 class TestClusterTest {
     private static final long PATIENCE_MICROS = 10_000_000;
 

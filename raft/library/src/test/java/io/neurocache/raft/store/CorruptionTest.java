@@ -66,8 +66,8 @@ class CorruptionTest {
     }
 
     /**
-     * Visits every byte of the header and a sample of the rest. The long form also visits every
-     * byte of the newest segment.
+     * Visits every byte of the header and a sample of the rest. The long version of the test also
+     * visits every byte of the newest segment.
      */
     private static int step(int generation, int position) {
         if (position < 60) {
@@ -76,7 +76,7 @@ class CorruptionTest {
         if (position < SegmentHeader.BYTES) {
             return Math.min(67, SegmentHeader.BYTES - position);
         }
-        // Odd, so that it eventually meets every position in a word.
+        // The step is odd, so that it eventually hits every byte position within a word.
         return generation == 1 ? TestSize.of(55, 11) : TestSize.of(5, 1);
     }
 
@@ -245,8 +245,8 @@ class CorruptionTest {
     @Test
     void replacedLogTailIsNotMistakenForCorruption() throws IOException {
         try (TestStorage storage = TestStorage.open(disk, directory)) {
-            // A leader sends what replaces the end in several pieces. The first can have an older
-            // term than what it replaces.
+            // A leader may replace the log's tail in several batches. The first batch can have an
+            // older term than the entries that it replaces.
             storage.keep(new HardState(4, 0));
             storage.append(entries(1, 17, 17, 10));
             MemoryDisk crashed = disk.copy();
@@ -270,7 +270,7 @@ class CorruptionTest {
                         .toString(),
                 30,
                 1);
-        // The rest of a torn first batch.
+        // Simulate the remains of a torn first batch.
         empty.flip("log-0000000001.seg", SegmentHeader.BYTES + 600, 1);
         try (TestStorage storage = TestStorage.open(empty, directory)) {
             assertEquals(0, storage.log().lastIndex());

@@ -98,7 +98,7 @@ class CrashPointsTest {
         }
         moment();
         int opened = 0;
-        // Starting with the first change, because creating the files of a new server may be
+        // Start with the first change, because creating the files of a new server may be
         // interrupted, too.
         for (int count = 0; count <= disk.changeCount(); count++) {
             opened += crashAndCheck(count);

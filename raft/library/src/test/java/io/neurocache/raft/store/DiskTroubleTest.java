@@ -18,7 +18,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A disk that is full, fails or stalls. */
+/** Tests a disk that is full, fails or stalls. */
 class DiskTroubleTest {
     @TempDir private Path directory;
 

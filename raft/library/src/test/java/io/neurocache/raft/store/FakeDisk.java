@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.function.LongSupplier;
 
-/** A {@link MemoryDisk} for tests outside this package. Safe from any thread. */
+/** A {@link MemoryDisk} for tests outside this package. This class is thread-safe. */
 public final class FakeDisk {
     private final MemoryDisk disk = new MemoryDisk();
 

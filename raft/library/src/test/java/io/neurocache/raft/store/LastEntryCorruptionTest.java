@@ -10,7 +10,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Damage to the last entry of a log, which no later record reveals. */
+/** Tests corruption of a log's last entry, which cannot be detected from later records. */
 class LastEntryCorruptionTest {
     @TempDir private Path directory;
 

@@ -14,7 +14,7 @@ import java.util.TreeMap;
  * A disk in memory with one directory. It records every change, so that {@link #crashed} can return
  * the disk as a power loss at any moment would have left it. It can also be full, fail or stall.
  *
- * <p>Safe from any thread.
+ * <p>This class is thread-safe.
  */
 final class MemoryDisk implements Disk {
     static final int SECTOR_BYTES = 512;
@@ -42,9 +42,9 @@ final class MemoryDisk implements Disk {
         FRONT,
         /** The second half. */
         BACK,
-        /** Every second one, from the first. */
+        /** Every other sector, starting with the first. */
         EVEN,
-        /** Every second one, from the second. */
+        /** Every other sector, starting with the second. */
         ODD;
 
         private boolean keeps(int sector, int sectors) {
@@ -78,7 +78,7 @@ final class MemoryDisk implements Disk {
     private boolean isBroken;
     private boolean isSilent;
 
-    /** Sets the total size of all files. */
+    /** Sets the limit on the total size of all files. */
     synchronized void setCapacity(long bytes) {
         capacity = bytes;
         notifyAll();
@@ -241,7 +241,8 @@ final class MemoryDisk implements Disk {
 
     @Override
     public void syncDirectory(Path directory) {
-        // Names are durable immediately here, because the tests vary the order of changes.
+        // Directory entries are durable immediately on this disk, because the tests vary the order
+        // of changes.
     }
 
     @Override

@@ -70,7 +70,10 @@ final class StorageFuzzTest {
 
     private static final Map<String, byte[]> FILES = new TreeMap<>();
 
-    /** The places of the files, each with the function that corrects its checksums. */
+    /**
+     * The regions of the files that can be damaged, each with a function that corrects its
+     * checksums.
+     */
     private static final Map<Place, Consumer<ByteBuffer>> PLACES = new LinkedHashMap<>();
 
     @TempDir static Path directory;
@@ -222,7 +225,8 @@ final class StorageFuzzTest {
         PLACES.put(
                 new Place(name, 0, end),
                 header -> header.putInt(end - 4, crc(header, 16, end - 4)));
-        // Storage does not interpret the content, so there is no code behind gzip's checksum.
+        // Storage does not interpret the content, so forging gzip's checksum would not exercise any
+        // more code.
         PLACES.put(new Place(name, end, file.length - end), _ -> {});
     }
 

@@ -107,7 +107,10 @@ class StoredClusterTest {
         return LongStream.rangeClosed(1, TestSize.of(1, 3));
     }
 
-    /** Checks that all servers have applied the same entries, as far as each has got. */
+    /**
+     * Checks that all servers have applied the same entries, up to each server's last applied
+     * entry.
+     */
     private void compare(StoredServer server) {
         List<String> its = server.applied();
         int common = Math.min(its.size(), applied.size());

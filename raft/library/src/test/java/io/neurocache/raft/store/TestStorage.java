@@ -126,7 +126,7 @@ final class TestStorage implements AutoCloseable {
 
     /**
      * Queues entries without waiting and returns their ticket. If they have a new term, the hard
-     * state has it, too, as from the core of a follower with a new leader.
+     * state is updated too, as when a follower gets a new leader.
      */
     long submit(List<Entry> entries) {
         if (!entries.isEmpty() && entries.getLast().term() > hardState.currentTerm()) {

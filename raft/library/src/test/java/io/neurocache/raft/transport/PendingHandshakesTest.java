@@ -10,7 +10,7 @@ import java.net.SocketAddress;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
-/** The limits for connections that are not authenticated yet. */
+/** Tests the limits for connections that are not authenticated yet. */
 class PendingHandshakesTest {
     private static final int BYTES = 1000;
 

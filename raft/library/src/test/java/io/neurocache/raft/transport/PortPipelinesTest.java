@@ -30,7 +30,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What clients without a certificate can make a port hold while its TLS thread is busy. */
+/**
+ * Tests how much memory clients without a certificate can occupy while the port's TLS thread is
+ * busy.
+ */
 class PortPipelinesTest {
     private static final PortSecurity SECURITY =
             PortSecurity.ofNode(SharedSecret.of(List.of("s".repeat(32))));
@@ -112,7 +115,9 @@ class PortPipelinesTest {
         assertFalse(channels.getLast().outboundMessages().isEmpty());
     }
 
-    /** A client can make a task take 100 ms, in which it holds the lock of the engine. */
+    /**
+     * A client can make a TLS task run for 100 ms, during which the task holds the engine's lock.
+     */
     @ParameterizedTest
     @ValueSource(strings = {"reset", "shutdown", "timeout"})
     void closeAvoidsTheTlsEngineWhileATaskMayRun(String end) {

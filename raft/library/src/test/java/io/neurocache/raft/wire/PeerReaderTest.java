@@ -179,7 +179,7 @@ class PeerReaderTest {
                                 + "\"later\":{\"a\":[]}}"));
     }
 
-    /** A Hello without its "clusterId" would pass for that of a server without data. */
+    /** A Hello without its "clusterId" would appear to come from a server that has no data. */
     @Test
     void aFieldBeyondTheLimitIsNotDroppedSilently() throws WireException {
         StringBuilder hello =

@@ -51,7 +51,7 @@ public final class LinearizabilityChecker {
     private int[] decided = new int[0];
     private int[] valueBefore = new int[0];
 
-    /** Checks all keys below this one. */
+    /** Checks all keys that are less than the given number. */
     public Result check(History history, int keys) {
         Result result = Result.LINEARIZABLE;
         for (int key = 0; key < keys; key++) {
@@ -120,8 +120,8 @@ public final class LinearizabilityChecker {
         int depth = 0;
         int value = History.ABSENT;
         int place = next[0];
-        // As long as a return is left, it is ahead: only calls are between the head and this
-        // position.
+        // Any remaining return is at or after this position, because only calls precede it in the
+        // list.
         while (returnsLeft > 0) {
             int local = events[place] >>> 1;
             if ((events[place] & 1) != 0) {
@@ -174,7 +174,10 @@ public final class LinearizabilityChecker {
         return returns;
     }
 
-    /** Removes a call and its return from the list. Returns how many returns that were. */
+    /**
+     * Removes a call and its return, if any, from the list. The result is the number of returns
+     * removed.
+     */
     private int lift(int place, int local) {
         unlink(place);
         if (returnPlace[local] == END) {

@@ -18,7 +18,7 @@ public final class LogMirror {
     private SnapshotMeta base = SnapshotMeta.NONE;
     private long lastIndex;
 
-    /** By index. Cells up to the base are stale. */
+    /** The entries, by log index. Elements up to the base index are stale. */
     private Entry[] entries = NONE;
 
     private final List<Configuration> configurations = new ArrayList<>();

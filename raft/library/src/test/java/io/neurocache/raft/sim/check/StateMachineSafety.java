@@ -12,7 +12,7 @@ public final class StateMachineSafety extends Invariant {
     private final long[] checkedTo;
     private final long[] applied;
 
-    /** By index: the digest of the first state that was seen there, or 0. */
+    /** For each index, the digest of the first state that was seen there, or 0. */
     private long[] digests = new long[64];
 
     /** Creates the invariant for servers up to an id. */
