@@ -24,13 +24,16 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import java.util.zip.GZIPInputStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Saves a daily snapshot of the Raft state, from which {@code neuroctl snapshot restore} can start
- * a new cluster. The file names include the node ID, so several nodes can share a directory.
+ * a new cluster. The file names include the node ID, so several nodes can share a directory. They
+ * also include the cluster ID, because a node that has lost its data restarts as node 1 of a new,
+ * empty cluster, whose snapshots must not displace those of the old cluster.
  *
  * @param reserveBytes the disk space that must remain free after a snapshot is saved
  */
@@ -57,23 +60,27 @@ record Backups(Path directory, int node, long reserveBytes) {
     /**
      * Starts an hourly task that saves today's snapshot if it does not exist yet.
      *
+     * @param clusterId supplies the ID of the cluster that the node's data belongs to
      * @param outcome receives an error message after each failed attempt, and an empty string after
      *     each successful attempt
      * @return a handle that stops the task when closed
      */
-    Closeable start(Source source, Consumer<String> outcome) {
+    Closeable start(LongSupplier clusterId, Source source, Consumer<String> outcome) {
         ScheduledExecutorService timer =
                 Executors.newSingleThreadScheduledExecutor(
                         Thread.ofVirtual().name("backups").factory());
         var _ =
                 timer.scheduleWithFixedDelay(
-                        () -> outcome.accept(saveToday(source)), 1, 1, TimeUnit.HOURS);
+                        () -> outcome.accept(saveToday(clusterId.getAsLong(), source)),
+                        1,
+                        1,
+                        TimeUnit.HOURS);
         return timer::shutdownNow;
     }
 
-    private String saveToday(Source source) {
+    private String saveToday(long clusterId, Source source) {
         try {
-            save(LocalDate.now(ZoneOffset.UTC), source);
+            save(clusterId, LocalDate.now(ZoneOffset.UTC), source);
         } catch (IOException e) {
             LOG.warn("cannot save the daily snapshot: {}", StartException.reason(e));
             return StartException.reason(e);
@@ -85,19 +92,21 @@ record Backups(Path directory, int node, long reserveBytes) {
 
     /**
      * Saves the snapshot for the given day unless it already exists, and then deletes all but the
-     * newest {@value #KEPT} snapshots. This method blocks.
+     * newest {@value #KEPT} snapshots that this node has taken of the given cluster. This method
+     * blocks.
      *
      * @throws IOException if the snapshot cannot be saved, in which case the existing snapshots are
      *     kept
      */
-    void save(LocalDate day, Source source) throws IOException, InterruptedException {
-        Path file = directory.resolve("n" + node + "-" + day + ".snap");
+    void save(long clusterId, LocalDate day, Source source)
+            throws IOException, InterruptedException {
+        Path file = directory.resolve(fileName(clusterId, day.toString()));
         if (Files.exists(file)) {
             return;
         }
         Path snapshot = source.take();
         Files.createDirectories(directory, AtomicFiles.mode("rwx------"));
-        Path partial = directory.resolve("n" + node + ".tmp");
+        Path partial = directory.resolve("n" + node + "-" + clusterId + ".tmp");
         Files.deleteIfExists(partial);
         if (Files.getFileStore(directory).getUsableSpace() - Files.size(snapshot) < reserveBytes) {
             throw new IOException(
@@ -111,12 +120,16 @@ record Backups(Path directory, int node, long reserveBytes) {
         }
         NavigableSet<Path> all = new TreeSet<>();
         try (DirectoryStream<Path> files =
-                Files.newDirectoryStream(directory, "n" + node + "-????-??-??.snap")) {
+                Files.newDirectoryStream(directory, fileName(clusterId, "????-??-??"))) {
             files.forEach(all::add);
         }
         while (all.size() > KEPT) {
             Files.delete(all.removeFirst());
         }
+    }
+
+    private String fileName(long clusterId, String day) {
+        return "n" + node + "-" + day + "-" + clusterId + ".snap";
     }
 
     /**

@@ -323,7 +323,12 @@ final class Node implements AutoCloseable {
 
     private void startBackups(Path directory, Closers open) {
         Backups backups = new Backups(directory, settings.id(), Backups.RESERVE_BYTES);
-        open.add("backups", backups.start(raft::takeSnapshot, metrics.health()::backedUp));
+        open.add(
+                "backups",
+                backups.start(
+                        () -> raft.status().clusterId(),
+                        raft::takeSnapshot,
+                        metrics.health()::backedUp));
     }
 
     /**

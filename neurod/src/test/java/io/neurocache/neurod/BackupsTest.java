@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 final class BackupsTest {
+    private static final long CLUSTER = 42;
     private static final LocalDate DAY = LocalDate.of(2030, 1, 1);
 
     @TempDir Path source;
@@ -39,15 +40,15 @@ final class BackupsTest {
 
     @Test
     void keepsSevenDailyBackupsAndIgnoresOtherFiles() throws Exception {
-        Files.createFile(directory.resolve("n2-2020-01-01.snap"));
+        Files.createFile(directory.resolve("n2-2020-01-01-42.snap"));
         Backups backups = new Backups(directory, 1, 0);
         for (int day = 0; day < 9; day++) {
-            backups.save(DAY.plusDays(day), this::snapshot);
-            backups.save(DAY.plusDays(day), () -> fail("a second one on the same day"));
+            backups.save(CLUSTER, DAY.plusDays(day), this::snapshot);
+            backups.save(CLUSTER, DAY.plusDays(day), () -> fail("a second one on the same day"));
         }
         assertEquals(8, names().size());
-        assertEquals("n1-2030-01-03.snap", names().getFirst());
-        assertEquals("n2-2020-01-01.snap", names().getLast());
+        assertEquals("n1-2030-01-03-42.snap", names().getFirst());
+        assertEquals("n2-2020-01-01-42.snap", names().getLast());
         assertEquals(
                 PosixFilePermissions.fromString("rw-------"),
                 Files.getPosixFilePermissions(directory.resolve(names().getFirst())));
@@ -56,7 +57,8 @@ final class BackupsTest {
     @Test
     void doesNotFillTheDisk() throws Exception {
         Backups backups = new Backups(directory, 1, Long.MAX_VALUE);
-        IOException e = assertThrows(IOException.class, () -> backups.save(DAY, this::snapshot));
+        IOException e =
+                assertThrows(IOException.class, () -> backups.save(CLUSTER, DAY, this::snapshot));
         assertThat(String.valueOf(e.getMessage())).endsWith("would remain free in " + directory);
         assertEquals(List.of(), names());
     }
@@ -67,7 +69,27 @@ final class BackupsTest {
         byte[] bytes = Files.readAllBytes(file);
         bytes[bytes.length - 5] ^= 1;
         Files.write(file, bytes);
-        assertThrows(IOException.class, () -> new Backups(directory, 1, 0).save(DAY, () -> file));
+        assertThrows(
+                IOException.class,
+                () -> new Backups(directory, 1, 0).save(CLUSTER, DAY, () -> file));
         assertEquals(List.of(), names());
+    }
+
+    @Test
+    void aNodeThatLostItsDataKeepsTheBackupsOfItsOldCluster() throws Exception {
+        Backups backups = new Backups(directory, 1, 0);
+        backups.save(CLUSTER, DAY, this::snapshot);
+        String old = names().getFirst();
+        for (int day = 0; day < 9; day++) {
+            backups.save(CLUSTER + 1, DAY.plusDays(day), this::snapshot);
+        }
+        assertThat(names()).hasSize(8).contains(old);
+    }
+
+    @Test
+    void clustersThatShareADirectoryAreBothBackedUp() throws Exception {
+        new Backups(directory, 1, 0).save(CLUSTER, DAY, this::snapshot);
+        new Backups(directory, 1, 0).save(CLUSTER + 1, DAY, this::snapshot);
+        assertThat(names()).hasSize(2);
     }
 }

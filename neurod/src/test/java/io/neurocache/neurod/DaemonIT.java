@@ -785,9 +785,9 @@ final class DaemonIT {
     void aDailySnapshotHasTheStateOfTheCluster() throws Exception {
         Path snapshots = settings().snapshots().orElseThrow();
         try (Running running = startWithClusterConfig(TWO_ROUTES)) {
-            new Backups(snapshots, 1, 0).save(LocalDate.EPOCH, running.node.raft::takeSnapshot);
+            new Backups(snapshots, 1, 0).save(42, LocalDate.EPOCH, running.node.raft::takeSnapshot);
         }
-        Path saved = directory.resolve("data/snapshots/n1-1970-01-01.snap");
+        Path saved = directory.resolve("data/snapshots/n1-1970-01-01-42.snap");
         try (InputStream in = new GZIPInputStream(Files.newInputStream(saved))) {
             assertThat(new String(in.readAllBytes(), UTF_8)).contains(TWO_ROUTES);
         }
