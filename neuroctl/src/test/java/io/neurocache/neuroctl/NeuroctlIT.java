@@ -371,6 +371,8 @@ class NeuroctlIT {
                                     new Reply.Piece(
                                             ByteString.utf8(index + "@" + offset + ";"),
                                             offset > 9);
+                            case ServerRequest.Status _ ->
+                                    new Reply.Status(HealthTest.status(1, "leader"));
                             default -> new Reply.Written(120);
                         };
         Path file = folder.resolve("backup.snap");

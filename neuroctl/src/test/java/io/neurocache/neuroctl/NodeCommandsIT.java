@@ -831,4 +831,35 @@ class NodeCommandsIT {
         assertThat(run("cache", "purge", "a")).isNotZero();
         assertThat(targets.getLast()).isEqualTo("/purge");
     }
+
+    @Test
+    void certificatesAreShownWhileANodeIsDown() throws IOException {
+        pages.put("/metrics.json", "{\"tls\":{\"certificate_left_s\":{\"node\":60}}}");
+        Reply members =
+                new Reply.Members(
+                        List.of(
+                                new Reply.Member(
+                                        1,
+                                        "127.0.0.1:1",
+                                        "127.0.0.1:1",
+                                        Reply.MemberKind.VOTER,
+                                        false),
+                                new Reply.Member(
+                                        2,
+                                        "127.0.0.1:2",
+                                        address(),
+                                        Reply.MemberKind.VOTER,
+                                        false)));
+        raft.close();
+        raft = new FakeServer(_ -> Optional.of(members));
+        assertEquals(4, run("cert", "show"));
+        assertThat(out.toString(UTF_8)).contains("n2    node  60");
+        assertThat(err.toString(UTF_8)).contains("error: n1: ");
+    }
+
+    @Test
+    void theAuditOfAnUnknownSitePointsToTheSiteList() {
+        assertEquals(3, run("audit", "example.com"));
+        assertThat(err.toString(UTF_8)).contains("neuroctl site list");
+    }
 }

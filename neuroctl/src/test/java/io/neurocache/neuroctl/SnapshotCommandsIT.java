@@ -7,11 +7,13 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.neurocache.cluster.client.FakeServer;
+import io.neurocache.cluster.protocol.NodeStatus;
 import io.neurocache.cluster.protocol.Reply;
 import io.neurocache.cluster.protocol.Request;
 import io.neurocache.cluster.protocol.ServerRequest;
 import io.neurocache.neuroctl.command.Io;
 import io.neurocache.raft.ByteString;
+import io.neurocache.raft.HardState;
 import io.neurocache.raft.wire.ErrorCode;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -35,6 +37,7 @@ class SnapshotCommandsIT {
 
     private final AtomicInteger snapshots = new AtomicInteger();
     private final ByteArrayOutputStream err = new ByteArrayOutputStream();
+    private volatile int knownLeader = 1;
 
     private int run(String... args) {
         return TestNeuroctl.create(
@@ -56,6 +59,26 @@ class SnapshotCommandsIT {
     }
 
     private Reply reply(Request request, int damagedSnapshots) {
+        if (request instanceof ServerRequest.Status) {
+            return new Reply.Status(
+                    new NodeStatus(
+                            1,
+                            "0.1.0",
+                            1,
+                            "follower",
+                            1,
+                            knownLeader,
+                            1,
+                            1,
+                            1,
+                            0,
+                            0,
+                            0,
+                            1,
+                            List.of(),
+                            1,
+                            1));
+        }
         if (request instanceof ServerRequest.ReadSnapshot(long _, long index, long offset)) {
             return offset > 0 && index <= damagedSnapshots
                     ? new Reply.Failed(ErrorCode.INTERNAL, "damaged")
@@ -101,5 +124,15 @@ class SnapshotCommandsIT {
         assertEquals(1, run("snapshot", "restore", source, "--data-dir", folder + "/new"));
         assertThat(err.toString(UTF_8)).contains("not a complete snapshot");
         assertTrue(Files.notExists(left));
+    }
+
+    @Test
+    void saveSaysWhenItHasToWaitForALeader() throws IOException {
+        Path file = folder.resolve("backup.snap");
+        assertEquals(0, save(file, 0));
+        assertThat(err.toString(UTF_8)).doesNotContain("waiting");
+        knownLeader = HardState.NONE;
+        assertEquals(0, save(file, 0));
+        assertThat(err.toString(UTF_8)).contains("waiting for a leader");
     }
 }

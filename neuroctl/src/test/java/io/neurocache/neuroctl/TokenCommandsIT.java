@@ -37,6 +37,7 @@ class TokenCommandsIT {
     private final ByteArrayOutputStream out = new ByteArrayOutputStream();
     private final ByteArrayOutputStream err = new ByteArrayOutputStream();
     private volatile Content stored = new Content.Absent();
+    private volatile List<Reply.PendingNode> pending = List.of();
     private FakeServer server;
     private HttpServer edge;
 
@@ -83,7 +84,7 @@ class TokenCommandsIT {
                                             "127.0.0.1:" + edge.getAddress().getPort(),
                                             Reply.MemberKind.VOTER,
                                             false)));
-            default -> new Reply.Purged(2, false, List.of());
+            default -> new Reply.Purged(2, false, pending);
         };
     }
 
@@ -130,5 +131,15 @@ class TokenCommandsIT {
         assertEquals(3, run("token", "revoke", ids.getFirst()));
         assertEquals(2, run("token", "create", "--scope", "root"));
         assertEquals(2, run("token", "create", "--scope", "read", "--name", "a\nb"));
+    }
+
+    @Test
+    void aRevocationThatANodeHasNotConfirmedIsPending() {
+        pending = List.of(new Reply.PendingNode(3, 10_000, 60_000));
+        assertEquals(0, run("token", "create", "--scope", "admin"));
+        String id = TokenList.of(stored).tokens().getFirst().id();
+        assertEquals(8, run("token", "revoke", id, "--quiet"));
+        assertThat(err.toString(UTF_8)).contains("n3 may still accept it");
+        assertThat(TokenList.of(stored).tokens()).isEmpty();
     }
 }

@@ -3,7 +3,9 @@ package io.neurocache.neuroctl.access;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.neurocache.cluster.protocol.Reply;
 import io.neurocache.neuroctl.command.Action;
+import io.neurocache.neuroctl.command.CommandException;
 import io.neurocache.neuroctl.command.EdgeClient;
+import io.neurocache.neuroctl.command.ExitCode;
 import io.neurocache.neuroctl.command.Io;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -24,11 +26,20 @@ public final class CertShowCommand implements Action {
     @Override
     public void run(Io io) throws IOException {
         List<Value> values = new ArrayList<>();
+        List<String> failures = new ArrayList<>();
         for (Reply.Member member : io.client().members()) {
-            if (!member.edge().isEmpty()) {
+            if (member.edge().isEmpty()) {
+                continue;
+            }
+            try {
                 JsonNode left = EdgeClient.of(member, io).metrics().at("/tls/certificate_left_s");
                 left.forEachEntry((host, seconds) ->
                         values.add(new Value(member.id(), host, seconds.asText())));
+            } catch (CommandException e) {
+                if (e.exitCode() != ExitCode.TRY_LATER) {
+                    throw e;
+                }
+                failures.add("n" + member.id() + ": " + e.getMessage());
             }
         }
         io.list(
@@ -36,5 +47,9 @@ public final class CertShowCommand implements Action {
                 values,
                 "NODE,HOST,SECONDS_LEFT",
                 each -> List.of("n" + each.node(), each.name(), each.value()));
+        if (!failures.isEmpty()) {
+            throw CommandException.tryLater(
+                    String.join("; ", failures), "run neuroctl status to check the nodes");
+        }
     }
 }

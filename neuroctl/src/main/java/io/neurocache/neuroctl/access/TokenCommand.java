@@ -11,7 +11,9 @@ import io.neurocache.cluster.protocol.Reply;
 import io.neurocache.cluster.protocol.TokenList;
 import io.neurocache.neuroctl.command.Action;
 import io.neurocache.neuroctl.command.CommandException;
+import io.neurocache.neuroctl.command.ExitCode;
 import io.neurocache.neuroctl.command.Io;
+import io.neurocache.neuroctl.command.Output;
 import io.neurocache.neuroctl.command.Settings;
 import io.neurocache.raft.auth.SharedSecret;
 import java.io.IOException;
@@ -113,7 +115,12 @@ public sealed interface TokenCommand extends Action {
                             + scopeName
                             + "; save it now, because it will not be shown again");
             try {
-                awaitNodes(io);
+                List<Integer> pending = awaitNodes(io);
+                if (!pending.isEmpty()) {
+                    io.info(
+                            Output.nodes(pending)
+                                    + " did not reply and may not accept the token yet");
+                }
             } catch (RaftClientException e) {
                 io.info("some nodes may not accept the token yet: " + e.getMessage());
             }
@@ -187,7 +194,15 @@ public sealed interface TokenCommand extends Action {
                         "run neuroctl token list to see the token IDs");
             }
             change(tokens -> tokens.without(id), io);
-            awaitNodes(io);
+            List<Integer> pending = awaitNodes(io);
+            if (!pending.isEmpty()) {
+                throw new CommandException(
+                        ExitCode.PENDING,
+                        "Pending: token %s is revoked, but %s may still accept it"
+                                .formatted(id, Output.nodes(pending)),
+                        "a node applies the revocation when it reconnects; if the token has leaked,"
+                                + " stop the node or block its API port until then");
+            }
             io.info("revoked token " + id);
         }
     }
@@ -227,15 +242,12 @@ public sealed interface TokenCommand extends Action {
     }
 
     /**
-     * Waits for all nodes to apply the change, and warns about each node that has not confirmed it.
+     * Waits for all nodes to apply the change, and returns the IDs of those that have not confirmed
+     * it.
      */
-    private static void awaitNodes(Io io) throws IOException {
+    private static List<Integer> awaitNodes(Io io) throws IOException {
         Reply.Purged purge =
                 io.client().purge(EdgeRequest.Purge.Target.KEYS, List.of(TokenList.KEY), false);
-        for (Reply.PendingNode pending : purge.pending()) {
-            io.info(
-                    "n%s has not replied and will use the old tokens until it catches up"
-                            .formatted(pending.node()));
-        }
+        return purge.pending().stream().map(Reply.PendingNode::node).toList();
     }
 }

@@ -125,10 +125,14 @@ public sealed interface MemberCommand extends Action {
             int id = member.get();
             if (isUndo) {
                 io.client().undrain(id);
-                io.info("n" + id + " is back in service");
+                io.info("n" + id + " is no longer marked as drained");
             } else {
                 io.client().drain(id);
-                io.info("draining n" + id + "; it still serves client requests");
+                io.info(
+                        "marked n"
+                                + id
+                                + " as drained; its /health returns 503 once it receives the"
+                                + " change");
             }
         }
     }

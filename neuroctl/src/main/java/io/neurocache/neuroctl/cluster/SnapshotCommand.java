@@ -10,6 +10,7 @@ import io.neurocache.neuroctl.command.CommandException;
 import io.neurocache.neuroctl.command.Io;
 import io.neurocache.neuroctl.command.OutputFiles;
 import io.neurocache.neuroctl.command.Progress;
+import io.neurocache.raft.HardState;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
@@ -58,6 +59,11 @@ public sealed interface SnapshotCommand extends Action {
 
         @Override
         public void run(Io io) throws IOException {
+            if (io.client().status().leader() == HardState.NONE) {
+                io.info(
+                        "waiting for a leader; run neuroctl status to see which members are"
+                                + " missing");
+            }
             Saved saved =
                     file == null ? new Saved(io.client().snapshot(), null, null) : save(file, io);
             if (!Path.of("/dev/stdout").equals(file)) {
@@ -137,9 +143,10 @@ public sealed interface SnapshotCommand extends Action {
 
         private static final String NEXT_STEPS =
                 """
-                Tokens revoked after the backup are valid again, and uploaded objects are lost.
+                Tokens and unexpired invitations that were revoked after the backup are valid again,
+                and uploaded objects are lost.
                 Restore only one node, because each restore creates a separate cluster. Next:
-                1. Unless you use --raft-secret-file, copy "secret" from an old data directory.
+                1. Unless you use --raft-secret-file, copy "secret" from a backup or an old node.
                 2. Start this node with the restored directory, and the others with empty ones.
                    If you use a nodes.yaml, first set "role: joins" for the other nodes.
                 3. Add the other nodes with neuroctl invite (or cluster add, with a nodes.yaml).

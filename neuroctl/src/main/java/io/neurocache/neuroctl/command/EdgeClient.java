@@ -589,7 +589,7 @@ public final class EdgeClient {
                         CommandException.notFound(
                                 text,
                                 switch (connection.getURL().getPath()) {
-                                    case "/admin/traffic" ->
+                                    case "/admin/traffic", "/admin/audit" ->
                                             "run neuroctl site list to see the configured sites";
                                     case "/admin/config" -> "see neuroctl config history";
                                     default -> "run neuroctl cache ls to list the cached objects";

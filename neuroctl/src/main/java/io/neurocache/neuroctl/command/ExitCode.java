@@ -15,7 +15,7 @@ public enum ExitCode {
     UNAUTHORIZED(5, "unauthorized"),
     CAS_FAILED(6, "unexpected current value (cas, put --if-absent)"),
     UNHEALTHY(7, "unhealthy (status --check, doctor)"),
-    PENDING(8, "pending: some nodes may still serve the old content"),
+    PENDING(8, "pending: some nodes may still serve old content or accept a revoked token"),
     // By convention, these codes are 128 plus the signal number. The JVM itself exits with 130 on
     // SIGINT.
     INTERRUPTED(130, "interrupted"),

@@ -101,6 +101,8 @@ public sealed interface PredictCommand extends Action {
         io.client().put(ModelNames.PREFETCHING_KEY, ByteString.utf8(state));
         io.result(
                 Map.of("prefetching", state),
-                "prefetching is " + state + "; all nodes will apply the change within seconds");
+                "prefetching is "
+                        + state
+                        + "; connected nodes will apply the change within seconds");
     }
 }
