@@ -15,6 +15,7 @@ import io.neurocache.cluster.protocol.Request;
 import io.neurocache.cluster.protocol.ServerRequest;
 import io.neurocache.cluster.protocol.TokenList;
 import io.neurocache.neuroctl.command.Io;
+import io.neurocache.neuroctl.status.HealthTest;
 import io.neurocache.raft.wire.ErrorCode;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -38,6 +39,7 @@ class TokenCommandsIT {
     private final ByteArrayOutputStream err = new ByteArrayOutputStream();
     private volatile Content stored = new Content.Absent();
     private volatile List<Reply.PendingNode> pending = List.of();
+    private volatile long purgeIndex = 2;
     private FakeServer server;
     private HttpServer edge;
 
@@ -84,7 +86,8 @@ class TokenCommandsIT {
                                             "127.0.0.1:" + edge.getAddress().getPort(),
                                             Reply.MemberKind.VOTER,
                                             false)));
-            default -> new Reply.Purged(2, false, pending);
+            case ServerRequest.Status _ -> new Reply.Status(HealthTest.status(1, "leader"));
+            default -> new Reply.Purged(purgeIndex, false, pending);
         };
     }
 
@@ -131,6 +134,14 @@ class TokenCommandsIT {
         assertEquals(3, run("token", "revoke", ids.getFirst()));
         assertEquals(2, run("token", "create", "--scope", "root"));
         assertEquals(2, run("token", "create", "--scope", "read", "--name", "a\nb"));
+    }
+
+    @Test
+    void aRevocationIsPendingEvenIfThePurgeDidNotWaitForTheLaggingNode() {
+        assertEquals(0, run("token", "create", "--scope", "admin"));
+        purgeIndex = HealthTest.status(1, "leader").applied() + 2;
+        assertEquals(8, run("token", "revoke", TokenList.of(stored).tokens().getFirst().id()));
+        assertThat(err.toString(UTF_8)).contains("n1 may still accept it");
     }
 
     @Test

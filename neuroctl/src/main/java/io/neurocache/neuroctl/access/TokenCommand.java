@@ -3,10 +3,14 @@ package io.neurocache.neuroctl.access;
 import io.neurocache.base.Sha256;
 import io.neurocache.cluster.admin.AdminReply;
 import io.neurocache.cluster.client.CasResult;
+import io.neurocache.cluster.client.ClientConfig;
+import io.neurocache.cluster.client.Endpoint;
+import io.neurocache.cluster.client.RaftClient;
 import io.neurocache.cluster.client.RaftClientException;
 import io.neurocache.cluster.protocol.Consistency;
 import io.neurocache.cluster.protocol.Content;
 import io.neurocache.cluster.protocol.EdgeRequest;
+import io.neurocache.cluster.protocol.NodeStatus;
 import io.neurocache.cluster.protocol.Reply;
 import io.neurocache.cluster.protocol.TokenList;
 import io.neurocache.neuroctl.command.Action;
@@ -24,6 +28,8 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
@@ -115,7 +121,8 @@ public sealed interface TokenCommand extends Action {
                             + scopeName
                             + "; save it now, because it will not be shown again");
             try {
-                List<Integer> pending = awaitNodes(io);
+                List<Integer> pending =
+                        awaitNodes(io).pending().stream().map(Reply.PendingNode::node).toList();
                 if (!pending.isEmpty()) {
                     io.info(
                             Output.nodes(pending)
@@ -194,7 +201,7 @@ public sealed interface TokenCommand extends Action {
                         "run neuroctl token list to see the token IDs");
             }
             change(tokens -> tokens.without(id), io);
-            List<Integer> pending = awaitNodes(io);
+            List<Integer> pending = unconfirmed(awaitNodes(io), io);
             if (!pending.isEmpty()) {
                 throw new CommandException(
                         ExitCode.PENDING,
@@ -241,13 +248,37 @@ public sealed interface TokenCommand extends Action {
                 "try again in a moment");
     }
 
+    /** Waits for the connected nodes to apply the change, by sending a purge after it. */
+    private static Reply.Purged awaitNodes(Io io) throws IOException {
+        return io.client().purge(EdgeRequest.Purge.Target.KEYS, List.of(TokenList.KEY), false);
+    }
+
     /**
-     * Waits for all nodes to apply the change, and returns the IDs of those that have not confirmed
-     * it.
+     * Returns the IDs of the members that may not have applied the changes that preceded a purge.
+     * Each member is asked, because a purge does not wait for a node whose lease has expired. Such
+     * a node no longer serves from its cache, but it still accepts tokens.
      */
-    private static List<Integer> awaitNodes(Io io) throws IOException {
-        Reply.Purged purge =
-                io.client().purge(EdgeRequest.Purge.Target.KEYS, List.of(TokenList.KEY), false);
-        return purge.pending().stream().map(Reply.PendingNode::node).toList();
+    private static List<Integer> unconfirmed(Reply.Purged purge, Io io) throws IOException {
+        Set<Integer> ids = new TreeSet<>();
+        purge.pending().forEach(pending -> ids.add(pending.node()));
+        for (Reply.Member member : io.client().members()) {
+            if (!ids.contains(member.id()) && !hasApplied(member, purge.index() - 1, io)) {
+                ids.add(member.id());
+            }
+        }
+        return List.copyOf(ids);
+    }
+
+    private static boolean hasApplied(Reply.Member member, long index, Io io) throws IOException {
+        ClientConfig all = io.config();
+        List<Endpoint> endpoints =
+                member.raft().isEmpty() ? all.endpoints() : List.of(Endpoint.parse(member.raft()));
+        try (RaftClient client = new RaftClient(all.withEndpoints(endpoints))) {
+            NodeStatus status = client.status();
+            return status.node() == member.id() && status.applied() >= index;
+        } catch (RaftClientException e) {
+            io.info("cannot check n" + member.id() + ": " + e.getMessage());
+            return false;
+        }
     }
 }

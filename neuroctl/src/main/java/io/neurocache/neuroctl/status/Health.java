@@ -268,10 +268,7 @@ record Health(List<Node> nodes, List<String> behind, List<Reply.Member> members)
 
     private static Node query(String name, String address, boolean votes, String edge, Io io)
             throws IOException {
-        ClientConfig all = io.config();
-        List<Endpoint> one = List.of(Endpoint.parse(address));
-        ClientConfig config =
-                new ClientConfig(one, all.timeout(), all.security(), all.relay(), all.fallback());
+        ClientConfig config = io.config().withEndpoints(List.of(Endpoint.parse(address)));
         try (RaftClient client = new RaftClient(config)) {
             NodeStatus status = client.status();
             EdgeMetrics metrics = EdgeMetrics.fetch(edge, io);

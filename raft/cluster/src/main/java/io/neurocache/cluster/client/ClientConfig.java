@@ -53,4 +53,9 @@ public record ClientConfig(
                         && timeout.compareTo(Duration.ofMillis(MAX_TIMEOUT_MILLIS)) <= 0,
                 "the timeout must be between 1 ms and one hour");
     }
+
+    /** Returns a copy of this configuration that connects to different endpoints. */
+    public ClientConfig withEndpoints(List<Endpoint> others) {
+        return new ClientConfig(others, timeout, security, relay, fallback);
+    }
 }
