@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.neurocache.cluster.client.RaftClient;
+import io.neurocache.cluster.protocol.Reply;
 import io.neurocache.cluster.sim.LeaseTroubles;
 import io.neurocache.cluster.sim.Troubles;
 import io.neurocache.raft.ByteString;
@@ -364,7 +365,7 @@ final class SimulatedFaults {
         pass(faultMillis());
         remove(follower);
         add(follower);
-        operate(leader, client -> client.promoteMember(follower + 1));
+        promote(follower);
     }
 
     /** Replaces parts of a node's data with copies from before the latest purges. */
@@ -430,6 +431,23 @@ final class SimulatedFaults {
                         client.addLearner(node + 1, cluster.endpoints().get(node).toString(), "");
                     }
                 });
+    }
+
+    private void promote(int node) {
+        operate(
+                leader,
+                client -> {
+                    // An earlier attempt may have taken effect even though it timed out.
+                    if (!isVoter(client, node)) {
+                        client.promoteMember(node + 1);
+                    }
+                });
+    }
+
+    private static boolean isVoter(RaftClient client, int node) throws IOException {
+        return client.members().stream()
+                .anyMatch(member ->
+                        member.id() == node + 1 && member.kind() == Reply.MemberKind.VOTER);
     }
 
     private static boolean isMember(RaftClient client, int node) throws IOException {
