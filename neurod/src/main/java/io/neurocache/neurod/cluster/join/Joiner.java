@@ -204,7 +204,7 @@ public final class Joiner implements AutoCloseable {
     private boolean runOnce() {
         heartbeat.beat();
         try {
-            if (raft.status().role().equals(NodeStatus.LEFT_BEHIND)) {
+            if (isLeftBehind()) {
                 // Leave it to the operator to delete this node's data, because the data may include
                 // writes that are missing from the recovered cluster.
                 LOG.warn(
@@ -219,7 +219,8 @@ public final class Joiner implements AutoCloseable {
                     stayMember();
                 }
             } catch (RaftClientException e) {
-                if (e.reason() != RaftClientException.Reason.NOT_FOUND) {
+                // The node may have learned of a recovery while it was waiting for the reply.
+                if (e.reason() != RaftClientException.Reason.NOT_FOUND || isLeftBehind()) {
                     throw e;
                 }
                 return startOver();
@@ -232,6 +233,10 @@ public final class Joiner implements AutoCloseable {
             heartbeat.rest();
         }
         return true;
+    }
+
+    private boolean isLeftBehind() {
+        return raft.status().role().equals(NodeStatus.LEFT_BEHIND);
     }
 
     /**

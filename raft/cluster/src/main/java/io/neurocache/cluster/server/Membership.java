@@ -91,6 +91,12 @@ final class Membership {
         } else if (joining.clusterId() != 0 && joining.clusterId() != members.clusterId()) {
             pending.reject(
                     ErrorCode.INVALID_REQUEST, "this node's data belongs to another cluster");
+        } else if (joining.clusterId() != 0
+                && !members.contains(id)
+                && members.recovery().lost().containsKey(id)) {
+            // The reply must not be NOT_FOUND, which tells a node to delete its data. This node may
+            // hold the only copy of writes that the recovery lost.
+            pending.reject(ErrorCode.INVALID_REQUEST, "the cluster was recovered without n" + id);
         } else if (!members.contains(id) && !members.joins().contains(id)) {
             admit(changes, joining, pending);
         } else if (!members.contains(id) || !isSameNode(id, joining)) {

@@ -3,6 +3,7 @@ package io.neurocache.cluster.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.neurocache.cluster.protocol.EdgeRequest;
+import io.neurocache.cluster.protocol.JoiningNode;
 import io.neurocache.cluster.protocol.LeaseRequest;
 import io.neurocache.cluster.protocol.MemberRequest;
 import io.neurocache.cluster.protocol.NodeStatus;
@@ -89,6 +90,29 @@ class RecoverySimulationTest {
                             .noneMatch(each -> each.names().isEmpty());
                     assertThat(run.plan(LEARNER).toString())
                             .contains("does not need to be recovered");
+                });
+    }
+
+    @SeededTest
+    void aLostMemberIsNeitherReadmittedNorToldToDeleteItsData(Seeds seeds) {
+        forEach(
+                seeds,
+                run -> {
+                    run.lost.forEach(run::kill);
+                    run.simulation.runFor(3);
+                    run.recover(LEARNER);
+                    run.awaitWorking(run.survivors);
+                    var own = (Reply.Status) run.ask(LEARNER, new ServerRequest.Status(1));
+                    int lost = run.lost.getFirst();
+                    var node =
+                            new JoiningNode(
+                                    77, "10.0.0.99:7000", "", lost, own.status().clusterId());
+
+                    assertThat(run.ask(LEARNER, new MemberRequest.Join(1, node)))
+                            .isEqualTo(
+                                    new Reply.Failed(
+                                            ErrorCode.INVALID_REQUEST,
+                                            "the cluster was recovered without n" + lost));
                 });
     }
 
