@@ -233,7 +233,7 @@ class AccessIT {
 
     @Test
     void countDoesNotLeakKeyOrder() throws Exception {
-        assertEquals(201, node.put("/cache/guessed?token=m", new byte[1]).statusCode());
+        node.upload("/cache/guessed?token=m", new byte[1], 201);
         byte[] count = node.get("/admin/purge?prefix=guessed&after=z&timeout=60000").body();
         assertEquals(1, AdminJson.read(new String(count, UTF_8), PurgeCount.class).objects());
     }

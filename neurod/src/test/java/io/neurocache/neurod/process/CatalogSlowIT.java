@@ -167,7 +167,7 @@ class CatalogSlowIT {
 
     private static void put(NeurodCluster cluster, int node, String key) throws Exception {
         byte[] body = "mine".getBytes(UTF_8);
-        assertEquals(201, cluster.node(node).put("/cache/" + key, body).statusCode());
+        cluster.node(node).upload("/cache/" + key, body, 201);
     }
 
     /**

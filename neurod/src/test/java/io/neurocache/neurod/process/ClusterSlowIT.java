@@ -93,7 +93,7 @@ class ClusterSlowIT {
     void withoutAQuorumTheNodeIsReadyButTakesNoWrites() throws Exception {
         try (NeurodCluster cluster = NeurodCluster.start(folder, NODES)) {
             NeurodProcess last = cluster.node(2);
-            assertEquals(201, last.put("/cache/a", Bytes.of(1, 100)).statusCode());
+            last.upload("/cache/a", Bytes.of(1, 100), 201);
             cluster.node(0).kill();
             cluster.node(1).kill();
 

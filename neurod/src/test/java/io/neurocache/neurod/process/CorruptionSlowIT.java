@@ -143,7 +143,7 @@ class CorruptionSlowIT {
                         assertEquals(404, response.statusCode(), path(target));
                     }
                 }
-                assertEquals(201, node.put("/cache/new-" + round, new byte[1000]).statusCode());
+                node.upload("/cache/new-" + round, new byte[1000], 201);
                 assertEquals(1000, node.get("/cache/new-" + round).body().length);
                 System.out.printf(
                         "round %d of %d flips: %d of %d objects are whole; %s%n",

@@ -204,7 +204,7 @@ class CrashSlowIT {
             for (int operations = 0; operations < MAX_OPERATIONS; operations++) {
                 try {
                     operate();
-                } catch (IOException gone) {
+                } catch (IOException | UncheckedIOException gone) {
                     // Expected: the node was killed.
                     return operations;
                 }
@@ -230,7 +230,7 @@ class CrashSlowIT {
             sent.computeIfAbsent(key, _ -> ConcurrentHashMap.newKeySet()).add(hash);
             unanswered.put(key, hash);
             int wanted = acknowledged.containsKey(key) ? 204 : 201;
-            assertEquals(wanted, node.put(key, body).statusCode(), key);
+            node.upload(key, body, wanted);
             acknowledged.put(key, hash);
             unanswered.remove(key);
             stored.countDown();

@@ -150,7 +150,7 @@ class EvictionSlowIT {
     private static void fill(NeurodProcess node, int from, int count) throws Exception {
         for (int i = from; i < from + count; i++) {
             byte[] body = Bytes.of(i, BYTES);
-            assertEquals(201, node.put("/cache/" + i, body).statusCode());
+            node.upload("/cache/" + i, body, 201);
             if (i % 50 == 0) {
                 assertArrayEquals(body, node.get("/cache/" + i).body());
             }

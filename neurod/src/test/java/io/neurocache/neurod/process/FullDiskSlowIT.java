@@ -1,7 +1,6 @@
 package io.neurocache.neurod.process;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
-import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import java.io.IOException;
@@ -24,7 +23,7 @@ class FullDiskSlowIT {
         try {
             Path data = disk.resolve("data");
             try (NeurodProcess node = NeurodProcess.start(data, "--slab-size", "8m")) {
-                assertEquals(201, node.put("/cache/a", BODY).statusCode());
+                node.upload("/cache/a", BODY, 201);
                 fill();
                 node.stop();
             }

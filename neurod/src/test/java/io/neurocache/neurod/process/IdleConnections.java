@@ -32,7 +32,7 @@ final class IdleConnections {
                     assertThat(one.readHead()).startsWith("HTTP/1.1 200");
                 }
                 assertThat(node.metric("connections")).isGreaterThanOrEqualTo(count);
-                assertEquals(201, node.put("/cache/k", new byte[100_000]).statusCode());
+                node.upload("/cache/k", new byte[100_000], 201);
                 assertEquals(100_000, node.get("/cache/k").body().length);
                 long during = node.metric("memory_anonymous_bytes");
                 close(open);

@@ -36,7 +36,7 @@ class MembershipSlowIT {
                             Reply.MemberKind.LEARNER,
                             Reply.MemberKind.LEARNER),
                     client.members().stream().map(Reply.Member::kind).toList());
-            assertEquals(201, cluster.node(1).put("/cache/a", BODY).statusCode());
+            cluster.node(1).upload("/cache/a", BODY, 201);
             awaitFromPeer(cluster, cluster.node(2), "/cache/a");
             purge(client, "a");
             for (int i = 0; i < 3; i++) {
@@ -57,7 +57,7 @@ class MembershipSlowIT {
         List<String> roles = List.of("voter", "voter", "voter", "joins");
         try (NeurodCluster cluster = NeurodCluster.start(folder, roles);
                 RaftClient client = cluster.client(TIMEOUT)) {
-            assertEquals(201, cluster.node(0).put("/cache/old", BODY).statusCode());
+            cluster.node(0).upload("/cache/old", BODY, 201);
             NeurodProcess fourth = cluster.join();
             assertEquals(503, fourth.get("/health").statusCode());
             client.addLearner(4, cluster.endpoints().get(3).toString(), "");
@@ -99,7 +99,7 @@ class MembershipSlowIT {
         try (NeurodCluster cluster = NeurodCluster.start(folder, 3);
                 RaftClient client = cluster.client(TIMEOUT)) {
             NeurodProcess drained = cluster.node(1);
-            assertEquals(201, drained.put("/cache/a", BODY).statusCode());
+            drained.upload("/cache/a", BODY, 201);
             awaitFromPeer(cluster, cluster.node(2), "/cache/a");
             cluster.await(() -> isKnown(client, 2), () -> "the edge of n2 is known");
             client.drain(2);

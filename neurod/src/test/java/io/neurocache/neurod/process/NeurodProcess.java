@@ -274,6 +274,21 @@ final class NeurodProcess implements AutoCloseable {
         return send("PUT", path, body);
     }
 
+    /**
+     * Uploads an object and waits until the cluster has confirmed it. On a busy machine, the
+     * confirmation can take so long that the node responds with 202 first.
+     *
+     * @param status the status that is expected if the upload is confirmed at once
+     */
+    void upload(String path, byte[] body, int status) throws IOException, InterruptedException {
+        HttpResponse<byte[]> response = put(path, body);
+        if (response.statusCode() == 202) {
+            awaitConfirmed(response.headers().firstValue("Location").orElseThrow());
+        } else {
+            assertEquals(status, response.statusCode(), path);
+        }
+    }
+
     HttpResponse<byte[]> post(String path, String json) throws IOException, InterruptedException {
         return send("POST", path, json.getBytes(UTF_8));
     }

@@ -66,7 +66,7 @@ class SignalIT {
         try (FakeOrigin origin = FakeOrigin.start(FakeOrigin.each(this::respond));
                 NeurodProcess node = start(origin, List.of(), "--drain-delay", "1s");
                 ExecutorService clients = Executors.newVirtualThreadPerTaskExecutor()) {
-            assertEquals(201, node.put("/cache/hit", BODY).statusCode());
+            node.upload("/cache/hit", BODY, 201);
             List<Future<HttpResponse<byte[]>>> slow = new ArrayList<>();
             for (int i = 0; i < SLOW; i++) {
                 String path = "/slow-" + i;
