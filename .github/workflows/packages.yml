@@ -34,8 +34,8 @@ jobs:
       - uses: actions/setup-node@v4
         with:
           node-version: "22"
-      - uses: azure/setup-helm@v4
-      - uses: helm/kind-action@v1
+      - uses: azure/setup-helm@1a275c3b69536ee54be43f2070a358922e12c8d4 # v4.3.1
+      - uses: helm/kind-action@ef37e7f390d99f746eb8b610417061a60e82a6cc # v1.14.0
         with:
           install_only: true
       - run: sudo env "PATH=$PATH" "JAVA_HOME=$JAVA_HOME" .ci/run packages
