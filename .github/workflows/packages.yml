@@ -1,5 +1,5 @@
-# Builds and tests the packages every week. When a tag is pushed, it also pushes the container image and the
-# Helm chart to this repository's registry, and creates a draft release with the packages attached.
+# Builds and tests the packages every week. When a tag is pushed, it also creates a draft release with the
+# packages attached. Publishing that draft starts publish.yml.
 name: packages
 
 on:
@@ -65,7 +65,7 @@ jobs:
           node-version: "22"
       - run: .ci/run
 
-  # This job has permission to publish, so it runs no third-party actions. The runner provides Helm and Buildah.
+  # This job has permission to publish, so it runs no third-party actions. The runner provides Helm.
   release:
     if: github.ref_type == 'tag'
     needs: [build, test]
@@ -74,7 +74,7 @@ jobs:
       contents: write
       id-token: write
       attestations: write
-      packages: write
+      packages: read
     steps:
       - uses: actions/checkout@v4
         with:
@@ -84,17 +84,14 @@ jobs:
           pattern: packages-*
       # Copy the two artifacts one after the other, because both contain the Helm chart.
       - run: mkdir release && cp packages-arm64/* release && cp packages-amd64/* release
-      - name: Push the image and the chart
+      - name: Write the image's name into the chart and the release notes
         env:
           GH_TOKEN: ${{ github.token }}
           REGISTRY: ${{ vars.REGISTRY }}
         # Ask GitHub for the address of its registry, unless the repository variable REGISTRY specifies it.
         run: |
           registry=${REGISTRY:-$(gh api "$GITHUB_API_URL/packages/container-registry-url" --jq '.url | split("/")[2]')}
-          buildah login --username "$GITHUB_ACTOR" --password-stdin "$registry" <<<"$GH_TOKEN"
-          helm registry login --username "$GITHUB_ACTOR" --password-stdin "$registry" <<<"$GH_TOKEN"
-          .ci/publish release "$registry/${GITHUB_REPOSITORY,,}" >notes.md
-      # Compute the checksums after publishing, which writes the image's name into the chart.
+          .ci/publish --no-push release "$registry/${GITHUB_REPOSITORY,,}" >notes.md
       - run: cd release && sha256sum neurocache* >SHA256SUMS
       - uses: actions/attest-build-provenance@v2
         with:
