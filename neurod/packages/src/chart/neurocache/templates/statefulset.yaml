@@ -59,7 +59,7 @@ spec:
             # Read this value from the ConfigMap, so that changing the number of replicas does not restart the
             # pods.
             - { name: NEURO_EXPECT, valueFrom: { configMapKeyRef: { name: {{ .Release.Name }}, key: founders } } }
-            - { name: NEURO_RAFT_SECRET_FILE, value: /etc/neurocache/secret/secret }
+            - { name: NEURO_RAFT_SECRET_FILE, value: /run/secrets/neurocache/secret }
             {{- if or .Values.sites .Values.config }}
             - { name: NEURO_ORIGINS, value: /etc/neurocache/config/origins.yaml }
             {{- end }}
@@ -104,7 +104,8 @@ spec:
             - { name: disk-{{ $i }}, mountPath: /mnt/disk-{{ $i }} }
             {{- end }}
             - { name: config, mountPath: /etc/neurocache/config }
-            - { name: secret, mountPath: /etc/neurocache/secret }
+            # Keep the secret out of /etc/neurocache, because the shared configuration may refer to files there.
+            - { name: secret, mountPath: /run/secrets/neurocache }
             # Native libraries are unpacked here.
             - { name: tmp, mountPath: /tmp }
             {{- with .Values.volumeMounts }}{{ toYaml . | nindent 12 }}{{ end }}
