@@ -97,8 +97,7 @@ public record FillRequest(
 
     /** Returns the client that is charged for the fill. */
     Caller caller() {
-        String host = CacheKey.isPage(key()) ? CacheKey.authority(key()) : "";
-        UrlMap urls = UrlMap.of(client.route(), key(), host);
+        UrlMap urls = UrlMap.of(client.route(), key(), keyHost());
         return Caller.of(
                 Budget.clientOf(client.visitor().address()),
                 null,
@@ -129,6 +128,19 @@ public record FillRequest(
     /** Returns the configured cost of fetching from the origins. */
     FetchCost cost() {
         return origins == null ? FetchCost.DEFAULT : origins.rules().cost();
+    }
+
+    /**
+     * Returns the request as a GET for the host in the cache key, which is empty if the key has no
+     * host. The rules for storing must not trust the client's Host header, because several hosts
+     * can share a key.
+     */
+    RequestHead headForStoring() {
+        return new RequestHead("GET", head().scheme(), keyHost(), head().target(), head().fields());
+    }
+
+    private String keyHost() {
+        return CacheKey.isPage(key()) ? CacheKey.authority(key()) : "";
     }
 
     /** Returns the request as the client sent it. */

@@ -104,7 +104,7 @@ final class ResponseRules {
             return new Pass(Reason.VARY);
         }
         return switch (Storability.decide(
-                request.head().withMethod("GET"), head, received.times(), request.storePolicy())) {
+                request.headForStoring(), head, received.times(), request.storePolicy())) {
             case Storability.Store storable -> howToStore(request, received, storable, facts);
             case Storability.DoNotStore(Reason reason) ->
                     reason == Reason.SET_COOKIE && facts.isGuestCheck()
@@ -157,7 +157,10 @@ final class ResponseRules {
         if (received.bodyLength() <= FetchCharge.IN_FLIGHT_BYTES
                 && !hasSecret(plain.fields())
                 && Storability.decide(
-                                request.head(), plain, received.times(), request.storePolicy())
+                                request.headForStoring(),
+                                plain,
+                                received.times(),
+                                request.storePolicy())
                         instanceof Storability.Store storable) {
             Audience audience = audienceOf(request, storable);
             if (audience.kind() == Audience.Kind.COMPARED) {

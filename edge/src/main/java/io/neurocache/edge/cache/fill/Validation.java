@@ -229,7 +229,11 @@ final class Validation implements AutoCloseable {
         counters.revalidated.increment();
         Freshening updated =
                 Freshening.of(
-                        request.head(), stored, notModified, responseTimes, request.storePolicy());
+                        request.headForStoring(),
+                        stored,
+                        notModified,
+                        responseTimes,
+                        request.storePolicy());
         meta =
                 FillStore.encode(
                         StoredHead.Provenance.ORIGIN,

@@ -4,13 +4,14 @@ import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.ResponseHead;
 import io.neurocache.edge.http.Tokens;
+import io.neurocache.edge.http.UpstreamFields;
 import io.neurocache.edge.http.UrlText;
 import java.util.List;
 import java.util.regex.Pattern;
 
 /**
- * Adds header names to a response's Vary header if the response's lifetime comes from the route
- * rather than from the origin. Such an origin may not expect a cache, so it has no reason to list
+ * Adds header names to a response's Vary header unless the response's lifetime comes from the
+ * origin. An origin that specifies no lifetime may not expect a cache, so it has no reason to list
  * the request headers that it uses.
  *
  * <p>Pages often echo a request header, for example the referrer in a "back" link. Varying by these
@@ -22,8 +23,14 @@ final class ImpliedVary {
     private static final String REFERER = "Referer";
     private static final List<String> ECHOED = List.of(REFERER, "User-Agent", "Accept-Language");
 
-    /** Matches a character that can break out of HTML text, a quoted attribute or a JS string. */
-    private static final Pattern MARKUP = Pattern.compile("[<>\"'`\\\\]|%(?i:3C|3E|22|27|60|5C)");
+    /**
+     * Matches a character that can break out of HTML text, a quoted attribute or a JavaScript
+     * string, or that starts a template expression. Character references count too, because
+     * browsers decode them in attributes such as {@code onclick}.
+     */
+    private static final Pattern MARKUP =
+            Pattern.compile(
+                    "(?i)[<>\"'`{\\\\]|%(?:3C|3E|22|27|60|5C|7B)|&(?:#|\\w++;|(?:quot|lt|gt)(?![a-z0-9=]))");
 
     private ImpliedVary() {}
 
@@ -31,9 +38,7 @@ final class ImpliedVary {
     static ResponseHead addTo(
             ResponseHead response, RequestHead request, Freshness freshness, StorePolicy policy) {
         Freshness.Source source = freshness.source();
-        if (source != Freshness.Source.DEFAULT
-                && source != Freshness.Source.FIXED
-                && source != Freshness.Source.OVERRIDDEN) {
+        if (source.isExplicit()) {
             return response;
         }
         Fields fields = response.fields();
@@ -72,7 +77,7 @@ final class ImpliedVary {
     }
 
     private static boolean isUnsafeToEcho(RequestHead request, String name) {
-        String value = request.fields().combined(name);
+        String value = UpstreamFields.sharedValue(request.fields(), name);
         return value != null
                 && (MARKUP.matcher(value).find()
                         || (name.equals(REFERER) && !isOrdinaryPage(value, request.authority())));
@@ -81,7 +86,7 @@ final class ImpliedVary {
     /** Returns whether a URL is on the given site and contains neither a token nor another URL. */
     private static boolean isOrdinaryPage(String url, String authority) {
         String site = (url.startsWith("https:") ? "https://" : "http://") + authority;
-        if (!url.startsWith(site + "/")) {
+        if (authority.isEmpty() || !url.startsWith(site + "/")) {
             return false;
         }
         String target = url.substring(site.length());

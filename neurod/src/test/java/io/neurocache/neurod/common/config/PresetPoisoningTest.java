@@ -30,6 +30,8 @@ class PresetPoisoningTest {
     private volatile String otherType = "text/html";
     private volatile String echoed = "Referer";
     private volatile String validator = "Server: example";
+    private volatile String status = "200 OK";
+    private String hosts = HOST;
     private volatile String vary = "Cookie";
     private final FakeOrigin origin = FakeOrigin.inMemory(FakeOrigin.each(this::respond));
 
@@ -48,7 +50,7 @@ class PresetPoisoningTest {
         String body = "text ".repeat(100) + "back=" + Objects.toString(request.field(echoed), "");
         with.send(
                 FakeOrigin.lines(
-                        "HTTP/1.1 200 OK",
+                        "HTTP/1.1 " + status,
                         "Content-Type: " + (wantsHtml ? "text/html" : otherType),
                         "Vary: " + vary,
                         validator,
@@ -61,7 +63,7 @@ class PresetPoisoningTest {
     private VirtualEdge start(String settings) throws Exception {
         String yaml =
                 "sites: [{ hosts: %s, origin: '%s', %s }]"
-                        .formatted(HOST, origin.address(), settings);
+                        .formatted(hosts, origin.address(), settings);
         Origins origins = OriginsFile.read(Files.writeString(folder.resolve("origins.yaml"), yaml));
         Recognitions known = Recognitions.NONE;
         for (var site : origins.recognizableSites()) {
@@ -97,6 +99,12 @@ class PresetPoisoningTest {
         "default-ttl: 1m, Referer, http://example.com/a\tonclick=alert(1)",
         "default-ttl: 1m, Referer, http://example.com/?q=%3cscript%3e",
         "default-ttl: 1m, Referer, http://example.com/reset?token=abc",
+        "default-ttl: 1m, Referer, http://example.com/?&#39;-alert(1)-&#39;",
+        "default-ttl: 1m, Referer, http://example.com/?&apos;-alert(1)-&apos;",
+        "default-ttl: 1m, Referer, http://example.com/?&quot-alert(1)-&quot",
+        "default-ttl: 1m, User-Agent, {{alert(1)}}",
+        "default-ttl: 1m, User-Agent, ${alert(1)}",
+        "ttl: 1m, Accept-Language, % 3cscript% 3e",
         "ttl: 1m, Accept-Language, <script>",
         "'', User-Agent, <script>"
     })
@@ -166,6 +174,39 @@ class PresetPoisoningTest {
                 assertThat(edge.ask("GET", HOST, "/a", "Referer: " + referrer))
                         .endsWith("back=" + referrer);
             }
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "preset: none | 404 Not Found | Server: example",
+                "preset: django | 404 Not Found | Server: example",
+                "'' | 404 Not Found | Server: example",
+                "preset: none | 200 OK | Last-Modified: Sat, 01 Jan 2000 00:00:00 GMT",
+                "preset: none | 200 OK | ETag: W/\"revision-1\""
+            })
+    void aPageThatIsStoredWithoutAConfiguredLifetimeIsProtectedToo(
+            String settings, String statusLine, String header) throws Exception {
+        status = statusLine;
+        validator = header;
+        try (VirtualEdge edge = start(settings)) {
+            for (int visit = 0; visit < 3; visit++) {
+                edge.ask("GET", HOST, "/a", BROWSER, "Referer: javascript:alert(1)");
+            }
+            assertThat(edge.ask("GET", HOST, "/a", BROWSER)).endsWith("back=");
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"example.com:8443", "other.example.com"})
+    void aForgedHostDoesNotMakeAForeignReferrerLookLocal(String forged) throws Exception {
+        hosts = "[example.com, '*']";
+        try (VirtualEdge edge = start("default-ttl: 1m, share-hosts: on")) {
+            assertThat(edge.ask("GET", forged, "/a", BROWSER, "Referer: https://" + forged + "/"))
+                    .contains("back=");
+            assertThat(edge.ask("GET", HOST, "/a", BROWSER)).endsWith("back=");
         }
     }
 }
