@@ -8,6 +8,7 @@ import io.neurocache.cluster.admin.AdminReply.ConfigVersion;
 import io.neurocache.cluster.protocol.Reply;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.RequestHead;
+import io.neurocache.edge.model.config.RouteKey;
 import io.neurocache.edge.model.config.Units;
 import io.neurocache.edge.model.exchange.BodyAggregator;
 import io.neurocache.edge.model.exchange.Exchange;
@@ -72,6 +73,10 @@ record ConfigApi(
                 + " through the node that has the original file, or remove sites with neuroctl site"
                 + " remove.";
 
+    private static final String OBSERVE_OVERRIDDEN =
+            "started with --observe or NEURO_OBSERVE, which overrides \"observe: off\". Restart the"
+                    + " node without that option.";
+
     /**
      * Where a node's configuration comes from. Nodes exchange this record through {@code
      * /admin/config/source}.
@@ -131,7 +136,14 @@ record ConfigApi(
                                             .formatted(other.node(), own.file()));
                         }
                     }
-                    Responses.text(exchange, 200, "The new configuration is active.");
+                    Responses.text(
+                            exchange,
+                            200,
+                            "The new configuration is active."
+                                    + (own.observesAll()
+                                            ? " All sites remain in observe mode, because this node"
+                                                  + " was started with --observe or NEURO_OBSERVE."
+                                            : ""));
                 });
     }
 
@@ -201,15 +213,27 @@ record ConfigApi(
 
     /** Rejects the request if any node runs with {@code --observe}, which overrides the setting. */
     private void requireNoObserveFlag() throws RequestException, IOException, InterruptedException {
-        for (Source each : settings.isObserving() ? List.of(source()) : otherSources()) {
-            if (each.observesAll()) {
-                throw new RequestException(
-                        409,
-                        "Node n"
-                                + each.node()
-                                + " was started with --observe or NEURO_OBSERVE, which overrides"
-                                + " observe=off. Restart the node without that option.");
-            }
+        List<Integer> nodes = nodesWithObserveFlag();
+        if (!nodes.isEmpty()) {
+            throw new RequestException(
+                    409, "Node n" + nodes.getFirst() + " was " + OBSERVE_OVERRIDDEN);
+        }
+    }
+
+    private List<Integer> nodesWithObserveFlag() throws IOException, InterruptedException {
+        return Stream.concat(Stream.of(source()), otherSources().stream())
+                .filter(Source::observesAll)
+                .map(Source::node)
+                .toList();
+    }
+
+    /** Returns whether a configuration explicitly sets {@code observe: off} for a site or route. */
+    private boolean hasObserveOff(String text) throws RequestException {
+        try {
+            return settings.parseClusterOrigins(text).routes().all().stream()
+                    .anyMatch(each -> !each.rule().get(RouteKey.OBSERVE, true));
+        } catch (ConfigException e) {
+            throw new RequestException(String.join("\n", e.errors()));
         }
     }
 
@@ -271,6 +295,7 @@ record ConfigApi(
             throw new RequestException(409, refusal);
         }
         requireNone(errorsIn(text));
+        List<Integer> overriding = hasObserveOff(text) ? nodesWithObserveFlag() : List.of();
         String conflict =
                 "Another version has been applied since you read the file. Review it with neuroctl"
                         + " config view and try again.";
@@ -279,7 +304,13 @@ record ConfigApi(
                         .orElseThrow(() -> new RequestException(412, conflict))
                         .number();
         List<AdminReply.ConfigOutcome> nodes = new ArrayList<>();
-        Map<Integer, String> problems = config.awaitNodes(number, members.members(), NODES_TIMEOUT);
+        Map<Integer, String> problems =
+                new TreeMap<>(config.awaitNodes(number, members.members(), NODES_TIMEOUT));
+        overriding.forEach(node ->
+                problems.merge(
+                        node,
+                        OBSERVE_OVERRIDDEN,
+                        (other, added) -> other.isEmpty() ? added : other + "; " + added));
         problems.forEach((node, problem) -> nodes.add(new AdminReply.ConfigOutcome(node, problem)));
         // As with a purge, 202 means that the change is committed but not in effect everywhere.
         int status = problems.values().stream().allMatch(String::isEmpty) ? 200 : 202;

@@ -196,7 +196,7 @@ class DocumentationIT {
 
     @Test
     @Tag("long")
-    void siteSetCannotTurnOffTheObserveFlag() throws Exception {
+    void configChangesCannotTurnOffTheObserveFlag() throws Exception {
         Path data = folder.resolve("observed");
         String server = "127.0.0.1:" + origin.getAddress().getPort();
         try (NeurodProcess trial =
@@ -210,6 +210,13 @@ class DocumentationIT {
                         "--observe")) {
             assertThat(trial.neuroctl(data, 1, "site", "set", "*", "ttl=7h", "observe=off"))
                     .contains("n1 was started with --observe", "no node was changed");
+
+            Path file = folder.resolve("unobserved.yaml");
+            Files.writeString(
+                    file,
+                    "sites:\n  localhost: { origin: 'http://" + server + "', observe: off }\n");
+            assertThat(trial.neuroctl(data, 1, "config", "apply", file.toString()))
+                    .contains("not fully active", "started with --observe");
         }
     }
 
