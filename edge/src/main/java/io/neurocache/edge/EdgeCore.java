@@ -5,6 +5,7 @@ import io.netty.channel.EventLoopGroup;
 import io.neurocache.base.Check;
 import io.neurocache.edge.cache.BuildWatcher;
 import io.neurocache.edge.cache.Cache;
+import io.neurocache.edge.cache.CacheRequest;
 import io.neurocache.edge.cache.Invalidator;
 import io.neurocache.edge.cache.Refresher;
 import io.neurocache.edge.cache.Uploads;
@@ -30,9 +31,7 @@ import io.neurocache.edge.handler.write.UploadLocator;
 import io.neurocache.edge.handler.write.UploadRepair;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.RequestHead;
-import io.neurocache.edge.http.UrlPath;
 import io.neurocache.edge.http.address.OriginAddress;
-import io.neurocache.edge.http.rules.CacheKey;
 import io.neurocache.edge.model.coherence.Cluster;
 import io.neurocache.edge.model.coherence.LocalCache;
 import io.neurocache.edge.model.coherence.ObjectCatalog;
@@ -120,6 +119,7 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
     private final UploadRepair repair;
     private final KeyRuleFile keyRules;
     private final StaleRules staleRules;
+    private final ObservedRouteCleaner cleaner;
     private final Outside outside;
     private volatile List<Integer> sitePorts = List.of();
     private volatile List<Integer> ownPort = List.of();
@@ -204,6 +204,7 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
         upstreams.exchangeSitePorts(
                 keyRules::knownPortOf, port -> keyRules.addPort(port, inspections));
         staleRules = new StaleRules(Path.of(storage.slab().home() + ".changes"), inspections);
+        cleaner = new ObservedRouteCleaner(objects, inspections);
         var changes = new ChangeTracker(context, staleRules);
         fills =
                 new ActiveFills(
@@ -375,6 +376,7 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
         accessControl.setAwaitingConfiguration(next.equals(Routes.PENDING));
         cache.routesReplaced();
         counters.audit.routesReplaced(routes.get());
+        cleaner.routesReplaced(routes.get());
         refusedPurges.clear();
         upstreams.origins().configure(next.originGroups());
         builds.watch(next);
@@ -448,14 +450,7 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
     }
 
     private boolean checksHits(String url) {
-        var request =
-                new RequestHead(
-                        "GET",
-                        CacheKey.scheme(url),
-                        CacheKey.authority(url),
-                        CacheKey.target(url),
-                        Fields.EMPTY);
-        Route route = routes().match(request.authority(), UrlPath.of(request.target()), request);
+        Route route = CacheRequest.ofUrl(routes(), url, Fields.EMPTY).route();
         return route == null || route.get(RouteKey.CHECK_HITS);
     }
 

@@ -163,6 +163,22 @@ final class Auditor {
                 && pages.excludes(request.key(), witness(exchange));
     }
 
+    /**
+     * Sets {@link CacheRequest#wasPersonalized} if the sharing of the requested page has ever been
+     * stopped. Checks cannot prove that a page has been fixed, because a maintenance page or a run
+     * of expired sessions passes them too. The mark keeps a signed-in visitor's version out of the
+     * cache if sharing has resumed by mistake, on this edge or on a peer.
+     */
+    CacheRequest markIfPersonalized(CacheRequest request) {
+        Route route = request.route();
+        return pages.wasEverUnshared(request.key())
+                        && route != null
+                        && route.get(RouteKey.CHECK_HITS)
+                        && !route.isObserved()
+                ? request.forPersonalizedPage()
+                : request;
+    }
+
     private static Witness witness(Exchange exchange) {
         return Witness.of(exchange.visitor(), exchange.request().fields());
     }
@@ -267,6 +283,11 @@ final class Auditor {
         CheckBudget budget = budgetOf(route, budgets);
         budget.earnHits(HITS_PER_DRAW);
         Network network = network(exchange);
+        if (request.wasPersonalized()
+                && budget.hasSpareRequest(network)
+                && pages.needsRecheck(request.key(), witness(exchange))) {
+            return maySample(exchange, request, route, object);
+        }
         return budget.isCheckDue(network)
                 && maySample(exchange, request, route, object)
                 && (random.nextInt(FILE_ODDS) == 0 || !isFile(object.head().fields()))
@@ -661,8 +682,20 @@ final class Auditor {
                         witness.isMember()
                                 || Tokens.list(own.fields(), "Vary").stream()
                                         .anyMatch("Cookie"::equalsIgnoreCase);
-                pages.agreed(request.key(), witness, size, coversMembers);
+                pages.agreed(request.key(), witness, size, coversMembers, this::removeOldCopies);
             }
+        }
+
+        /**
+         * Removes the page from all edges before it is shared again. A personal version may have
+         * stayed in a cache, for example because the difference was found in observe mode, which
+         * does not purge pages.
+         */
+        private void removeOldCopies() {
+            invalidator.remove(
+                    loop,
+                    visitor.client(),
+                    CacheKey.withoutScheme(CacheKey.unconditional(request.key())));
         }
 
         /**

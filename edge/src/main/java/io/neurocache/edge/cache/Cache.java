@@ -278,7 +278,9 @@ public final class Cache {
                 !received.keyHeaders().isEmpty()
                         && (peer != null
                                 || sender(exchange) == UpstreamFields.Sender.TRUSTED_PROXY);
-        CacheRequest request = trustsKeyHeaders ? received.trustingKeyHeaders() : received;
+        CacheRequest request =
+                auditor.markIfPersonalized(
+                        trustsKeyHeaders ? received.trustingKeyHeaders() : received);
         if (peer == null) {
             serveClient(exchange, request);
         } else {

@@ -42,6 +42,8 @@ import org.jspecify.annotations.Nullable;
  * @param fillsAtArrival the number of fills (shared upstream fetches) that had been started when
  *     the request arrived. The count is used to recognize fills that started later.
  * @param peer information about the edge that sent the request, or null if it came from a client
+ * @param wasPersonalized whether the page has been found to differ between visitors, even if it has
+ *     since been fixed. Responses to requests with credentials are then not stored.
  */
 public record CacheRequest(
         RequestHead head,
@@ -49,7 +51,8 @@ public record CacheRequest(
         String target,
         @Nullable Route route,
         long fillsAtArrival,
-        @Nullable PeerRequestInfo peer) {
+        @Nullable PeerRequestInfo peer,
+        boolean wasPersonalized) {
 
     private static final FieldChanges PASSWORD =
             new FieldChanges(List.of("Authorization"), Fields.EMPTY);
@@ -103,7 +106,8 @@ public record CacheRequest(
                 target,
                 route,
                 fillsAtArrival,
-                peer);
+                peer,
+                /* wasPersonalized= */ false);
     }
 
     /** Creates a synthetic GET request for an absolute URL, with the given headers. */
@@ -129,7 +133,8 @@ public record CacheRequest(
                 "/" + key,
                 route,
                 fillsAtArrival,
-                PeerRequestInfo.of(request.fields()));
+                PeerRequestInfo.of(request.fields()),
+                /* wasPersonalized= */ false);
     }
 
     private static RequestHead shared(RequestHead request, @Nullable Route route) {
@@ -173,7 +178,13 @@ public record CacheRequest(
     }
 
     private CacheRequest with(RequestHead other) {
-        return new CacheRequest(other, key, target, route, fillsAtArrival, peer);
+        return new CacheRequest(other, key, target, route, fillsAtArrival, peer, wasPersonalized);
+    }
+
+    /** Returns a copy of this request for which {@link #wasPersonalized} is true. */
+    CacheRequest forPersonalizedPage() {
+        return new CacheRequest(
+                head, key, target, route, fillsAtArrival, peer, /* wasPersonalized= */ true);
     }
 
     private static RequestHead changed(
@@ -228,13 +239,20 @@ public record CacheRequest(
      * it.
      */
     public CacheRequest withoutRoute() {
-        return new CacheRequest(head, key, target, null, fillsAtArrival, peer);
+        return new CacheRequest(head, key, target, null, fillsAtArrival, peer, wasPersonalized);
     }
 
     /** Returns the request for a slice of the response, without preconditions or ranges. */
     CacheRequest ofSlice(Slice slice) {
         RequestHead whole = head.withFields(UpstreamFields.forSharedResponse(head.fields()));
-        return new CacheRequest(whole, slice.key(key), target, route, fillsAtArrival, peer);
+        return new CacheRequest(
+                whole,
+                slice.key(key),
+                target,
+                route,
+                fillsAtArrival,
+                peer,
+                /* wasPersonalized= */ false);
     }
 
     /**
@@ -379,7 +397,8 @@ public record CacheRequest(
      * fresh.
      */
     StorePolicy storePolicy() {
-        return route == null ? StorePolicy.DEFAULT : route.storePolicy(key);
+        StorePolicy policy = route == null ? StorePolicy.DEFAULT : route.storePolicy(key);
+        return wasPersonalized ? policy.onlyFromGuests() : policy;
     }
 
     /** Returns the request headers, excluding any that the route has made part of the cache key. */

@@ -43,6 +43,9 @@ final class CheckBudget {
     private static final Duration FOLLOW_UP_BACKLOG = Duration.ofMinutes(60);
     private static final Duration MAX_BACKLOG = Duration.ofMinutes(75);
 
+    /** The burst limit for checks that must not delay the routine ones. */
+    private static final Duration SPARE_BACKLOG = Duration.ofSeconds(30);
+
     private static final Duration COMPARISON_INTERVAL = Duration.ofMillis(500);
     private static final Duration COMPARISON_BACKLOG = Duration.ofSeconds(30);
 
@@ -161,6 +164,11 @@ final class CheckBudget {
 
     private boolean allowsRoutineRequest(Network network) {
         return requests.isBelow(ROUTINE_BACKLOG, network);
+    }
+
+    /** Returns whether the other checks have left part of the rate unused. */
+    boolean hasSpareRequest(Network network) {
+        return requests.isBelow(SPARE_BACKLOG, network);
     }
 
     boolean allowsFollowUp(Network network) {

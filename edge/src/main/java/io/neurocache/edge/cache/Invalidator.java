@@ -207,6 +207,11 @@ public final class Invalidator {
      * the exchange's client.
      */
     void remove(Exchange cause, String name) {
+        remove(cause.eventLoop(), cause.visitor().client(), name);
+    }
+
+    /** Works like {@link #remove(Exchange, String)}, for a client whose exchange has ended. */
+    void remove(EventLoop loop, Object client, String name) {
         unsettled.merge(VariantName.object(name), 1, Integer::sum);
         boolean isFound = false;
         for (String key : CacheKey.keysMatchedBy(name)) {
@@ -214,11 +219,11 @@ public final class Invalidator {
         }
         // Count drained peers as well, because they may still hold copies.
         boolean isNeeded = isFound || !upstreams.peerPorts().isEmpty();
-        Pending pending = isNeeded ? Pending.of(cause.visitor().client(), name) : null;
+        Pending pending = isNeeded ? Pending.of(client, name) : null;
         if (pending == null) {
             settle(name);
         } else {
-            queue(cause.eventLoop(), pending, isFound);
+            queue(loop, pending, isFound);
         }
     }
 

@@ -8,6 +8,7 @@ import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.address.AddressRange;
 import io.neurocache.edge.http.address.HostMap;
 import io.neurocache.edge.http.glob.Glob;
+import io.neurocache.edge.http.rules.StorePolicy;
 import io.neurocache.edge.model.coherence.Purge;
 import io.neurocache.edge.model.config.RouteKey;
 import io.neurocache.edge.model.config.Routes;
@@ -195,6 +196,39 @@ class AuditTest {
                                                 .with(RouteKey.CACHE, false)
                                         : rule));
         assertThat(report()).isEqualTo(AuditLog.Report.EMPTY);
+    }
+
+    @Test
+    void nothingThatWasStoredBeforeObservingIsServedLater() throws IOException {
+        headers += "Vary: Accept-Language\r\n";
+        start(rule -> rule);
+        visit(1);
+        edge.edge().activate(routes(rule -> rule.with(RouteKey.OBSERVE, true)));
+        page = _ -> "Edited";
+        visit(2);
+        edge.pass(Duration.ofSeconds(1));
+        edge.edge().activate(routes(rule -> rule));
+        assertThat(visit(3).body()).contains("Edited");
+    }
+
+    @Test
+    void observingOneRouteKeepsTheCopiesOfOtherRoutes() throws IOException {
+        start(rule -> rule);
+        visit(1);
+        Rule shop = Rules.of(Glob.of("/shop/**"), List.of(origin.address()));
+        Rule rest = Rules.of(Glob.of("**"), List.of(origin.address()));
+        edge.edge().activate(new Routes(List.of(shop.with(RouteKey.OBSERVE, true), rest)));
+        edge.pass(Duration.ofSeconds(1));
+        assertThat(EdgeRig.status(edge.get("/"))).contains("hit");
+    }
+
+    @Test
+    void theObserveFlagOverridesTheSetting() throws IOException {
+        start(rule -> rule);
+        edge.edge().observeAll();
+        edge.edge().activate(routes(rule -> rule.with(RouteKey.OBSERVE, false)));
+        visit(1);
+        assertThat(EdgeRig.status(visit(2))).contains("detail=observed");
     }
 
     @Test
@@ -538,6 +572,76 @@ class AuditTest {
         headers += "Vary: " + vary + "\r\n";
         visitAsMembers(25);
         assertThatGreetingsDoNotLeak();
+    }
+
+    /** Lets a maintenance page pass for a fix, and then brings back the personalized page. */
+    private void resumeByMistake() throws IOException {
+        startWithThreeWitnesses();
+        page = _ -> "Back soon";
+        headers = "Cache-Control: public, max-age=1\r\n";
+        visitAsMembers(25);
+        assertThat(edge.edge().personalizedPages()).isEmpty();
+        page = AuditTest::greeting;
+        headers = CACHEABLE;
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "Cookie, false, CHECKED",
+        "Cookie, true, CHECKED",
+        "X-Shopper, false, CHECKED",
+        "Cookie, false, AS_STATED"
+    })
+    void aMembersPageIsNotStoredAfterSharingHasResumed(
+            String credential, boolean restarts, StorePolicy.Sharing sharing) throws IOException {
+        resumeByMistake();
+        if (restarts) {
+            edge.close();
+            start(rule -> rule);
+        }
+        edge.edge().activate(routes(rule -> rule.with(RouteKey.SHARING, sharing)));
+        page = request -> "Hello " + request.field(credential);
+        assertThat(visit(50, credential, "user=jane").body()).contains("jane");
+        edge.settle();
+        var response = visit(51);
+        assertThat(response.body()).doesNotContain("jane");
+        assertThat(EdgeRig.status(response)).contains("hit");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"max-age=10", "max-age=10, stale-while-revalidate=600"})
+    void membersAloneKeepAPageCachedAndCurrentAfterSharingHasResumed(String lifetime)
+            throws IOException {
+        resumeByMistake();
+        headers = "Cache-Control: public, " + lifetime + "\r\n";
+        for (String edition : List.of("First", "Second")) {
+            page = _ -> edition + " " + nonce();
+            visitAsMembers(2);
+            var response = visit(99, "Cookie", "user=jane", "Cache-Control", "only-if-cached");
+            assertThat(response.body()).contains(edition);
+            edge.pass(Duration.ofSeconds(11));
+        }
+    }
+
+    @Test
+    void aMistakenResumptionIsNoticedWithinAHundredHits() throws IOException {
+        resumeByMistake();
+        visitAsMembers(100);
+        assertThatGreetingsDoNotLeak();
+    }
+
+    @Test
+    void aCopyFromBeforeTheFixIsNotServedWhenSharingResumes() throws IOException {
+        startWithThreeWitnesses();
+        edge.edge().activate(routes(rule -> rule.with(RouteKey.CHECK_HITS, false)));
+        visitSignedIn(77);
+        edge.edge().activate(routes(rule -> rule));
+        page = _ -> "Welcome";
+        for (int i = 0; i < 25; i++) {
+            assertThat(visitSignedIn(i).body()).contains("Welcome");
+            edge.pass(Duration.ofSeconds(2));
+        }
+        assertThat(edge.edge().personalizedPages()).isEmpty();
     }
 
     @Test
@@ -1183,7 +1287,9 @@ class AuditTest {
             visitSignedIn(i);
             edge.pass(Duration.ofSeconds(2));
         }
-        assertThat(EdgeRig.status(visitSignedIn(5))).contains("hit");
+        // An only-if-cached request is never selected for a check.
+        var response = visit(5, "Cookie", "user=member5", "Cache-Control", "only-if-cached");
+        assertThat(EdgeRig.status(response)).contains("hit");
         assertThat(edge.edge().personalizedPages()).isEmpty();
     }
 

@@ -121,7 +121,8 @@ class CheckLimitsTest {
         assertThat(pages.list(_ -> true))
                 .singleElement()
                 .matches(each -> !each.isShared() && !each.isRecent());
-        IntStream.range(0, 20).forEach(network -> pages.agreed(url, member(network), SIZE, true));
+        IntStream.range(0, 20)
+                .forEach(network -> pages.agreed(url, member(network), SIZE, true, () -> {}));
         time.runPendingTasks();
 
         PersonalizedPages restarted = pagesIn(folder);
@@ -164,7 +165,8 @@ class CheckLimitsTest {
         time.advanceTimeBy(1, TimeUnit.MINUTES);
         for (String url : urls) {
             IntStream.range(10, 30)
-                    .forEach(network -> restarted.agreed(url, member(network), SIZE, true));
+                    .forEach(network ->
+                            restarted.agreed(url, member(network), SIZE, true, () -> {}));
         }
         assertThat(urls).noneMatch(restarted::contains);
     }

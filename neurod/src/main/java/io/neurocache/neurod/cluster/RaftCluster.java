@@ -337,8 +337,7 @@ public final class RaftCluster implements Cluster {
                     entry -> cache.applyNotices(entry.index(), purge(entry.purge())));
             long objects = cache.objectCount();
             // Skip the rest of the purge history if the cache is empty, because the history may be
-            // long and
-            // there is nothing to purge.
+            // long and there is nothing to purge.
             long skippedIndex = objects == 0 ? index : purges.lastDropped();
             if (skippedIndex > settledIndex) {
                 cache.discardBefore(skippedIndex);

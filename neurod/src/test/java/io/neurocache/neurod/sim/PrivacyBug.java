@@ -10,7 +10,7 @@ enum PrivacyBug implements SimulatedBug {
     RESPONSE_TO_A_MEMBER_IS_STORED(
             2,
             "edge/http/rules/Storability.java",
-            "[!Audience.of(response, freshness, policy).includes(unkeyed)]",
+            "[!Audience.forStoring(response, freshness, policy).includes(unkeyed)]",
             "false"),
     MEMBER_GETS_ANY_HIT(
             2,

@@ -45,9 +45,10 @@ import org.slf4j.LoggerFactory;
  * it in the cluster's purge history. Each edge saves its notices in a file, and uses its own checks
  * to decide when to resume sharing.
  *
- * <p>Notices are much smaller than evidence, so many more of them are kept. A page stays unshared
- * as long as it has a notice. If its evidence was dropped to make room, the next check rebuilds it
- * from the notice.
+ * <p>Notices are much smaller than evidence, so many more of them are kept. If a page's evidence
+ * was dropped to make room, the next check rebuilds it from the notice. When sharing resumes, the
+ * notice is <i>lifted</i> rather than deleted, so that the edge can take precautions in case the
+ * page is still personalized.
  *
  * <p>This class is thread-safe.
  */
@@ -66,9 +67,15 @@ public final class PersonalizedPages {
     /** The estimated heap usage of a notice, not counting its URL. */
     private static final int NOTICE_OVERHEAD_BYTES = 400;
 
+    /** The text that precedes a lifted notice in the file. */
+    private static final String LIFTED = "lifted ";
+
+    /** How long a page is checked more often after its sharing has resumed. */
+    private static final long RECHECK_NANOS = Duration.ofDays(1).toNanos();
+
     /**
-     * The minimum times before checks of other visitors can override a detected difference. The
-     * time grows whenever a page is found to be personalized again, so that sharing does not keep
+     * How long a page must go without a detected difference before sharing can resume, indexed by
+     * the number of times that it has resumed before. The wait grows so that sharing does not keep
      * resuming if the affected visitors come only rarely.
      */
     private static final List<Duration> HOLDS =
@@ -84,10 +91,14 @@ public final class PersonalizedPages {
      */
     private final Map<String, Evidence> pages = new ConcurrentHashMap<>();
 
-    /** The notice for each URL that is not shared. The locking rules for {@link #pages} apply. */
+    /** The notices by URL, including lifted ones. The locking rules for {@link #pages} apply. */
     private final Map<String, Notice> notices = new ConcurrentHashMap<>();
 
-    /** The URLs that have a notice, least recently updated first. Guarded by this. */
+    /**
+     * The keys of {@link #notices}, in the order in which they are evicted when the memory limit is
+     * reached. Lifted notices come first, followed by the others from oldest to newest. Guarded by
+     * this.
+     */
     private final SequencedSet<String> noticeOrder = new LinkedHashSet<>();
 
     /** The estimated heap usage of all notices. Guarded by this. */
@@ -98,10 +109,15 @@ public final class PersonalizedPages {
 
     private final AtomicBoolean isSaveQueued = new AtomicBoolean();
 
-    /** The last log entry whose notices have been applied. */
+    /** The last entry of the cluster's Raft log whose notices this edge has applied. */
     private volatile Position position = new Position(0, 0);
 
-    /** Identifies a log entry by the ID of its log and its index. */
+    /**
+     * A position in the cluster's Raft log.
+     *
+     * @param log an ID that changes if the log is replaced, which makes earlier indexes meaningless
+     * @param index the index of an entry in that log
+     */
     private record Position(long log, long index) {
         String toLine() {
             return "log %x index %x".formatted(log, index);
@@ -109,12 +125,22 @@ public final class PersonalizedPages {
     }
 
     /**
-     * A record indicating that a page is not shared.
+     * States that the sharing of a page was stopped because the page differed between visitors.
      *
      * @param witnesses up to three of the visitors who got their own version
-     * @param nanos when this edge last saw or heard of a difference
+     * @param nanos when this edge last saw or heard of a difference, or when it lifted the notice
+     * @param isLifted whether this edge has resumed sharing the page
      */
-    private record Notice(String site, List<Evidence.Summary> witnesses, long nanos) {
+    private record Notice(
+            String site, List<Evidence.Summary> witnesses, long nanos, boolean isLifted) {
+        Notice(String site, List<Evidence.Summary> witnesses, long nanos) {
+            this(site, witnesses, nanos, /* isLifted= */ false);
+        }
+
+        String toLine(String url) {
+            return (isLifted ? LIFTED : "") + toKey(url);
+        }
+
         String toKey(String url) {
             return Purge.NOTICE_PREFIX
                     + witnesses.stream()
@@ -154,10 +180,37 @@ public final class PersonalizedPages {
      * request.
      */
     public boolean contains(String key) {
-        return hasNotice(key) || (!pages.isEmpty() && find(key) != null);
+        return isUnshared(key) || (!pages.isEmpty() && find(key) != null);
     }
 
-    private boolean hasNotice(String key) {
+    private boolean isUnshared(String key) {
+        return !notices.isEmpty() && activeNotice(CacheKey.unconditional(key)) != null;
+    }
+
+    private @Nullable Notice activeNotice(String url) {
+        Notice notice = notices.get(url);
+        return notice == null || notice.isLifted() ? null : notice;
+    }
+
+    /**
+     * Returns whether the sharing of a page resumed within the last day, and a check of this
+     * visitor could show that it resumed by mistake.
+     */
+    public boolean needsRecheck(String key, Witness visitor) {
+        Notice notice = notices.get(CacheKey.unconditional(key));
+        return notice != null
+                && notice.isLifted()
+                && clock.nanoTime() - notice.nanos() < RECHECK_NANOS
+                && (visitor.isMember()
+                        || notice.witnesses().stream()
+                                .anyMatch(each -> !Witness.isMember(each.kind())));
+    }
+
+    /**
+     * Returns whether the sharing of a page was ever stopped, even if it has resumed since. This is
+     * cheap enough to call for every request.
+     */
+    public boolean wasEverUnshared(String key) {
         return !notices.isEmpty() && notices.containsKey(CacheKey.unconditional(key));
     }
 
@@ -168,7 +221,7 @@ public final class PersonalizedPages {
     /** Returns whether a visitor must get a page from the origin. */
     public boolean excludes(String key, Witness visitor) {
         Evidence evidence = find(key);
-        return hasNotice(key) || (evidence != null && evidence.excludes(visitor));
+        return isUnshared(key) || (evidence != null && evidence.excludes(visitor));
     }
 
     /**
@@ -206,23 +259,29 @@ public final class PersonalizedPages {
      * Records that a visitor received the same page as an anonymous client.
      *
      * @param coversMembers whether the result also applies to visitors with credentials
+     * @param beforeResuming runs just before sharing resumes, if this result causes it to. The
+     *     action must not block.
      */
     public synchronized void agreed(
-            String key, Witness witness, PageSize size, boolean coversMembers) {
+            String key,
+            Witness witness,
+            PageSize size,
+            boolean coversMembers,
+            Runnable beforeResuming) {
         String url = CacheKey.unconditional(key);
-        Notice notice = notices.get(url);
+        Notice notice = activeNotice(url);
         Evidence evidence = notice == null ? pages.get(url) : open(notice.site(), url);
         if (evidence == null) {
             return;
         }
-        boolean wasShared = evidence.isShared();
         evidence.agreed(witness, size, coversMembers, clock.nanoTime());
-        if (evidence.isShared() && !wasShared) {
+        if (notice != null && evidence.isShared()) {
             LOG.info(
-                    "sharing {} again, because it no longer differs between visitors",
+                    "sharing {} again, because recent checks found no differences between visitors",
                     AuditLog.urlOf(url));
             resumptions.put(url, Math.min(resumptionsOf(url) + 1, HOLDS.size() - 1), 0);
-            shareAgain(url);
+            beforeResuming.run();
+            lift(url, notice.site(), notice.witnesses());
             saveLater();
         } else if (isObsolete(evidence)) {
             pages.remove(url);
@@ -230,8 +289,9 @@ public final class PersonalizedPages {
     }
 
     /**
-     * Associates the notices with a cluster log. The saved position is discarded if it belongs to
-     * another log, and moved back if it lies beyond the end of this one.
+     * Prepares to receive notices from the given Raft log. Call this before {@link #apply}. If the
+     * log has been replaced or truncated since the file was saved, its new entries are applied even
+     * though their indexes were used before.
      *
      * @param log the ID of the log
      * @param lastIndex the index of the last entry in the log
@@ -245,10 +305,12 @@ public final class PersonalizedPages {
     }
 
     /**
-     * Stops sharing the pages that a log entry's notices name. An entry that has been applied
-     * before is ignored, because its pages may have been fixed since then. This method does not
-     * block.
+     * Stops sharing the pages that are named by the notices in a log entry. An entry that has been
+     * applied before is ignored, because its pages may have been fixed since then. This method does
+     * not block.
      *
+     * @param index the index of the log entry
+     * @param keys the notices in that entry
      * @param mayBeOld whether the entry may have been written long ago, in which case its pages are
      *     not reported as a problem until a check confirms the difference
      */
@@ -268,6 +330,11 @@ public final class PersonalizedPages {
                     new Position(
                             HexFormat.fromHexDigitsToLong(saved.group(1)),
                             HexFormat.fromHexDigitsToLong(saved.group(2)));
+        } else if (line.startsWith(LIFTED)) {
+            Matcher parts = NOTICE.matcher(line.substring(LIFTED.length()));
+            if (parts.matches()) {
+                lift(parts.group(3), parts.group(2), witnessesOf(parts));
+            }
         } else {
             adopt(line, nanos);
         }
@@ -275,13 +342,12 @@ public final class PersonalizedPages {
 
     private synchronized void adopt(String notice, long nanos) {
         Matcher parts = NOTICE.matcher(notice);
-        if (!parts.matches() || notices.containsKey(parts.group(3))) {
+        if (!parts.matches() || activeNotice(parts.group(3)) != null) {
             return;
         }
         String site = parts.group(2);
         String url = parts.group(3);
-        List<Evidence.Summary> witnesses =
-                Stream.of(parts.group(1).split("-")).map(Evidence.Summary::parse).toList();
+        List<Evidence.Summary> witnesses = witnessesOf(parts);
         // If the evidence table is full, store only the notice, which is enough to stop sharing the
         // page. Making room takes a scan of the table, and thousands of notices may be loaded at
         // startup.
@@ -291,23 +357,36 @@ public final class PersonalizedPages {
         putNotice(url, new Notice(site, witnesses, nanos));
     }
 
+    private static List<Evidence.Summary> witnessesOf(Matcher notice) {
+        return Stream.of(notice.group(1).split("-")).map(Evidence.Summary::parse).toList();
+    }
+
+    private void lift(String url, String site, List<Evidence.Summary> witnesses) {
+        pages.remove(url);
+        putNotice(url, new Notice(site, witnesses, clock.nanoTime(), /* isLifted= */ true));
+    }
+
     private void putNotice(String url, Notice notice) {
-        noticeOrder.addLast(url);
+        if (notice.isLifted()) {
+            noticeOrder.addFirst(url);
+        } else {
+            noticeOrder.addLast(url);
+        }
         if (notices.put(url, notice) == null) {
             noticeBytes += NOTICE_OVERHEAD_BYTES + url.length();
         }
         while (noticeBytes > MAX_NOTICE_BYTES) {
             String oldest = noticeOrder.getFirst();
             LOG.warn(
-                    "sharing {} again although it may still differ between visitors, because the"
-                            + " list of personalized pages is full. {}",
+                    "treating {} as an ordinary page although it may still differ between visitors,"
+                            + " because the list of personalized pages is full. {}",
                     AuditLog.urlOf(oldest),
                     PersonalizedPage.ADVICE);
-            shareAgain(oldest);
+            forget(oldest);
         }
     }
 
-    private void shareAgain(String url) {
+    private void forget(String url) {
         pages.remove(url);
         notices.remove(url);
         noticeOrder.remove(url);
@@ -321,7 +400,7 @@ public final class PersonalizedPages {
         }
         Evidence evidence =
                 pages.computeIfAbsent(url, _ -> new Evidence(site, HOLDS.get(resumptionsOf(url))));
-        Notice notice = notices.get(url);
+        Notice notice = activeNotice(url);
         if (notice != null && evidence.isShared()) {
             evidence.adopt(notice.witnesses(), notice.nanos());
         }
@@ -332,8 +411,8 @@ public final class PersonalizedPages {
      * Returns the URL whose evidence should be dropped from a full table. If unshared pages take up
      * more than half of the table, the least recently checked one is dropped to leave room for
      * newly detected pages. Otherwise, pages that are still shared are dropped first, starting with
-     * the pages whose witnesses' networks account for the most entries. A client that floods the
-     * table therefore displaces its own entries.
+     * those reported by the networks that have the most entries. A client that floods the table
+     * therefore displaces its own entries.
      */
     private String leastImportantUrl() {
         var unshared =
@@ -394,7 +473,7 @@ public final class PersonalizedPages {
         isSaveQueued.set(false);
         // Read the position first, so that the file contains all notices up to that position.
         StringBuilder text = new StringBuilder(position.toLine()).append('\n');
-        notices.forEach((url, notice) -> text.append(notice.toKey(url)).append('\n'));
+        notices.forEach((url, notice) -> text.append(notice.toLine(url)).append('\n'));
         try {
             AtomicFiles.writeSecret(file, text.toString().getBytes(StandardCharsets.ISO_8859_1));
         } catch (IOException e) {

@@ -44,6 +44,10 @@ public record Witness(Network network, long id, int kind) {
 
     /** Returns whether the request has credentials other than harmless cookies. */
     public boolean isMember() {
+        return isMember(kind);
+    }
+
+    static boolean isMember(int kind) {
         return (kind & 1) != 0;
     }
 

@@ -108,7 +108,7 @@ final class GuestChecks {
         ResponseHead response =
                 received.withFields(policy.keyFields().addToVary(received.fields()));
         Freshness freshness = Freshness.of(response, times, policy);
-        Audience audience = Audience.of(response, freshness, policy);
+        Audience audience = Audience.forStoring(response, freshness, policy);
         String name = name(member.key(), member.routeIdentity());
         boolean isOfAddress = policy.needsAddressCheck(response.fields(), freshness);
         boolean isEligible =

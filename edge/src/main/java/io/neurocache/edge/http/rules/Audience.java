@@ -171,6 +171,25 @@ public record Audience(
         if (isPublic || (isFromOrigin && policy.sharing() == StorePolicy.Sharing.AS_STATED)) {
             return EVERYONE;
         }
+        return ofNonPublic(response, freshness, policy);
+    }
+
+    /**
+     * Returns the audience that must include a request for its response to be stored. It is the
+     * same as the result of {@link #of}, unless the policy stores responses {@linkplain
+     * StorePolicy#onlyFromGuests only from guests}.
+     */
+    public static Audience forStoring(
+            ResponseHead response, Freshness freshness, StorePolicy policy) {
+        return policy.ignored().contains(StorePolicy.Directive.PUBLIC)
+                ? ofNonPublic(response, freshness, policy)
+                : of(response, freshness, policy);
+    }
+
+    private static Audience ofNonPublic(
+            ResponseHead response, Freshness freshness, StorePolicy policy) {
+        boolean isFromOrigin = freshness.source().isExplicit();
+        boolean isSuccess = response.status() < FIRST_REDIRECT;
         Kind kind =
                 !isSuccess || response.fields().contains(REWRITTEN)
                         ? Kind.CLOSED

@@ -266,7 +266,7 @@ public final class Storability {
             // incomplete response.
             return new DoNotStore(Reason.PRIVATE);
         }
-        if (!Audience.of(response, freshness, policy).includes(unkeyed)) {
+        if (!Audience.forStoring(response, freshness, policy).includes(unkeyed)) {
             return new DoNotStore(Reason.NOT_PUBLIC);
         }
         return new Store(response.withFields(toStore), freshness);

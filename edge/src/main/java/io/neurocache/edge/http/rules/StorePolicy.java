@@ -3,6 +3,7 @@ package io.neurocache.edge.http.rules;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.ResponseHead;
 import io.neurocache.edge.http.Tokens;
+import java.util.EnumSet;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -78,6 +79,28 @@ public record StorePolicy(
         }
     }
 
+    /**
+     * Returns a copy of this policy that stores a response only if all of the request's credentials
+     * are part of the cache key, even if the response is marked {@code public}.
+     */
+    public StorePolicy onlyFromGuests() {
+        Set<Directive> more = EnumSet.of(Directive.PUBLIC);
+        more.addAll(ignored);
+        return new StorePolicy(
+                ttlSeconds,
+                errorTtlMillis,
+                setCookie,
+                caching,
+                compresses,
+                ttlByStatus,
+                staleWhileRevalidateSeconds,
+                more,
+                keyFields,
+                minTtlSeconds,
+                maxTtlSeconds,
+                Sharing.STRICT);
+    }
+
     /** Returns whether some responses {@linkplain #needsAddressCheck need an address check}. */
     public boolean checksAddresses() {
         return caching == Caching.DEFAULT_FOR_PAGES;
@@ -146,7 +169,13 @@ public record StorePolicy(
          * Represents {@code max-age=0} in a {@code public} response, which many Node.js servers
          * send by default. If it is ignored, the route's default lifetime applies.
          */
-        ZERO_MAX_AGE
+        ZERO_MAX_AGE,
+        /**
+         * Represents the permission that {@code public} gives to store the response to a request
+         * with credentials. Unlike the other directives, it cannot be ignored by a setting, but
+         * only through {@link #onlyFromGuests}.
+         */
+        PUBLIC
     }
 
     /** Determines whether responses are cached and where their lifetime comes from. */
