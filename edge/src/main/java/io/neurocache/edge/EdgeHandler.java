@@ -441,7 +441,8 @@ final class EdgeHandler implements ExchangeHandler {
     }
 
     /**
-     * Serves a page that its client has just purged, as if the request had arrived after the purge.
+     * Serves a page that the same request has just purged, as if the request had arrived after the
+     * purge.
      */
     private void serveRefreshed(Exchange exchange, Route route, Routes active) {
         RequestHead request = exchange.request();

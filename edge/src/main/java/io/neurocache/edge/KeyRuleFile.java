@@ -37,8 +37,9 @@ final class KeyRuleFile {
             "if you restore a site's earlier cache key settings, purge that site";
 
     /**
-     * The number of other ports to keep when new ports are recorded. They include the ports that
-     * peers are still using. The number is limited because each port adds a name to most purges.
+     * The number of previously recorded ports to keep when new ones are added. They include the
+     * ports that peers are still using. The number is limited because each port adds a name to most
+     * purges.
      */
     private static final int MAX_OTHER_PORTS = 32;
 
@@ -157,8 +158,8 @@ final class KeyRuleFile {
                     before.stream().filter(port -> !ports.get().contains(port)).toList();
             if (!dropped.isEmpty()) {
                 LOG.warn(
-                        "dropped the ports {} from the history; if a site still uses one of them,"
-                                + " include it in the URLs that you purge",
+                        "purges no longer cover the old ports {} automatically; if a site still"
+                                + " uses one of them, include the port in the URLs that you purge",
                         dropped);
             }
             writer.execute(this::write);

@@ -35,8 +35,8 @@ import org.slf4j.LoggerFactory;
  * listeners.
  *
  * <p>The sites always come from a single source. A node that was started with {@code --origins}
- * always follows that file, and any other node follows the cluster's shared configuration. A new
- * node serves no sites until it has caught up with the cluster, because it may otherwise lack a
+ * always uses that file, and any other node uses the cluster's shared configuration. A new node
+ * serves no sites until it has caught up with the cluster, because it may otherwise lack a
  * certificate or a rule such as {@code deny}. If a change cannot be applied, the previous
  * configuration stays active. A faulty cluster configuration never prevents a node from starting.
  */
@@ -208,7 +208,7 @@ final class Reloader {
             reload();
         } else {
             LOG.warn(
-                    "following {}, which differs from version {} of the cluster's shared"
+                    "using the local file {}, which differs from version {} of the cluster's shared"
                             + " configuration; to use that version instead, start neurod without"
                             + " --origins",
                     settings.originsFile(),
@@ -358,8 +358,8 @@ final class Reloader {
     }
 
     /**
-     * Describes the changes that are not in effect although the configuration has been activated.
-     * Every command that changes the configuration fails unless this list is empty.
+     * Describes the changes that have not taken effect even though the configuration has been
+     * activated. Every command that changes the configuration fails unless this list is empty.
      */
     private List<String> unappliedChanges() throws IOException {
         List<String> changes = new ArrayList<>(certificateProblems);
@@ -593,7 +593,7 @@ final class Reloader {
 
     private void report(String problem) {
         if (shared.number() > 0) {
-            // Never confirm a version that differs from the file that this node follows.
+            // Never confirm a version that differs from this node's --origins file.
             boolean isIgnored = hasOwnFile() && !origins.text().equals(shared.text());
             node.clusterConfig.report(isIgnored ? 0 : shared.number(), problem);
         }

@@ -178,7 +178,8 @@ final class Startup {
             throws StartException {
         SlabConfig slab = SlabConfig.of(Settings.slabFile(data.path()), settings.disks());
         checkIndexFits(slab, ProcessStatus.totalBytes());
-        String authorities = System.getenv().getOrDefault("SSL_CERT_FILE", ""); // As in OpenSSL.
+        // Read the same variable as OpenSSL.
+        String authorities = System.getenv().getOrDefault("SSL_CERT_FILE", "");
         List<Path> files = authorities.isEmpty() ? List.of() : List.of(Path.of(authorities));
         OriginOptions origins = OriginOptions.defaults().withAuthorities(files);
         RaftCatalog catalog = new RaftCatalog(foundation.raft(), settings.id());

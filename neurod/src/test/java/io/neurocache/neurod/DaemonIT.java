@@ -536,7 +536,7 @@ final class DaemonIT {
     void aNodeWithAFileKeepsFollowingIt() throws Exception {
         try (Running running = start()) {
             assertThat(running.send("PUT", "/admin/config", TWO_ROUTES))
-                    .startsWith("409 Node n1 follows the file");
+                    .startsWith("409 Node n1 reads its configuration from");
 
             apply(running.node, "sites: {}");
             running.awaitReport(0, "");
@@ -602,7 +602,7 @@ final class DaemonIT {
             try (Running without = start(2)) {
                 awaitResponse(
                         () -> without.send("PUT", "/admin/config?dry-run=true", TWO_ROUTES),
-                        "Node n1 follows the file");
+                        "Node n1 reads its configuration from");
                 writeOrigins(TWO_ROUTES);
                 awaitResponse(
                         () -> withFile.send("POST", "/admin/reload", ""),

@@ -145,7 +145,7 @@ public final class SlabWriter {
                 "the writer is already finished, or an earlier write was rejected");
         Check.argument(
                 bytes >= 0 && bytes <= expected - body.written(),
-                "the number of bytes to skip must fit into the rest of the body",
+                "the number of bytes to skip must be between 0 and the remaining body length",
                 bytes);
         if (expected > store.geometry.maxBodyBytes() || !body.skip(bytes)) {
             phase = Phase.REFUSED;
@@ -206,7 +206,7 @@ public final class SlabWriter {
     public long commit() {
         Check.state(
                 givenMeta != null,
-                "the writer was created without metadata, so it must be passed to commit");
+                "metadata must be passed to commit() because the writer was created without any");
         if (body.written() < expected) {
             abort();
             return Slab.NONE;

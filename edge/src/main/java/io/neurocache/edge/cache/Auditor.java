@@ -88,7 +88,7 @@ final class Auditor {
     private static final int MAX_QUEUED_BYTES = 8 << 20;
 
     /**
-     * The number of bytes that each queued response counts for, in addition to its own size. It
+     * The fixed overhead, in bytes, that is charged for each queued response on top of its size. It
      * keeps the queue short, because even a small compressed body can be slow to compare.
      */
     private static final int CHECK_OVERHEAD_BYTES = 32 << 10;
@@ -426,7 +426,7 @@ final class Auditor {
         private final boolean isRepeatable;
 
         /**
-         * The request without anything that is specific to the visitor, except for the headers that
+         * The request with all visitor-specific information removed, except for the headers that
          * select the variant.
          */
         private CacheRequest anonymous;

@@ -195,7 +195,10 @@ public final class BuildWatcher {
         }
     }
 
-    /** Returns the scheme and first host of a site, or the origin's host if the site names none. */
+    /**
+     * Returns the scheme and first host of a site, or the origin's host if the site has no host
+     * names.
+     */
     private static String baseUrl(Routes routes, Routes.Listed listed) {
         OriginAddress origin = listed.route().origins().getFirst();
         String host =

@@ -21,9 +21,9 @@ import org.jspecify.annotations.Nullable;
  * which postpones the next routine check. Pages that take more requests to check are therefore
  * checked less often.
  *
- * <p>A site in observe mode is not rate-limited, because its operator is waiting for results. It
- * has an <i>allowance</i> of requests instead, which is replenished as its responses are compared.
- * This class is thread-safe.
+ * <p>A site in observe mode is not rate-limited, because its operator is waiting for results.
+ * Instead, it has an <i>allowance</i> of requests, which is replenished as its responses are
+ * compared. This class is thread-safe.
  */
 final class CheckBudget {
     private static final long HITS_PER_CHECK = 1_000;
@@ -61,7 +61,7 @@ final class CheckBudget {
     private static final int OBSERVED_REQUESTS_PER_NETWORK = 1_000;
 
     /**
-     * The allowance that must be left for an investigation to start. Otherwise, each newly earned
+     * The minimum allowance needed to start an investigation. Without a minimum, each newly earned
      * request would start an investigation that cannot finish.
      */
     private static final int OBSERVED_RESERVE = 20;
@@ -176,8 +176,8 @@ final class CheckBudget {
     }
 
     /**
-     * Charges a follow-up check to the network that caused it, so that a client cannot use up the
-     * whole rate by provoking differences.
+     * Charges a follow-up check to the network that caused it, so that a client cannot exhaust the
+     * rate limit by provoking mismatches.
      */
     void chargeFollowUp(Route route, Network cause) {
         requests.addToShare(intervalOf(route), cause);

@@ -28,7 +28,7 @@ final class CheckedHit implements OriginListener {
     private final Runnable fallback;
     private @Nullable OriginCall call;
 
-    /** The timeout for the response headers, or null if they are not being awaited. */
+    /** The timeout for the response headers, or null if this request is not waiting for them. */
     private @Nullable Future<?> timeout;
 
     /**
@@ -61,7 +61,10 @@ final class CheckedHit implements OriginListener {
         });
     }
 
-    /** Cancels the timeout, and returns whether the response headers were still being awaited. */
+    /**
+     * Cancels the timeout, and returns whether this request was still waiting for the response
+     * headers.
+     */
     private boolean stopWaiting() {
         if (timeout == null) {
             return false;

@@ -23,7 +23,10 @@ final class FairPace {
     private final SteadyClock clock;
     private final long startNanos;
 
-    /** When each slot's backlog and the total backlog will have drained, relative to the start. */
+    /**
+     * The times at which each slot's backlog and the total backlog will have drained, relative to
+     * when this limiter was created.
+     */
     private final AtomicLongArray drainedNanos = new AtomicLongArray(SLOTS + 1);
 
     FairPace(SteadyClock clock) {

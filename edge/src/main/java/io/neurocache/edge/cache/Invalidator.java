@@ -32,9 +32,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Submits the purges that no operator has requested, and retries them until they are committed.
- * They come from changes that an origin announces (see {@link WritePurges}), from the {@link
- * BuildWatcher}, and from unsafe requests such as POST (RFC 9111 §4.4).
+ * Submits automatic purges, as opposed to those that an operator requests, and retries them until
+ * they are committed. They come from changes that an origin announces (see {@link WritePurges}),
+ * from the {@link BuildWatcher}, and from unsafe requests such as POST (RFC 9111 §4.4).
  *
  * <p>After an unsafe request, the responses for its URL are removed from this edge immediately and
  * purged from the other edges asynchronously, so the client does not have to wait. Because an edge

@@ -38,8 +38,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Forwards requests to the origin and records the responses, so that the {@link Auditor} can check
- * them. These are the requests on a route with {@code observe: on}, the requests for pages that
- * differ between visitors, and the hits that the auditor has diverted for a check.
+ * them. This class handles requests on routes with {@code observe: on}, requests for pages that
+ * differ between visitors, and hits that the auditor has diverted for a check.
  *
  * <p>On an observed route, the cache is updated after the client's response has arrived, so nothing
  * that the cache does can delay or change that response. Where possible, the client's response is

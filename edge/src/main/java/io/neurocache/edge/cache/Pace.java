@@ -25,7 +25,7 @@ public final class Pace {
         return Math.max(0, fullNanos - nowNanos - (burst - 1) * intervalNanos);
     }
 
-    /** Takes the token for the next event, even if that event still has to wait. */
+    /** Takes a token for the next event, going into debt if none is available. */
     void take(long nowNanos) {
         take(1, nowNanos);
     }

@@ -110,8 +110,8 @@ final class PassThrough implements OriginListener {
     private String form = "";
 
     /**
-     * The origin callbacks to run once the purges have completed, or null if no purge is being
-     * awaited. The list stays short because the origin call is paused in the meantime.
+     * The origin callbacks to run once the purges have completed, or null if the response is not
+     * waiting for a purge. The list stays short because the origin call is paused in the meantime.
      */
     private @Nullable List<Runnable> postponed;
 

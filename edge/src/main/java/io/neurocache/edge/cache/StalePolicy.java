@@ -22,10 +22,16 @@ import java.util.Objects;
  * applies to a response that may have been soft-purged. This class is thread-safe.
  */
 final class StalePolicy {
-    /** The number of background fills at which a client has to wait for expired pages and data. */
+    /**
+     * The number of background fills that a client may cause at once. At this limit, the client
+     * must wait for expired pages and data to be revalidated.
+     */
     private static final int MAX_FILLS = 8;
 
-    /** The corresponding limit for files, of which a browser requests many at once. */
+    /**
+     * The corresponding limit for static files. It is higher because browsers request many files at
+     * once.
+     */
     private static final int MAX_FILLS_FOR_FILES = 64;
 
     private final SteadyClock clock;

@@ -83,8 +83,8 @@ final class WritePurges {
     private record Change(Purge.Target target, String name, Invalidator.Cause cause) {}
 
     /**
-     * The rate limiter for one change's purges, and the delayed purge that further requests can
-     * join.
+     * The rate limiter for repeated purges of the same content, together with any delayed purge
+     * that later requests can join.
      */
     private static final class Repeats {
         final PurgeBackoff backoff;

@@ -121,8 +121,8 @@ public final class UrlText {
 
     /**
      * Returns whether a path and query may contain a token, as links to invoices and invitations
-     * do. Unlike {@link #of}, this method also suspects random-looking path segments, and it
-     * ignores tracking parameters.
+     * do. Unlike {@link #of}, this method also treats random-looking path segments as secrets, and
+     * it ignores tracking parameters.
      */
     public static boolean mayContainToken(String target) {
         String plain = TrackingParameters.removeFrom(target);

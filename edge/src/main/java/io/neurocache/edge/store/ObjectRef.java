@@ -136,7 +136,9 @@ public final class ObjectRef implements Acquired, AutoCloseable {
         store.served(handle());
     }
 
-    /** Tells the eviction policy that the object is still needed, although it is not being sent. */
+    /**
+     * Tells the eviction policy that the object is still needed, even though it is not being sent.
+     */
     public void recordUse() {
         store.touched(handle());
     }

@@ -57,7 +57,7 @@ final class SlabPosition {
     long attach(long owner, long appliedIndex, long lastIndex, long droppedIndex) {
         volumes.forEach(each -> attach(each, owner, appliedIndex, lastIndex));
         if (volumes.stream().anyMatch(each -> each.mark(CHECKPOINT) >= droppedIndex)) {
-            // Empty only the volumes that are too far behind. Otherwise, the caller would discard
+            // Clear only the volumes that are too far behind. Otherwise, the caller would discard
             // old objects from the up-to-date volumes as well.
             for (Volume volume : volumes) {
                 if (volume.mark(CHECKPOINT) < droppedIndex) {

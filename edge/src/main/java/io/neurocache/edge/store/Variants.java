@@ -403,7 +403,8 @@ public final class Variants {
             for (int i = 0; i < STRIPES && volume.failure() == null; i++) {
                 Object stripe = locks[i];
                 Check.invariant(
-                        !Thread.holdsLock(stripe), "cannot wait for publishers while publishing");
+                        !Thread.holdsLock(stripe),
+                        "waiting for other threads while holding a key's lock could deadlock");
                 synchronized (stripe) {
                     // Acquiring the lock is enough to wait for the current publisher.
                 }

@@ -255,8 +255,8 @@ public sealed interface TokenCommand extends Action {
 
     /**
      * Returns the IDs of the members that may not have applied the changes that preceded a purge.
-     * Each member is asked, because a purge does not wait for a node whose lease has expired. Such
-     * a node no longer serves from its cache, but it still accepts tokens.
+     * Every member is queried, because a purge does not wait for a node whose lease has expired.
+     * Such a node no longer serves from its cache, but it still accepts tokens.
      */
     private static List<Integer> unconfirmed(Reply.Purged purge, Io io) throws IOException {
         Set<Integer> ids = new TreeSet<>();

@@ -100,7 +100,8 @@ public sealed interface MemberCommand extends Action {
                         "check neuroctl cluster members; if the node is a learner, run neuroctl cluster promote %d once it has caught up"
                                 .formatted(id);
                 String message =
-                        "n%d was not confirmed as a voter: %s".formatted(id, e.getMessage());
+                        "could not confirm that n%d became a voter: %s"
+                                .formatted(id, e.getMessage());
                 throw CommandException.tryLater(message, hint).causedBy(e);
             }
         }

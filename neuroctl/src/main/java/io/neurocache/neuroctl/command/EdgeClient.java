@@ -408,7 +408,7 @@ public final class EdgeClient {
     @SuppressWarnings("deprecation") // URI rejects characters that browsers send, such as |.
     private HttpURLConnection prepare(Head head, String path) throws IOException {
         CacheName object = head.object;
-        // Resolve the name only once, so that a second DNS lookup cannot divert a local token to
+        // Resolve the name only once, so that a second DNS lookup cannot redirect a local token to
         // another host.
         InetAddress address = InetAddress.getByName(edge.host());
         boolean isLocal = LocalNode.isHere(address);
@@ -454,7 +454,8 @@ public final class EdgeClient {
         try {
             out = connection.getOutputStream();
         } catch (ProtocolException _) {
-            return; // The edge rejected the request early, and the caller reads the status.
+            return; // Ignore the error. The edge rejected the request early, and the caller will
+            // see why from the status.
         }
         // Leave the stream open after an error, because closing it would make a truncated body look
         // complete.

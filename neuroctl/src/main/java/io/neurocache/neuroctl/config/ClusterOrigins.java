@@ -108,7 +108,8 @@ record ClusterOrigins(EdgeClient edge, Io io) {
     }
 
     /**
-     * Prints the patch for a change that the node refuses, if there is one, and returns the error.
+     * Returns the error for a change that the node has rejected. If the node supplied a patch, this
+     * method prints it first.
      */
     private CommandException offerPatch(AdminReply.ConfigChecked checked) throws IOException {
         if (io.format().isObject()) {

@@ -184,8 +184,8 @@ record Audits(
                                 AuditLog.Result.VOLATILE,
                                 "Pages that differ every time",
                                 "These pages contain a timestamp, a nonce or random content. They"
-                                        + " are safe to cache unless each visitor needs a value of"
-                                        + " their own.",
+                                        + " are safe to cache unless each visitor needs a unique"
+                                        + " value.",
                                 volatiles))
                 .filter(group -> !group.pages().isEmpty())
                 .toList();

@@ -44,8 +44,8 @@ import java.util.stream.Stream;
  * handler is called on an event loop after the client has been authorized, and hands its work to
  * other threads.
  *
- * <p>A node that was started with {@code --origins} follows only that file. A change that such a
- * node would ignore is refused, and a dry run returns it as a patch for the file.
+ * <p>A node that was started with {@code --origins} uses only that file. The endpoint rejects a
+ * change that such a node would ignore, and a dry run returns the change as a patch for the file.
  */
 record ConfigApi(
         ClusterConfig config,
@@ -54,7 +54,7 @@ record ConfigApi(
         BlockingRequests requests,
         RelayApi relay,
         ChangeWatch changes) {
-    /** How long to wait for the other nodes to say where their configuration comes from. */
+    /** How long to wait for the other nodes to report where their configuration comes from. */
     private static final Duration SOURCES_TIMEOUT = Duration.ofSeconds(3);
 
     /**
@@ -69,9 +69,9 @@ record ConfigApi(
      * local origins.yaml.
      */
     private static final String NO_OWN_FILE =
-            "This node has no sites of its own, so version 0 would remove all sites. Roll back"
-                + " through the node that has the original file, or remove sites with neuroctl site"
-                + " remove.";
+            "This node has no sites of its own, so version 0 would remove all sites. Run the"
+                + " rollback on the node that has the original file, or remove sites with neuroctl"
+                + " site remove.";
 
     private static final String OBSERVE_OVERRIDDEN =
             "started with --observe or NEURO_OBSERVE, which overrides \"observe: off\". Restart the"
@@ -81,7 +81,7 @@ record ConfigApi(
      * Where a node's configuration comes from. Nodes exchange this record through {@code
      * /admin/config/source}.
      *
-     * @param file the path of the file that the node follows, or an empty string if it has none
+     * @param file the path of the node's {@code --origins} file, or an empty string if it has none
      * @param sha256 the hash of the configuration's text, in hexadecimal
      * @param observesAll whether the node was started with {@code --observe}
      */
@@ -332,8 +332,9 @@ record ConfigApi(
     }
 
     /**
-     * Explains which node would ignore the given configuration, or returns an empty string. A node
-     * that does not respond is not considered here, but it will not confirm the new version either.
+     * Returns a message that names a node that would ignore the given configuration, or an empty
+     * string if there is no such node. A node that does not respond is not considered here, but it
+     * will not confirm the new version either.
      */
     private String refusal(String text) throws IOException, InterruptedException {
         String sha256 = Sha256.hex(text);
@@ -344,15 +345,16 @@ record ConfigApi(
                         .filter(ignores)
                         .findFirst()
                         .map(each ->
-                                "Node n%d follows the file %s, so the change must be made in that file."
+                                "Node n%d reads its configuration from %s; edit that file instead."
                                         .formatted(each.node(), each.file()))
                         .orElse("");
     }
 
     /**
-     * Returns the errors that an edit would add to this node's file. The text comes from a client,
-     * so it is parsed under the restrictions of a shared configuration and cannot make the node
-     * read arbitrary files or variables. The operator's own file is exempt from those restrictions.
+     * Returns the errors that an edit would introduce in this node's file. The text comes from a
+     * client, so it is parsed under the restrictions of a shared configuration and cannot make the
+     * node read arbitrary files or variables. The operator's own file is exempt from those
+     * restrictions.
      */
     private List<String> addedErrors(String current, String text) {
         if (changes.wasActive(text)) {

@@ -55,7 +55,7 @@ record ExplainedForecast(
             case ONE_CLIENT -> "Not refreshed: only one client has requested the object.";
             case UNUSED -> "Not refreshed: the object's last few refreshes went unused.";
             case NOT_CACHEABLE ->
-                    "Not refreshed: its response is not cacheable, or its last refresh failed.";
+                    "Not refreshed: the object is not cacheable, or its last refresh failed.";
             case FORBIDDEN ->
                     "Not refreshed: the route does not allow prefetching, the origin is failing, or"
                             + " the node is busy.";

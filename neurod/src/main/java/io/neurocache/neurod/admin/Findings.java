@@ -89,7 +89,7 @@ final class Findings {
                 "rate-limit=60/1m",
                 """
                 Every address, not only this one, gets 429 after 60 requests a minute for %s and \
-                the paths below it, including cache hits. Each node counts separately.\
+                the paths below it, including cache hits. The limit applies per node.\
                 """),
         BLOCK(
                 "Block",
@@ -109,7 +109,7 @@ final class Findings {
                 "Drop cookies",
                 "set-cookie=strip pass-cookies=none",
                 """
-                The origin can no longer read or set cookies at %s, with any query. Signed-in \
+                The origin can no longer read or set cookies at %s, whatever the query. Signed-in \
                 visitors get the anonymous page, so logins, carts and forms there may break. \
                 Everyone receives the same copy, including any session ID or form token in it.\
                 """),
@@ -148,8 +148,9 @@ final class Findings {
 
     /**
      * Returns the findings that account for the most origin requests, in descending order, preceded
-     * by any offers to undo a change. Offers to serve stale responses come last, because they save
-     * no origin requests. The sampled requests must already be labeled with their {@link Causes}.
+     * by any suggestions to undo a change. Suggestions to serve stale responses come last, because
+     * they save no origin requests. The sampled requests must already be labeled with their {@link
+     * Causes}.
      */
     static List<Finding> in(Traffic traffic, Routes routes, Causes causes) {
         var bySite = traffic.requests().stream().collect(groupingBy(SampledRequest::site));
@@ -343,7 +344,7 @@ final class Findings {
     private void pages(List<SampledRequest> some, Remedy remedy, String text) {
         String folder = folder(some.getFirst());
         // A page that receives writes probably contains a form, whose token must not be shared or
-        // kept for longer.
+        // cached for longer.
         Set<String> written =
                 all.stream()
                         .filter(each -> !READS.contains(each.method()))

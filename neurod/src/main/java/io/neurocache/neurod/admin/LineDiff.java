@@ -62,8 +62,8 @@ final class LineDiff {
     }
 
     /**
-     * Splits a text into the lines of a patch, which keep carriage returns and note a missing final
-     * line feed.
+     * Splits text into lines for a patch. Carriage returns are preserved, and a missing final
+     * newline is marked.
      */
     private static List<String> exactLines(String text) {
         List<String> lines = new ArrayList<>(List.of(text.split("\n", -1)));

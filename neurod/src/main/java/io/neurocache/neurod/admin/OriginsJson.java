@@ -59,7 +59,9 @@ final class OriginsJson {
                 application(origins.routes(), host));
     }
 
-    /** Describes the application of a host's site, or returns null if the site has no preset. */
+    /**
+     * Describes the application that a host's site runs, or returns null if the site has no preset.
+     */
     static AdminReply.@Nullable Application application(Routes routes, String host) {
         Site site = routes.sites().find(host);
         if (site == null) {

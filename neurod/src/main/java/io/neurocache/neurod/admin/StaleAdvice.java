@@ -105,7 +105,7 @@ final class StaleAdvice {
 
     /**
      * Returns the sentences to append to the diagnosis of a cached copy, each preceded by a space.
-     * The result is empty if there is nothing to say yet.
+     * The result is empty if there is nothing to report yet.
      */
     static String explain(CopyChanges changes) {
         RouteChanges route = changes.route();

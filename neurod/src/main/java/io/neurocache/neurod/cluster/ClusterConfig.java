@@ -118,7 +118,8 @@ public final class ClusterConfig {
     /**
      * Reports to the cluster whether this node has activated a version.
      *
-     * @param version the version number, or 0 if this node follows a file with different contents
+     * @param version the version number, or 0 if this node uses a local file with different
+     *     contents
      * @param problem the reason why this node cannot use the version, or an empty string if the
      *     version is active
      */
@@ -243,7 +244,7 @@ public final class ClusterConfig {
                     each,
                     report.orElse(
                             "not confirmed; the node will apply this version when it reconnects,"
-                                    + " unless it follows its own --origins file"));
+                                    + " unless it uses its own --origins file"));
         }
         return problems;
     }

@@ -182,7 +182,9 @@ public final class EdgeMembership {
                     reply -> {
                         isAnnouncing.set(false);
                         if (!(reply instanceof Reply.Written)) {
-                            LOG.debug("cannot announce this edge, retrying: {}", reply);
+                            LOG.debug(
+                                    "cannot announce this edge to the cluster, retrying: {}",
+                                    reply);
                         }
                     });
         }

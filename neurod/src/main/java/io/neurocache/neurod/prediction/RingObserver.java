@@ -386,7 +386,8 @@ public final class RingObserver implements CacheObserver {
     // The following methods are called by the prediction thread unless noted otherwise.
 
     /**
-     * Makes requests for the page wake the consumer, starting {@code inNanos} nanoseconds from now.
+     * Arranges for requests for the page to wake the consumer, starting {@code inNanos} nanoseconds
+     * from now.
      */
     void watch(String page, long inNanos) {
         watches.put(page, clock.getAsLong(), inNanos);

@@ -77,7 +77,10 @@ final class Configurations {
     void truncateFrom(long index) {
         while (latestIndex() >= index) {
             byIndex.removeLast();
-            Check.invariant(!byIndex.isEmpty(), "the oldest configuration was truncated at", index);
+            Check.invariant(
+                    !byIndex.isEmpty(),
+                    "no configuration is left after truncating the log at index",
+                    index);
         }
     }
 

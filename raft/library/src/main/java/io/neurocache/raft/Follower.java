@@ -79,7 +79,8 @@ public final class Follower implements Role {
         // Entries before the commit index need no check, because every later leader has all
         // committed entries.
         if (prev >= log.commitIndex() && log.term(prev) != request.prevLogTerm()) {
-            Check.invariant(prev > log.commitIndex(), "a leader lacks a committed entry", prev);
+            Check.invariant(
+                    prev > log.commitIndex(), "the leader's log is missing committed entry", prev);
             reject(prev, log.term(prev), log.firstIndexOfTermAt(prev));
             return;
         }

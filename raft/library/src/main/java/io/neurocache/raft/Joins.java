@@ -28,7 +28,7 @@ public record Joins(int lastId, SortedMap<Integer, Long> directories) {
     public Joins {
         Check.argument(
                 lastId >= 0 && directories.size() <= MAX_DIRECTORIES,
-                "the list of joined servers is too long or has a negative last id");
+                "too many joined servers are recorded, or the last server ID is negative");
         directories = Collections.unmodifiableSortedMap(new TreeMap<>(directories));
     }
 

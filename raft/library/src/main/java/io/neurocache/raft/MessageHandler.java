@@ -22,7 +22,7 @@ final class MessageHandler {
      */
     static final long MAX_SNAPSHOT_INDEX = Long.MAX_VALUE / 2;
 
-    private static final String CONTRADICTION = "the message contradicts committed entries";
+    private static final String CONTRADICTION = "the message conflicts with committed entries";
 
     private final ServerState serverState;
     private final SnapshotReceiver receiver;

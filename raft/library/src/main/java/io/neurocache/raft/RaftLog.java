@@ -307,7 +307,8 @@ final class RaftLog {
     }
 
     private void truncateFrom(long index) {
-        Check.invariant(index > commitIndex, "a leader contradicts a committed entry", index);
+        Check.invariant(
+                index > commitIndex, "the leader's log conflicts with committed entry", index);
         logTail.truncateFrom(index);
         writtenIndex = Math.min(writtenIndex, index - 1);
         persistedIndex = Math.min(persistedIndex, index - 1);
@@ -382,10 +383,12 @@ final class RaftLog {
         Check.invariant(
                 index <= lastApplied, "a snapshot includes entries that were not applied", index);
         Check.invariant(
-                matches(index, taken.lastIncludedTerm()), "a snapshot has the wrong term", index);
+                matches(index, taken.lastIncludedTerm()),
+                "the snapshot's term does not match the log at index",
+                index);
         Check.invariant(
                 configurations.at(index).equals(taken.configuration()),
-                "a snapshot has the wrong configuration",
+                "the snapshot's configuration does not match the log at index",
                 index);
         snapshot = taken;
         configurations.dropBefore(index);

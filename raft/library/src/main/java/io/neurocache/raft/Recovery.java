@@ -40,10 +40,10 @@ public record Recovery(
     public Recovery {
         Check.argument(
                 forkIndex >= 0 && forkTerm >= 0 && term >= forkTerm,
-                "a recovery has an invalid term or fork index");
+                "the recovery record has an invalid term or fork index");
         Check.argument(
                 Math.max(survivors.size(), lost.size()) <= Configuration.MAX_MEMBERS,
-                "a recovery lists too many members");
+                "the recovery record lists too many members");
         survivors = Collections.unmodifiableSortedSet(new TreeSet<>(survivors));
         lost = Collections.unmodifiableSortedMap(new TreeMap<>(lost));
     }

@@ -213,7 +213,8 @@ final class RoleTransitions {
 
     private void becomeLeader() {
         Check.invariant(
-                log.persistedIndex() == log.lastIndex(), "a new leader's log is not persisted");
+                log.persistedIndex() == log.lastIndex(),
+                "cannot become the leader before the log has been persisted");
         role = new Leader(serverState);
         serverState.add(new Effect.BecameLeader(serverState.currentTerm()));
     }

@@ -127,7 +127,7 @@ class PeerMessageLimitsTest {
             assertEquals(
                     List.of(
                             new Effect.Ignored(
-                                    request, "the message contradicts committed entries")),
+                                    request, "the message conflicts with committed entries")),
                     only(Effect.Ignored.class, follower.receive(request)));
         }
         assertEquals(2, follower.node.lastIndex());

@@ -44,7 +44,10 @@ final class CircuitBreaker {
         add(weight, wereOutdated, tolerance);
     }
 
-    /** Records the outcome of a stale response that looked safe but was not served. */
+    /**
+     * Records the outcome of a refetch for a copy that was judged safe to serve stale but was not
+     * actually served.
+     */
     void withheld(boolean wasOutdated, double tolerance) {
         // Once the excess has reached the limit, an outdated copy that no client received does not
         // increase it further, so that the breaker can close soon after the content stops changing.

@@ -73,7 +73,8 @@ final class EvidencePool {
         List<Bucket> full = new ArrayList<>();
         for (long client : result.clients()) {
             Bucket bucket = bucketOf(client);
-            // Admission must not depend on this result's cost, or the estimates would be biased.
+            // Whether a result is shared must not depend on its own cost, or the estimates would be
+            // biased.
             if (bucket.level < BURST) {
                 charge(bucket, hasSeveralClients ? cost : 0);
             } else {

@@ -69,7 +69,7 @@ public final class StaleRule {
             long avoidableWaits,
             long avoidableOutdated) {}
 
-    /** Creates a rule for a route about which nothing is known yet. */
+    /** Creates a rule for a route that has no history yet. */
     public StaleRule() {
         for (ContentKind kind : ContentKind.values()) {
             kinds.put(kind, new KindStatistics());

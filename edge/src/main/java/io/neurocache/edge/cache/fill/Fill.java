@@ -915,7 +915,10 @@ final class Fill implements OriginListener {
         }
     }
 
-    /** Checks the size of a response to the stranger, unless a {@link GuestCheck} will do so. */
+    /**
+     * Checks the size of a response that was fetched with the reserved address, unless a {@link
+     * GuestCheck} will do so.
+     */
     private void published(ObjectRef stored) {
         if (asksAsStranger && !isGuestCheck && recorded == null && call().peerInfo() == null) {
             guestChecks.discardIfResized(request, stored);
@@ -1004,7 +1007,7 @@ final class Fill implements OriginListener {
             validation.notStored(head.status(), reason);
             validation.excludeIfPersonal(head.status(), reason, loop);
         }
-        // Server errors, a lack of space and an exceeded client allowance are likely to be
+        // Server errors, a lack of space and a client exceeding its allowance are likely to be
         // temporary.
         boolean isRefused =
                 head.status() < 500 && reason != Reason.NO_ROOM && reason != Reason.OVER_ALLOWANCE;
@@ -1127,8 +1130,8 @@ final class Fill implements OriginListener {
     }
 
     /**
-     * Retries the initiator if the request was sent as a stranger, because some origins reject an
-     * address by closing the connection.
+     * Retries the initiator if the request was sent with the reserved address, because some origins
+     * reject an address by closing the connection.
      */
     private void retryWithRealAddress() {
         WaitingRequest initiator =

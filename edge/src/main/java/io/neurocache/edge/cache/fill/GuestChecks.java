@@ -197,8 +197,9 @@ final class GuestChecks {
 
     /**
      * Returns whether the requested page has passed an address check, so that a fill can request it
-     * as a stranger right away. The result applies only to the exact URL and variant. Otherwise, a
-     * client could send any number of requests without the origin ever seeing its address.
+     * with the reserved address right away. The result applies only to the exact URL and variant.
+     * Otherwise, a client could send any number of requests without the origin ever seeing its
+     * address.
      */
     boolean isOpenToStrangers(FillRequest request) {
         return openToStrangers.contains(
@@ -215,9 +216,9 @@ final class GuestChecks {
     }
 
     /**
-     * Discards a response to the stranger if it is much shorter or longer than the page that passed
-     * the address check. The origin may have started sending the stranger a block page with status
-     * 200, so the next visit checks the page again.
+     * Discards a response that was fetched with the reserved address if it is much shorter or
+     * longer than the page that passed the address check. The origin may have started sending that
+     * address a block page with status 200, so the next visit checks the page again.
      *
      * @param stored the response. The caller retains ownership of its reference.
      * @return whether the response was discarded

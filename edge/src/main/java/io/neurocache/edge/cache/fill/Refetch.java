@@ -37,7 +37,9 @@ final class Refetch {
         this.startMillis = startMillis;
     }
 
-    /** Records that a 304 has confirmed the copy, and returns the record to store with it. */
+    /**
+     * Records that a 304 has confirmed the copy, and returns the change record to store with it.
+     */
     ChangeRecord confirmed(Freshness renewed) {
         result = Comparison.SAME;
         ChangeHistory history = historyAfter(result, renewed);
@@ -45,8 +47,8 @@ final class Refetch {
     }
 
     /**
-     * Records the headers of a response that will replace the copy, and returns the record to store
-     * with that response.
+     * Records the headers of a response that will replace the copy, and returns the change record
+     * to store with that response.
      *
      * @param length the length of the new body in bytes, or -1 if it is unknown
      */

@@ -30,7 +30,10 @@ final class UncheckedResponses {
 
     private final LruTable<Tally> tallies = new LruTable<>(MAX_BYTES);
 
-    /** The unchecked responses from one copy, and whether more may be added. */
+    /**
+     * The stale responses that were served from one copy and have not been checked yet, and whether
+     * the copy may still be served.
+     */
     private static final class Tally {
         final List<Long> clients = new ArrayList<>();
         long responses;
@@ -75,7 +78,7 @@ final class UncheckedResponses {
     }
 
     /**
-     * Prevents further stale responses from a copy. The number of stale responses so far is kept,
+     * Prevents a copy from being served stale again. The number of stale responses so far is kept,
      * so that a later refetch can show whether they were outdated.
      *
      * @param isInDoubt whether the origin failed to confirm the copy, in which case it must not be
@@ -88,7 +91,7 @@ final class UncheckedResponses {
         }
     }
 
-    /** Returns and resets the unchecked responses from a copy. */
+    /** Returns and resets the count of unchecked stale responses that were served from a copy. */
     synchronized Served take(ObjectRef copy) {
         String key = keyOf(copy);
         Tally tally = copy.isCurrent() ? tallies.get(key) : tallies.remove(key);

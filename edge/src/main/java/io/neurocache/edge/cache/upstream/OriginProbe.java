@@ -57,7 +57,7 @@ public final class OriginProbe implements OriginListener {
     /**
      * Requests an absolute URL. This method may be called from any thread.
      *
-     * @param origins the origins that are to be examined
+     * @param origins the origins to probe
      * @return the sample, which is empty if the URL is routed to other origins, or if the request
      *     fails or takes more than {@value #TIMEOUT_SECONDS} seconds
      */

@@ -7,7 +7,7 @@ import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.model.config.OriginGroup;
 
 /**
- * An {@link Upstream} that replays a response which the origin has already sent. It serves a single
+ * An {@link Upstream} that replays a response that the origin has already sent. It serves a single
  * call, on that call's event loop.
  */
 final class RecordedUpstream implements Upstream, OriginCall {

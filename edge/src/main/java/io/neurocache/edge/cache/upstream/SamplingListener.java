@@ -12,8 +12,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Passes an origin's response to another listener, and copies its beginning if the response is
- * selected as an {@link OriginSample}. An instance is confined to the call's event loop.
+ * Passes an origin's response to another listener, and copies the start of its body if the response
+ * is selected as an {@link OriginSample}. An instance is confined to the call's event loop.
  */
 public final class SamplingListener implements OriginListener {
     private final OriginGroup origins;

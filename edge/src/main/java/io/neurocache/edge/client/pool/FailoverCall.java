@@ -88,7 +88,8 @@ final class FailoverCall extends PooledCall {
     /**
      * The thread-safe resources that all calls of one {@link OriginPool} share.
      *
-     * @param work the work of each site's origins since the last {@link OriginPool#drainWork}
+     * @param work the load placed on each site's origins since the last {@link
+     *     OriginPool#drainWork}
      */
     record Context(
             Origins origins,
@@ -367,7 +368,8 @@ final class FailoverCall extends PooledCall {
         boolean isRefused =
                 failedAttempt.kind() == Kind.UNREACHABLE
                         && nanoTime() - startNanos < group.connectTimeout().toNanos() / 2;
-        // Docker's port proxy accepts connections and closes them until the application listens.
+        // Docker's port proxy accepts and immediately closes connections until the application is
+        // listening.
         boolean isDropped =
                 failedAttempt.kind() == Kind.CLOSED
                         && !failedAttempt.responseStarted()

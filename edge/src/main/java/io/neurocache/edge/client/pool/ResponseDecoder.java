@@ -78,10 +78,10 @@ final class ResponseDecoder extends HttpResponseDecoder {
     }
 
     /**
-     * Returns whether the end of the last response is certain, so that the connection can be
-     * reused. It is not certain if more bytes follow, or if a line ended with a bare line feed.
-     * That line feed may have been injected into a header value, and the rest of the real response
-     * would then be mistaken for the next response.
+     * Returns whether the last response ended unambiguously, so that the connection can be reused.
+     * The end is ambiguous if more bytes follow, or if a line ended with a bare line feed. That
+     * line feed may have been injected into a header value, and the rest of the real response would
+     * then be mistaken for the next response.
      */
     boolean mayDecodeAnother() {
         return actualReadableBytes() == 0 && !hasBareLineFeed;

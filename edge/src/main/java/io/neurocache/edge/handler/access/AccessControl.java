@@ -346,9 +346,9 @@ public final class AccessControl {
     }
 
     /**
-     * Returns whether the client's address shows who sent a request, so that {@code purge-from} can
-     * apply. The result is false for a browser, because any web page can make a browser send
-     * requests.
+     * Returns whether the client's address reliably identifies the sender of a request, so that
+     * {@code purge-from} can apply. The result is false for a browser, because any web page can
+     * make a browser send requests.
      *
      * @param connection the remote address of the connection
      * @param client the client's address, which differs from {@code connection} if a trusted proxy

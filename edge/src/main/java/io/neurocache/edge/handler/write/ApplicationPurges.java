@@ -155,7 +155,8 @@ public final class ApplicationPurges {
     private static PurgeRefusedException unknownSender() {
         return new PurgeRefusedException(
                 405,
-                "The request has the headers of a browser or proxy, so purge-from does not apply.",
+                "The request appears to come from a browser or proxy, so purge-from does not"
+                        + " apply.",
                 "Send it directly and without headers such as X-Forwarded-Proto, or list the proxy"
                         + " in trusted-proxies and have it send X-Forwarded-For.");
     }

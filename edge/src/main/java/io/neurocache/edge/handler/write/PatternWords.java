@@ -39,7 +39,7 @@ final class PatternWords {
 
     /**
      * Returns the strings that a pattern matches, or an empty list if the pattern is malformed or
-     * its matches cannot be listed.
+     * its matches cannot be enumerated.
      */
     static List<String> of(String pattern) {
         var parser = new PatternWords(pattern);

@@ -24,9 +24,9 @@ import java.util.stream.Stream;
 /**
  * Interprets a request with a method such as PURGE or BAN, according to the {@link PurgeDialects}.
  *
- * <p>The resulting purge includes everything that the sender meant. If the cache cannot express the
- * request exactly, it purges more. If the request has a method or header whose meaning is unknown,
- * it is refused.
+ * <p>The resulting purge includes everything that the sender intended to purge. If the cache cannot
+ * express the request exactly, it purges more. If the request has a method or header whose meaning
+ * is unknown, it is refused.
  *
  * <p>An instance reads a single request and is confined to one thread.
  */
@@ -225,7 +225,7 @@ public final class PurgeMethod {
                 .toList();
     }
 
-    /** Returns the tags that a pattern stands for, or an empty list if they cannot be listed. */
+    /** Returns the tags that a pattern matches, or an empty list if they cannot be enumerated. */
     private static List<String> tagsOfPattern(String pattern) {
         List<String> tags = new ArrayList<>();
         for (String word : PatternWords.of(pattern)) {

@@ -26,8 +26,8 @@ import org.jspecify.annotations.Nullable;
  * Determines the hosts to which one purge request applies, and whether its client may purge them.
  *
  * <p>Many applications know only the cache's address, so their Host header names no site. Such a
- * request applies to every site that lists the client in {@code purge-from}. The hosts behind a
- * wildcard cannot be listed, so the only way to reach them all is to purge every site.
+ * request applies to every site that lists the client in {@code purge-from}. The hosts that match a
+ * wildcard cannot be enumerated, so the only way to reach them all is to purge every site.
  *
  * <p>This class is immutable.
  */
@@ -61,9 +61,7 @@ final class PurgeScope {
         this.path = UrlPath.of(request.target());
     }
 
-    /**
-     * Returns whether the client may purge at least one of the hosts that the request is sent to.
-     */
+    /** Returns whether the client may purge at least one of the hosts that the request targets. */
     boolean isPermitted() {
         // Check the client's address first, so that an unauthorized client cannot trigger a route
         // lookup for every host.

@@ -48,7 +48,7 @@ record UrlSelection(String target, boolean isPrefix) {
     }
 
     /**
-     * Reads a request target as a single URL, unless it contains a wildcard or looks like a
+     * Interprets a request target as a single URL, unless it contains a wildcard or looks like a
      * pattern.
      */
     static UrlSelection ofTarget(String target) {
@@ -58,7 +58,10 @@ record UrlSelection(String target, boolean isPrefix) {
                 : new UrlSelection(start, !start.equals(target));
     }
 
-    /** Reads a regular expression. Unless it is anchored at the start, it could match any URL. */
+    /**
+     * Returns the URLs that a regular expression selects. An expression that is not anchored at the
+     * start could match any URL.
+     */
     static UrlSelection ofPattern(String pattern) {
         if (!pattern.startsWith("^") || hasOuterAlternatives(pattern)) {
             return EVERYTHING;
@@ -98,7 +101,8 @@ record UrlSelection(String target, boolean isPrefix) {
                 case '(' -> depth++;
                 case ')' -> depth--;
                 case '[' -> {
-                    // A character class may contain parentheses, so the depth is unknown from here.
+                    // A character class may contain parentheses, so the depth is unknown from this
+                    // point on.
                     return pattern.indexOf('|', at) >= 0;
                 }
                 case '|' -> {

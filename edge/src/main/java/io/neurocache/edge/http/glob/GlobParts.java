@@ -49,8 +49,8 @@ public final class GlobParts {
                     GlobElement previous = elements.isEmpty() ? null : elements.getLast();
                     Check.argument(
                             token != GlobElement.SLASH || previous != GlobElement.ANY,
-                            "the target uses parts of the path, so the path must not have **/"
-                                    + " inside braces");
+                            "the target refers to the path's wildcards, so the path must not"
+                                    + " contain **/ inside braces");
                     boolean isSecondStar = token.isLoop && previous != null && previous.isLoop;
                     elements.add(isSecondStar ? GlobElement.ANY : token);
                 }
@@ -69,7 +69,7 @@ public final class GlobParts {
     public GlobParts(Glob path) {
         Check.argument(
                 !path.pattern().startsWith("{"),
-                "the target uses parts of the path, so the path must start with a slash");
+                "the target refers to the path's wildcards, so the path must start with a slash");
         pieces = new GlobScanner(Glob.decoded(path.pattern())).pieces();
         wildcards = pieces.stream().map(Piece::kind).filter(kind -> kind != Kind.LITERAL).toList();
     }

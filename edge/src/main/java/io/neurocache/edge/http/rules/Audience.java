@@ -289,8 +289,7 @@ public record Audience(
      */
     public Audience admitting(Fields request) {
         Check.state(
-                kind.isCompared(),
-                "credentials can be admitted only if the audience compares responses");
+                kind.isCompared(), "this kind of audience cannot admit requests with credentials");
         return admits(request) || isClosedTo(request)
                 ? this
                 : new Audience(kind, scope, varied, union(unvaried(request), admitted), excluded);

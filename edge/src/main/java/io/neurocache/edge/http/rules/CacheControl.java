@@ -198,8 +198,8 @@ public final class CacheControl {
         for (Directive directive : general.list) {
             boolean applies =
                     switch (directive.name) {
-                        // Applications add Surrogate-Control to every page, and rely on
-                        // "private" to exclude personalized pages, because that works at Fastly.
+                        // Applications add Surrogate-Control to every page, and rely on "private"
+                        // to exclude personalized pages, because Fastly honors it.
                         case "private" -> true;
                         case "public" -> keepsPublic;
                         case "no-cache" -> !hasLifetime || !directive.argument.isEmpty();

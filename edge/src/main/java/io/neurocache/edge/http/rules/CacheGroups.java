@@ -55,7 +55,8 @@ public final class CacheGroups {
 
     /**
      * Returns the tag for a group on a host, regardless of the port. A name that is too long or
-     * otherwise invalid in a tag is simplified, which at worst causes a purge to remove more.
+     * otherwise invalid in a tag is simplified, which at worst causes a purge to remove more than
+     * necessary.
      */
     public static String tag(String authority, String group) {
         String tag = TAG_PREFIX + HostMap.normalized(authority) + "/" + group;

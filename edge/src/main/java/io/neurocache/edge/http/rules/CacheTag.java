@@ -78,8 +78,8 @@ public final class CacheTag {
 
     /**
      * Splits a list of tags at commas and whitespace. A semicolon or vertical bar could be either a
-     * separator or part of a tag, so the result includes both readings. It may contain duplicates
-     * and invalid tags.
+     * separator or part of a tag, so the result includes both interpretations. It may contain
+     * duplicates and invalid tags.
      */
     public static List<String> split(String list) {
         List<String> tags = new ArrayList<>();

@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  *     no-cache}
  * @param staleForbidden whether the origin forbids serving the response stale, even to clients that
  *     would accept it
- * @param isSoftPurged whether a soft purge has announced that the content has changed
+ * @param isSoftPurged whether the response has been soft-purged
  * @param source how the lifetime was determined
  */
 public record Freshness(

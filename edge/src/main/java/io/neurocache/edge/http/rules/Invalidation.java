@@ -68,7 +68,7 @@ public final class Invalidation {
     }
 
     /**
-     * Returns whether a response redirects a request with a query to the same path at another
+     * Returns whether a response redirects a request with a query to the same path with a different
      * scheme or host. Servers send such redirects before they authenticate the client, and they
      * repeat the client's query, so nothing in the Location header proves that the request
      * succeeded.

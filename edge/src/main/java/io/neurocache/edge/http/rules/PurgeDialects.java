@@ -159,7 +159,9 @@ public final class PurgeDialects {
 
     private static void define(Map<String, Role> roles, String name, Role role) {
         Role earlier = roles.put(name, role);
-        Check.state(earlier == null || earlier == role, name + " has two roles in the table");
+        Check.state(
+                earlier == null || earlier == role,
+                name + " has conflicting roles in the table of purge dialects");
     }
 
     /** Returns the names of the response headers that list tags, in alphabetical order. */
@@ -182,8 +184,8 @@ public final class PurgeDialects {
     }
 
     /**
-     * Returns whether a GET can only be a purge, given its path and its sender. This method does
-     * not allocate.
+     * Returns whether a GET is unambiguously a purge, based on its path and its sender. This method
+     * does not allocate.
      */
     public boolean isAlwaysPurge(RequestHead get) {
         for (int i = 0; i < pathsOfGet.size(); i++) {

@@ -17,7 +17,7 @@ public record ResponseTimes(long requestTimeMillis, long responseTimeMillis, lon
     public ResponseTimes {
         Check.argument(
                 responseTimeMillis >= requestTimeMillis,
-                "the response must not precede its request");
+                "the response time must not be earlier than the request time");
     }
 
     /** Creates an instance from request and response times that were read from the wall clock. */

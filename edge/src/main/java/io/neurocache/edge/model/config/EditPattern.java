@@ -86,7 +86,7 @@ public final class EditPattern {
     }
 
     /**
-     * Returns whether a request and its response show an edit.
+     * Returns whether a request and its response indicate that the site was edited.
      *
      * @param form the complete URL-encoded request body, or an empty string if it is not available
      */

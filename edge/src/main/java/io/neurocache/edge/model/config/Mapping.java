@@ -35,8 +35,8 @@ public interface Mapping {
     <T> List<T> strings(String key, Function<String, T> parser);
 
     /**
-     * Works like {@link #strings}, but records an error if there are more than {@code max}. The
-     * returned list is immutable.
+     * Works like {@link #strings}, but records an error if there are more than {@code max} values.
+     * The returned list is immutable.
      */
     default <T> List<T> list(String key, int max, Function<String, T> parser) {
         return List.copyOf(atMost(key, max, strings(key, parser)));

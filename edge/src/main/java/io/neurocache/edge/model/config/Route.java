@@ -485,15 +485,16 @@ public final class Route {
 
     /**
      * Returns whether clients always get the origin's response. This setting is part of the {@link
-     * #identity}, so responses that were stored during an observation are not served after it.
+     * #identity}, so responses that were stored in observe mode are not served once that mode is
+     * turned off.
      */
     public boolean isObserved() {
         return get(RouteKey.OBSERVE);
     }
 
     /**
-     * Returns whether the Cookie header is removed from origin requests only because a preset says
-     * so, rather than at the operator's request.
+     * Returns whether the Cookie header is removed from origin requests by a preset rather than by
+     * the operator's own settings.
      */
     public boolean dropsCookiesByPreset() {
         return Tokens.isAmong("Cookie", requestFields.names())

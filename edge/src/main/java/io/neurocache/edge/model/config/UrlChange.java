@@ -74,7 +74,7 @@ public record UrlChange(
     /**
      * Returns the new path and query, or the redirect URL, for a request target that matches the
      * route. Returns null if the parts of the path cannot be used safely. A request with such a
-     * path is never given this route.
+     * path is rejected before it reaches this route.
      */
     public @Nullable String apply(String target) {
         if (template != null) {

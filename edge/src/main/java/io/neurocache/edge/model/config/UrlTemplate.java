@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
  * $1} to {@code $9} stand for the wildcards of the route's path, in order. If the path contains
  * exactly one {@code **}, the target may also refer to that wildcard as {@code **}.
  *
- * <p>The client chooses the parts, so this class ensures that they cannot change the host, leave a
- * directory or set a query parameter. Instances are immutable.
+ * <p>The client chooses the parts, so this class ensures that they cannot change the host, escape
+ * from a directory or set a query parameter. Instances are immutable.
  */
 public final class UrlTemplate {
     /**

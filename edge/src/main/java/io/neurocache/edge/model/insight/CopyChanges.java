@@ -21,7 +21,10 @@ public record CopyChanges(long unchangedMillis, Decision decision, @Nullable Rou
         FORBIDDEN,
         /** The response expired too long ago. */
         TOO_STALE,
-        /** The response comes from an application, and is old enough to contain expired tokens. */
+        /**
+         * The response's route uses an application preset, and the response is old enough to
+         * contain expired tokens.
+         */
         OLD_TOKENS,
         /** A revalidation has ended without confirming or replacing the response. */
         UNCONFIRMED,

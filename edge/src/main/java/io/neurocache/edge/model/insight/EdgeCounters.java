@@ -46,7 +46,7 @@ public final class EdgeCounters extends Counters {
     public final LongAdder autoStops =
             cache(
                     "auto_stops",
-                    "Times that a route stopped serving expired responses because it exceeded"
+                    "Number of times a route stopped serving expired responses because it exceeded"
                             + " max-outdated.");
     public final LongAdder passed = cache("passed", "Requests that bypassed the cache.");
     public final LongAdder stored = cache("stored", "Responses stored in the cache.");

@@ -11,7 +11,7 @@ import java.util.function.LongSupplier;
  * applications ignore the response to a purge, so outdated pages would otherwise be the only
  * symptom.
  *
- * <p>Only the first refusal per address and hour is kept, for at most {@value #MAX_CLIENTS}
+ * <p>Only the first refusal per address per hour is kept, for at most {@value #MAX_CLIENTS}
  * addresses, so that clients cannot flood the log. This class is thread-safe.
  */
 public final class RefusedPurges {
@@ -46,7 +46,7 @@ public final class RefusedPurges {
         }
     }
 
-    /** Returns the refusals of the last hour, oldest first. */
+    /** Returns the refusals from the last hour, oldest first. */
     public synchronized List<Refusal> recent() {
         removeExpired();
         return byClient.values().stream().map(Entry::refusal).toList();

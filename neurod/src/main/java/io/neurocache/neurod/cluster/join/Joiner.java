@@ -338,8 +338,8 @@ public final class Joiner implements AutoCloseable {
         boolean isAlone = members.size() == 1 && identity.peers().isEmpty();
         boolean isLost = !raft.status().hasLeader() || cluster.isRemoved();
         boolean hasChanged = isLost || !members.equals(knownMembers);
-        // The larger the cluster, the less often to check for conflicting clusters, because each
-        // check contacts every member.
+        // Check for conflicting clusters less often as the cluster grows, because each check
+        // contacts every member.
         boolean isDue = ++rounds % Math.max(1, members.size()) == 0;
         if (settings.join().name() != null && (isDue || hasChanged || isSuperseded())) {
             compareClusters();

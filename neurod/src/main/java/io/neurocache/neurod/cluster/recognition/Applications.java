@@ -140,7 +140,7 @@ public final class Applications implements AutoCloseable {
                 AtomicFiles.writePublic(copy, next.text().getBytes(StandardCharsets.UTF_8));
             } catch (IOException e) {
                 LOG.warn(
-                        "cannot write {}, so after a restart, presets may apply only once the"
+                        "cannot write {}, so after a restart, presets may not take effect until the"
                                 + " cluster has a leader: {}",
                         copy,
                         e.toString());
@@ -209,7 +209,10 @@ public final class Applications implements AutoCloseable {
         var _ = activations.tryAcquire(ACTIVATION_TIMEOUT_SECONDS, TimeUnit.SECONDS);
     }
 
-    /** Purges the pages of a site's previous application, which may be fresh for up to a year. */
+    /**
+     * Purges the pages of a site's previous application, because they could otherwise stay fresh
+     * for up to a year.
+     */
     private void purge(Site site) throws IOException, InterruptedException {
         if (site.hosts().contains(HostMap.ANY)) {
             store.purge(EdgeRequest.Purge.Target.TAGS, Route.DEFAULT_SITE_TAG);

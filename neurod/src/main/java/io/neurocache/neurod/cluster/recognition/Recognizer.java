@@ -30,7 +30,7 @@ import org.slf4j.LoggerFactory;
  * Decides which application each site runs.
  *
  * <p>Visitors can influence the responses to their own requests, so those responses only serve as
- * hints. If a response does not fit the site's current preset, the recognizer requests the site's
+ * hints. If a response does not match the site's current preset, the recognizer requests the site's
  * home page itself, and only that response counts. An HTML page in an encoding that the recognizer
  * cannot read also triggers such a check. Repeated checks back off exponentially.
  *
@@ -78,7 +78,7 @@ public final class Recognizer implements OriginSample.Selector {
         void put(Site site, Optional<Preset> preset) throws IOException, InterruptedException;
     }
 
-    /** A response that a site's origin sent for a visitor. */
+    /** A response from a site's origin to a visitor's request. */
     private record Hint(Watched watched, OriginSample sample) {}
 
     /** A site and the state of its checks. */

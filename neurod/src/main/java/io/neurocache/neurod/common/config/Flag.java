@@ -71,8 +71,8 @@ enum Flag {
 
     PREFETCH_BUDGET(
             "PCT",
-            "Maximum percentage that prefetching may add to an origin's requests and to their cost."
-                    + " Default: 25%%."),
+            "Maximum percentage by which prefetching may increase the number and cost of requests"
+                    + " to an origin. Default: 25%%."),
     EDGE_LISTEN(
             "ADDRESS",
             "Address to listen on for the HTTP API and requests from peers. Default: the address in"

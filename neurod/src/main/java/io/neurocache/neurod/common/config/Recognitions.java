@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 
 /**
  * The applications that the cluster has recognized. An entry applies only to the hosts and origins
- * for which it was made, so a site that moves to another origin is examined afresh.
+ * for which it was made, so a site that moves to another origin is examined again.
  *
  * @param text one line for each site, with the latest change first. A line consists of the site's
  *     first host, a hash of its hosts and origins, and the name of a preset. Lines that this

@@ -54,7 +54,7 @@ final class RuleWarnings {
                             .formatted(quoted, ConfigErrors.quoted(path.substring(1).strip())));
         } else if (path.matches(".*/:\\w+(/.*)?")) {
             warnings.add(
-                    "in %s, the colon is matched literally; write %s to match any segment there"
+                    "in %s, the colon is matched literally; write %s to match any path segment"
                             .formatted(
                                     quoted, ConfigErrors.quoted(path.replaceAll("/:\\w+", "/*"))));
         } else if (!rule.isExact() && !usesParts(rule)) {

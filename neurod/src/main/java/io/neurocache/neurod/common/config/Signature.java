@@ -24,7 +24,7 @@ record Signature(Map<String, Pattern> headers, @Nullable Pattern tag, @Nullable 
 
     /**
      * Matches the next item in a page's head, after any whitespace or byte order mark. The content
-     * of comments, scripts and titles is skipped, because it may quote what a visitor wrote.
+     * of comments, scripts and titles is skipped, because it may contain user-generated text.
      */
     private static final Pattern HEAD_ITEM =
             Pattern.compile(

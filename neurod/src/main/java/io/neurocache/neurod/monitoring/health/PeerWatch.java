@@ -55,8 +55,8 @@ final class PeerWatch {
     private static final int MAX_PEERS_PER_CHECK = 8;
 
     /**
-     * How long this node believes another node's claim to be in contact with an otherwise
-     * unreachable peer.
+     * How long this node trusts another node's report that it can reach an otherwise unreachable
+     * peer.
      */
     private static final int WITNESS_CHECKS = 4;
 

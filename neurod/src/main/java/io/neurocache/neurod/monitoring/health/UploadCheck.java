@@ -51,8 +51,8 @@ final class UploadCheck {
             findings.add(
                     Kind.UPLOADS_LOST
                             .of(
-                                    "The last copy of some uploads was evicted or lost in a disk"
-                                            + " failure.",
+                                    "Some uploads are gone because their last copy was evicted or"
+                                            + " lost in a disk failure.",
                                     "Upload the objects again. To avoid eviction, keep uploads"
                                             + " below half of each node's cache size.")
                             .times(newLosses));

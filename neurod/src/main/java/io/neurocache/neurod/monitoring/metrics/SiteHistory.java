@@ -15,7 +15,7 @@ import java.util.SequencedMap;
 import java.util.stream.Stream;
 
 /**
- * Records the last 30 days of each site's traffic on this node, and keeps the record across
+ * Records the last 30 days of each site's traffic on this node, and preserves this history across
  * restarts. A site takes about 15 KB of memory once all of its rows are in use. Intervals without
  * traffic are not stored, so an idle node never writes the file.
  *

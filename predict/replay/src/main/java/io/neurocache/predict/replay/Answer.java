@@ -130,8 +130,8 @@ final class Answer {
 
     private String reason() {
         if (Double.isNaN(best.monthlyCost())) {
-            return "This size is sufficient because even the largest cache would save less than 1 %"
-                    + " more.";
+            return "This size is sufficient because even the largest cache would increase the"
+                    + " savings by at most one percentage point.";
         }
         double bytes = trace.allBytes();
         StringBuilder others = new StringBuilder();

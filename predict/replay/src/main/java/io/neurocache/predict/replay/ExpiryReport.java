@@ -16,7 +16,7 @@ import java.util.stream.IntStream;
 /**
  * The part of the replay report that compares the ways of handling expired responses. For each
  * choice, it shows how many waits the choice avoids, what it costs the origin, and how many
- * responses would have been outdated. The cache holds every object, so eviction plays no part.
+ * responses would have been outdated. The cache holds every object, so eviction is not a factor.
  */
 final class ExpiryReport {
     private static final long HOUR = 3_600;

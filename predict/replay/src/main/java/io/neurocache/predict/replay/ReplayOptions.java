@@ -22,7 +22,7 @@ import picocli.CommandLine.Parameters;
         description = {
             "",
             "Replays a website's access logs to find the best cache size and eviction policy,",
-            "and to compare the gains and risks of serving stale responses.",
+            "and to weigh the benefits and risks of serving stale responses.",
             "",
             "Examples:",
             "  neurod replay /var/log/nginx/access.log*",
@@ -92,15 +92,16 @@ final class ReplayOptions {
             names = "--max-outdated",
             paramLabel = "SHARE",
             description =
-                    "Percentage of stale responses that may be outdated with auto. Default: 10%%.")
+                    "Percentage of stale responses that may be outdated when"
+                            + " --stale-while-revalidate is auto. Default: 10%%.")
     private String maxOutdated = "";
 
     @Option(
             names = "--prefetch-budget",
             paramLabel = "SHARE",
             description =
-                    "Maximum percentage that prefetching may add to the origin's requests and to"
-                            + " their cost. Applies only with --ttl. Default: 25%%.")
+                    "Maximum percentage by which prefetching may increase the number and cost of"
+                            + " origin requests. Applies only with --ttl. Default: 25%%.")
     private String budget = "25%";
 
     @Option(

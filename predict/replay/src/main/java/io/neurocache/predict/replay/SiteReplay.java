@@ -93,7 +93,7 @@ final class SiteReplay implements WarmedCache {
     /** The simulated time, in seconds since the first request. */
     private double now;
 
-    /** Where the cache got an object for a request, and how many bytes the origin sent for it. */
+    /** Where the requested object came from, and how many bytes the origin sent for it. */
     private record Outcome(Source source, long bytes) {
         static final Outcome HIT = new Outcome(Source.CACHE, 0);
     }

@@ -5,11 +5,11 @@ import java.util.Arrays;
 import java.util.BitSet;
 
 /**
- * Infers from response sizes when objects changed, because an access log does not record content.
+ * Uses response sizes to infer when objects changed, because an access log does not record content.
  *
  * <p>An object counts as changed when a 200 response has a size that the object has never had
  * before. Earlier sizes are ignored because compressed and uncompressed responses often alternate.
- * This method misses edits that preserve the length, and mistakes aborted downloads for changes.
+ * This heuristic misses edits that preserve the length, and mistakes aborted downloads for changes.
  */
 final class Versions {
     /** The fingerprint of a 304 response. */

@@ -72,7 +72,7 @@ public final class BPlusTree implements AutoCloseable {
      * @throws IOException if the file cannot be opened, mapped or synced
      */
     public static @Nullable BPlusTree openMarked(Path file, long mark) throws IOException {
-        Check.argument(mark >= 0, "a mark must not be negative", mark);
+        Check.argument(mark >= 0, "the clean-shutdown mark must not be negative", mark);
         Pages pages = Pages.openExisting(file);
         Pages.Root root = pages.resume(mark);
         if (root == null) {
@@ -336,7 +336,7 @@ public final class BPlusTree implements AutoCloseable {
      * @throws IOException if the file cannot be synced or closed
      */
     public void closeCleanly(long mark) throws IOException {
-        Check.argument(mark >= 0, "a mark must not be negative", mark);
+        Check.argument(mark >= 0, "the clean-shutdown mark must not be negative", mark);
         pages.writeHeader(mark, new Pages.Root(root, count));
         pages.close();
     }

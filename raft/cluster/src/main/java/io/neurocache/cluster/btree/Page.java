@@ -364,7 +364,7 @@ record Page(int number, ByteBuffer chunk, int base) {
         for (int i = first; i < count(); i++) {
             int bytes = cellBytes(i);
             int at = to.allocate(to.count(), bytes);
-            Check.invariant(at != NO_SPACE, "a moved cell does not fit");
+            Check.invariant(at != NO_SPACE, "the cell does not fit in the destination page");
             to.chunk.put(at, chunk, cell(i), bytes);
         }
         while (count() > first) {

@@ -249,7 +249,7 @@ final class SnapshotReader {
     private static String text(JsonParser in, String name) throws IOException {
         boolean isText =
                 name.equals(in.nextFieldName()) && in.nextToken() == JsonToken.VALUE_STRING;
-        Check.argument(isText, "a key requires the strings \"key\" and \"value\"");
+        Check.argument(isText, "each entry must have the string fields \"key\" and \"value\"");
         return in.getText();
     }
 

@@ -174,7 +174,7 @@ final class LogRecovery {
             if (header.generation() != expected) {
                 // The segment was recycled, but the disk lost the write of its new header.
                 throw StorageException.corrupt(
-                        path, 0, "the file has the header of segment " + header.generation());
+                        path, 0, "the file's header belongs to segment " + header.generation());
             }
             valid.addFirst(new Segment(path, header));
             if (header.isRestart()) {

@@ -94,7 +94,9 @@ final class LogView implements StableLog {
                 int had = entries.size();
                 bytes = readSome(index, to, maxBytes, entries, bytes);
                 Check.invariant(
-                        entries.size() > had || bytes >= maxBytes, "no entry was read at", index);
+                        entries.size() > had || bytes >= maxBytes,
+                        "could not read any entries starting at index",
+                        index);
                 index = from + entries.size();
             }
         } catch (IOException e) {

@@ -136,7 +136,8 @@ final class Payloads {
                             : Joins.NONE,
                     source.hasRemaining() ? recovery(source) : Recovery.NONE);
         } catch (BufferUnderflowException e) {
-            throw new IllegalArgumentException("a configuration is truncated", e);
+            throw new IllegalArgumentException(
+                    "the encoded membership configuration is truncated", e);
         }
     }
 

@@ -354,7 +354,7 @@ public final class RaftStorage implements AutoCloseable {
         for (Entry entry : persist.entries()) {
             Check.argument(
                     entry.index() == index,
-                    "indexes must be consecutive, but one entry has",
+                    "entry indexes must be consecutive, but got",
                     entry.index());
             Check.argument(
                     Payloads.bytes(entry.payload()).length() <= maxPayloadBytes,

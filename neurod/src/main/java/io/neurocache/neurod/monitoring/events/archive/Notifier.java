@@ -36,7 +36,7 @@ public final class Notifier {
 
     static final int MAX_ATTEMPTS = 6;
 
-    /** No notification is sent for an incident that ended longer ago than this. */
+    /** No notification is sent once an incident has been over for longer than this. */
     private static final long MAX_AGE_MILLIS = 3_600_000;
 
     private static final int TIMEOUT_SECONDS = 10;
