@@ -93,8 +93,9 @@ function FileChange({ shown: { refusal, file, patch } }: { shown: Preview }) {
     return (
         <>
             <p>
-                This node follows a file, so the change must be made there. Apply the patch on every
-                node, or wherever you maintain the file. The node reloads it within seconds.
+                This node reads its configuration from a file, so the change must be made there.
+                Apply the patch on every node, or wherever you maintain the file. The node reloads
+                it within seconds.
             </p>
             <div className="buttons">
                 <button type="button" className="primary" onClick={() => download(patch)}>

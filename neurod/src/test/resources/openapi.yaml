@@ -124,7 +124,7 @@ paths:
           description: The version was saved, but at least one node has reported a problem or has not confirmed it.
           json: { record: cluster.admin.AdminReply$ConfigApplied }
         "400": *invalid
-        "409": { description: A node follows its own file and would ignore the change. }
+        "409": { description: A node uses its own configuration file and would ignore the change. }
         "412": *changed
   /admin/reload:
     post:

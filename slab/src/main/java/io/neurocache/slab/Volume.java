@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One file of a {@link Slab}, usually on a dedicated disk. Each volume has its own objects, index
- * and {@linkplain #mark marks}, so it can fail, go missing or return independently of the other
+ * and {@linkplain #mark marks}, so it can fail, go missing or come back independently of the other
  * volumes. This class is thread-safe.
  */
 public final class Volume {

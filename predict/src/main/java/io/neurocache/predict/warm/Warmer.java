@@ -208,7 +208,7 @@ public final class Warmer {
     }
 
     /**
-     * Sets how much prefetching may add to each origin's requests and to their cost.
+     * Sets how much prefetching may increase the number and cost of requests to each origin.
      *
      * @param share the limit as a fraction of the load that the origin would have without
      *     prefetching. A value of 0 disables prefetching.
@@ -728,7 +728,7 @@ public final class Warmer {
             KnownObject object = origin.queue.removeFirst();
             queued--;
             KnownObject.Fetch fetch = object.fetch();
-            // Earlier prefetches may have transferred more than the credit that was set aside.
+            // Earlier prefetches may have used more credit than was set aside for them.
             boolean isOverdrawn = !origin.canAfford(object.cost, -1, -fetch.expectedBytes());
             if (budget == 0
                     || origin.isFailing()

@@ -100,7 +100,7 @@ public interface AdminReply {
      * The application whose preset applies to a site.
      *
      * @param recognized true if the cluster recognized the application, or false if the operator
-     *     named the preset
+     *     selected the preset
      * @param summary what the preset's rules do, unless the site's own settings override them
      * @param advice what must be set in the application before it allows caching, or an empty
      *     string
@@ -290,7 +290,7 @@ public interface AdminReply {
      * @param wrong the number of checked responses that were outdated or personalized
      * @param observed the traffic that was forwarded while the site was being observed
      * @param saved the part of the observed traffic that caching would have avoided
-     * @param summary the same information in sentences
+     * @param summary a human-readable summary of these results
      * @param groups the pages with differences, most serious first
      */
     record SiteAudit(
@@ -342,7 +342,7 @@ public interface AdminReply {
      *
      * @param responses the number of checked responses that had this kind of difference
      * @param shared false if a node has stopped serving the page from its cache
-     * @param text the same information in words
+     * @param text a human-readable description of this result
      */
     record AuditedPage(String url, long responses, boolean shared, String text) {}
 
@@ -382,7 +382,7 @@ public interface AdminReply {
      * prefixed with "- " or "+ ".
      *
      * @param refusal why the change cannot be applied through the API, or an empty string if it can
-     * @param file the path of the file that the node follows, or an empty string if it has none
+     * @param file the path of the node's {@code --origins} file, or an empty string if it has none
      * @param patch the change as a unified diff for {@code file}, or an empty string if there is no
      *     such file or no change
      */

@@ -179,7 +179,7 @@ final class ClientConnection implements ClientReceiver, PendingRequest.ReplySink
         boolean tooMuch =
                 (inFlight >= MIN_REQUESTS && handler.inFlight() >= MAX_REQUESTS) || mustWait;
         // A paused client is checked again only when it gets a reply, so it must be resumed before
-        // it runs out of requests, no matter how busy the other clients are.
+        // its last request completes, no matter how busy the other clients are.
         boolean little =
                 (inFlight <= MIN_REQUESTS / 2 || handler.inFlight() <= RESUME_REQUESTS)
                         && !mustWait;

@@ -118,7 +118,7 @@ final class LeaseRenewer {
     private long requestedNanos;
     private boolean isDue = true;
 
-    /** Whether a request is held back until the lease is saved. */
+    /** Whether a request is being held back until the lease is saved. */
     private boolean isSaving;
 
     /**

@@ -65,7 +65,7 @@ public final class Vitals {
     }
 
     /**
-     * Returns why the server cannot take part in its cluster, such as "its disk does not complete
+     * Returns why the server cannot take part in its cluster, such as "its disk is not completing
      * writes", or an empty string if the server has not stalled.
      */
     public String stall() {

@@ -75,8 +75,8 @@ public final class PurgeHistory {
     }
 
     /**
-     * Visits the purges in which a name contains the given text, oldest first. The other purges are
-     * not parsed. The visitor must not modify the table.
+     * Visits the purges that have a name containing the given text, oldest first. The other purges
+     * are not parsed. The visitor must not modify the table.
      */
     public void forEachContaining(String text, Consumer<KvPurge> visitor) {
         table.scan(

@@ -146,7 +146,7 @@ final class LogRecovery {
         try (Disk.DiskFile file = segments.open(newest, Disk.Access.READ)) {
             if (file.size() < segments.config().segmentBytes()) {
                 // Reading the header throws an exception unless the segment was originally created
-                // this small.
+                // with this size.
                 SegmentHeader.read(segments.path(newest), file);
             }
         }

@@ -57,7 +57,7 @@ public sealed interface PeerFrame {
      * @param forkIndex the index of the last entry that was carried over from the old cluster
      * @param forkTerm the term of that entry
      * @param isToSurvivor whether the recovery kept the receiver as a member
-     * @param isProbe whether the sender is only checking if a lost member has come back at the
+     * @param isProbe whether the sender is only checking whether a lost member has come back at the
      *     receiver's address
      * @param isLeftBehind whether the sender knows that its cluster was recovered without it
      */
