@@ -208,24 +208,30 @@ final class DiskThreads implements AutoCloseable {
         }
 
         @Override
-        public synchronized void execute(Runnable task) {
-            if (isStopped) {
-                return;
+        public void execute(Runnable task) {
+            int chosen;
+            Worker worker;
+            synchronized (this) {
+                if (isStopped) {
+                    return;
+                }
+                chosen = leastBusy();
+                if (chosen == workers.size()) {
+                    workers.add(environment.worker(name));
+                }
+                tasks[chosen]++;
+                waiting++;
+                worker = workers.get(chosen);
             }
-            int chosen = leastBusy();
-            if (chosen == workers.size()) {
-                workers.add(environment.worker(name));
-            }
-            tasks[chosen]++;
-            waiting++;
-            workers.get(chosen)
-                    .execute(() -> {
-                        try {
-                            ScopedValue.where(CURRENT, this).run(task);
-                        } finally {
-                            ended(chosen);
-                        }
-                    });
+            // Release the lock before waking the worker. The worker often preempts this thread, and
+            // would otherwise block on the lock as soon as it finished the task.
+            worker.execute(() -> {
+                try {
+                    ScopedValue.where(CURRENT, this).run(task);
+                } finally {
+                    ended(chosen);
+                }
+            });
         }
 
         /** Returns whether the current thread belongs to a different disk pool. */
