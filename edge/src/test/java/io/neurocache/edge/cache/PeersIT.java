@@ -46,6 +46,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -322,6 +323,25 @@ class PeersIT {
                 .as("the source of the response")
                 .endsWith("; detail=peer-" + owner);
         assertEquals(1, origin.requests().size());
+    }
+
+    @Test
+    @Tag("long")
+    void anOwnerRarelyAsksPreviousOwnersThatHaveNothing() throws Exception {
+        List<String> paths =
+                IntStream.range(0, Integer.MAX_VALUE)
+                        .mapToObj(number -> "site/" + number)
+                        .filter(key -> fetcher(key) == 1)
+                        .limit(256 + 16)
+                        .map(key -> "/cache/" + key)
+                        .toList();
+
+        for (String path : paths) {
+            assertEquals("v1", edge(1).get(path).body());
+        }
+
+        // Both peers are asked for each of the first 256 objects, and for one of the next 16.
+        assertEquals(2 * (256 + 1), failedPeerCalls(edge(1)));
     }
 
     @Test

@@ -167,6 +167,9 @@ final class PeerUpstream implements Upstream {
                     return;
                 }
             }
+            if (step.hop() == FetchPath.Hop.PREVIOUS_OWNER) {
+                call.selector.handover.record(info != null);
+            }
             if (info == null
                     || info.member() != step.peer().member()
                     || !call.selector.isCurrent(call.request.key(), info, head.fields())) {

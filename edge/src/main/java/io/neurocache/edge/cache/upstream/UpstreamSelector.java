@@ -29,7 +29,6 @@ import io.neurocache.edge.model.environment.SteadyClock;
 import io.neurocache.edge.model.insight.EdgeCounters;
 import io.neurocache.edge.model.insight.OriginSample;
 import io.neurocache.edge.model.tls.PeerKey;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
@@ -56,12 +55,6 @@ public final class UpstreamSelector {
      */
     private static final int MAX_PEERS_PER_HOP = 2;
 
-    /**
-     * The length of the handover period after the zone's edges or their weights change. During this
-     * period, a key's owner checks the previous owner's cache first.
-     */
-    private static final Duration HANDOVER = Duration.ofHours(1);
-
     private static final int MAX_HELD_BYTES = 8 << 20;
 
     /** Limits the memory used to buffer peer responses, with one permit per byte. */
@@ -79,6 +72,7 @@ public final class UpstreamSelector {
     private final Cluster cluster;
     final EdgeCounters counters;
     final SteadyClock clock;
+    final Handover handover = new Handover();
     private volatile PeerSet peerSet = PeerSet.ALONE;
 
     /**
@@ -92,9 +86,6 @@ public final class UpstreamSelector {
     volatile OriginSample.Selector samples = (_, _) -> null;
 
     private volatile BiFunction<Route, OriginListener, OriginListener> observer = (_, next) -> next;
-
-    /** The time when this zone's edges or their weights last changed. */
-    private volatile long zoneChangedNanos;
 
     private volatile ToIntFunction<String> sitePortOf = _ -> 0;
     private volatile IntConsumer onSitePort = _ -> {};
@@ -159,7 +150,7 @@ public final class UpstreamSelector {
     /** Replaces the set of peers. Connections to removed peers close automatically. */
     public void replacePeers(PeerSet next) {
         if (!next.zoneWeights().equals(peerSet.zoneWeights())) {
-            zoneChangedNanos = clock.nanoTime();
+            handover.start(clock.nanoTime());
         }
         pseudonym = pseudonymOf(next);
         peerSet = next;
@@ -253,9 +244,7 @@ public final class UpstreamSelector {
         if (first == Hop.OWNER) {
             add(steps, ahead, Hop.OWNER);
         }
-        if (steps.isEmpty()
-                && stored == null
-                && clock.nanoTime() - zoneChangedNanos < HANDOVER.toNanos()) {
+        if (steps.isEmpty() && stored == null && handover.shouldAsk(clock.nanoTime())) {
             // The next edges in the ranking probably owned the key before this edge joined or its
             // weight increased.
             add(

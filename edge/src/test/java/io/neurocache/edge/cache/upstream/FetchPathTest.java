@@ -153,6 +153,25 @@ class FetchPathTest {
     }
 
     @Test
+    void triesPreviousOwnersAgainAfterASuccessOrAnotherZoneChange() {
+        join(1, "syd", 2);
+        findNothingAtPreviousOwners();
+        selector.handover.record(true);
+        assertEquals("PREVIOUS_OWNER 2", steps(Hop.OWNER));
+
+        findNothingAtPreviousOwners();
+        join(1, "syd", 3);
+        assertEquals("PREVIOUS_OWNER 2, PREVIOUS_OWNER 3", steps(Hop.OWNER));
+    }
+
+    private void findNothingAtPreviousOwners() {
+        for (int i = 0; i < 512; i++) {
+            selector.handover.record(false);
+        }
+        assertEquals("", steps(Hop.OWNER));
+    }
+
+    @Test
     void peerJoinsOnlyFillsThatArePastItsHop() {
         settle(2, "fra");
         FetchPath path = path(Hop.OWNER);

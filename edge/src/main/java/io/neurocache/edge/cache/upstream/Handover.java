@@ -1,0 +1,44 @@
+package io.neurocache.edge.cache.upstream;
+
+import java.time.Duration;
+
+/**
+ * Decides whether a cache miss should look for the object on the edges that used to own its key.
+ * Keys move whenever the edges in a zone or their weights change, and these lookups keep the new
+ * owners from fetching everything from the origin again.
+ *
+ * <p>A lookup that finds nothing only delays the response, and in a new cluster there is nothing to
+ * find. After a long series of unsuccessful lookups, they are therefore limited to a sample of the
+ * misses until one of them succeeds.
+ *
+ * <p>This class is thread-safe.
+ */
+final class Handover {
+    private static final Duration DURATION = Duration.ofHours(1);
+
+    /** The number of consecutive unsuccessful peer requests after which misses are sampled. */
+    private static final int MAX_FAILURES = 512;
+
+    private static final int SAMPLE_INTERVAL = 16;
+
+    private long startNanos;
+    private long failures;
+    private long misses;
+
+    /** Starts a new handover period, because keys have moved. */
+    synchronized void start(long nowNanos) {
+        startNanos = nowNanos;
+        failures = 0;
+    }
+
+    /** Returns whether to ask the previous owners. Call this once for each miss. */
+    synchronized boolean shouldAsk(long nowNanos) {
+        return nowNanos - startNanos < DURATION.toNanos()
+                && (failures < MAX_FAILURES || ++misses % SAMPLE_INTERVAL == 0);
+    }
+
+    /** Records whether a previous owner was able to supply the requested object. */
+    synchronized void record(boolean wasFound) {
+        failures = wasFound ? 0 : failures + 1;
+    }
+}
