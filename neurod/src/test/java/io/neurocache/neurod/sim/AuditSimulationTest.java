@@ -83,6 +83,7 @@ class AuditSimulationTest {
                         provoke(detector % 3 + 1);
                         repair();
                         restart(detector);
+                        relapse();
                     }
                     NodeSimulation.unchecked(() -> ServerSimulation.delete(directory));
                 });
@@ -176,6 +177,20 @@ class AuditSimulationTest {
         cluster.start(node);
         cluster.runFor(15);
         assertThat(pages(node, PERSONAL)).isEmpty();
+    }
+
+    /** If the page becomes personalized again, no node stores a member's version of it. */
+    private void relapse() {
+        isLeaking = true;
+        for (int id : IDS) {
+            nodes.traffic()
+                    .send(id, request(LIVE, PERSONAL, 1).withMethod("POST"), "", (_, _, _) -> {});
+            cluster.runFor(3);
+            assertThat(visit(id, LIVE, PERSONAL, 201).body()).contains("member201");
+            IDS.forEach(other ->
+                    assertThat(visit(other, LIVE, PERSONAL, 202).body())
+                            .doesNotContain("member201"));
+        }
     }
 
     /** Asserts that a signed-in visitor gets a hit, after at most one check. */

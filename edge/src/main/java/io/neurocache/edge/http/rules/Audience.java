@@ -163,15 +163,7 @@ public record Audience(
      *     KeyFields}
      */
     public static Audience of(ResponseHead response, Freshness freshness, StorePolicy policy) {
-        boolean isFromOrigin = freshness.source().isExplicit();
-        boolean isSuccess = response.status() < FIRST_REDIRECT;
-        boolean isPublic =
-                (isSuccess || PERMANENT.contains(response.status()))
-                        && isPublic(response.fields(), freshness);
-        if (isPublic || (isFromOrigin && policy.sharing() == StorePolicy.Sharing.AS_STATED)) {
-            return EVERYONE;
-        }
-        return ofNonPublic(response, freshness, policy);
+        return of(response, freshness, policy, /* trustsPublic= */ true);
     }
 
     /**
@@ -181,15 +173,24 @@ public record Audience(
      */
     public static Audience forStoring(
             ResponseHead response, Freshness freshness, StorePolicy policy) {
-        return policy.ignored().contains(StorePolicy.Directive.PUBLIC)
-                ? ofNonPublic(response, freshness, policy)
-                : of(response, freshness, policy);
+        return of(
+                response,
+                freshness,
+                policy,
+                !policy.ignored().contains(StorePolicy.Directive.PUBLIC));
     }
 
-    private static Audience ofNonPublic(
-            ResponseHead response, Freshness freshness, StorePolicy policy) {
+    private static Audience of(
+            ResponseHead response, Freshness freshness, StorePolicy policy, boolean trustsPublic) {
         boolean isFromOrigin = freshness.source().isExplicit();
         boolean isSuccess = response.status() < FIRST_REDIRECT;
+        boolean isPublic =
+                trustsPublic
+                        && (isSuccess || PERMANENT.contains(response.status()))
+                        && isPublic(response.fields(), freshness);
+        if (isPublic || (isFromOrigin && policy.sharing() == StorePolicy.Sharing.AS_STATED)) {
+            return EVERYONE;
+        }
         Kind kind =
                 !isSuccess || response.fields().contains(REWRITTEN)
                         ? Kind.CLOSED
