@@ -16,7 +16,8 @@ import java.util.stream.Stream;
  * normally not redacted, because a secret there cannot be distinguished from an ordinary name.
  */
 public final class UrlText {
-    private static final String HIDDEN = "REDACTED";
+    /** The text that is shown in place of a secret. */
+    public static final String HIDDEN = "REDACTED";
 
     /** Substrings that indicate a secret wherever they appear in a parameter name. */
     private static final List<String> PARTS =

@@ -45,12 +45,7 @@ record Audits(
                 nodes.stream()
                         .map(node -> node.sites.getOrDefault(site, AuditLog.Report.EMPTY))
                         .reduce(AuditLog.Report.EMPTY, AuditLog.Report::plus);
-        Set<String> unshared =
-                nodes.stream()
-                        .flatMap(node -> node.unshared.stream())
-                        .filter(page -> page.site().equals(site))
-                        .map(PersonalizedPage::url)
-                        .collect(Collectors.toSet());
+        List<Set<String>> unshared = nodes.stream().map(node -> node.unsharedUrls(site)).toList();
         boolean isObserving = nodes.stream().anyMatch(node -> node.observed.contains(site));
         AuditLog.Counts counts = sum.counts();
         List<String> summary = new ArrayList<>(isObserving ? savings(sum) : List.of());
@@ -66,6 +61,12 @@ record Audits(
                             + responses(counts.inconclusive())
                             + " could not be checked.");
         }
+        AuditLog.Counts listed =
+                sum.pages().values().stream().reduce(AuditLog.Counts.NONE, AuditLog.Counts::plus);
+        if (listed.personalized() < counts.personalized()
+                || listed.outdated() < counts.outdated()) {
+            summary.add("Too many pages are affected to list them all.");
+        }
         return new AdminReply.SiteAudit(
                 site,
                 isObserving,
@@ -77,6 +78,13 @@ record Audits(
                 load(sum.saved()),
                 summary,
                 groups(sum.pages(), unshared, isObserving));
+    }
+
+    private Set<String> unsharedUrls(String site) {
+        return unshared.stream()
+                .filter(page -> page.site().equals(site))
+                .map(PersonalizedPage::url)
+                .collect(Collectors.toSet());
     }
 
     private static AdminReply.AuditedLoad load(AuditLog.Load load) {
@@ -135,26 +143,31 @@ record Audits(
     }
 
     private static List<AdminReply.AuditedGroup> groups(
-            Map<String, AuditLog.Counts> checked, Set<String> unshared, boolean isObserving) {
+            Map<String, AuditLog.Counts> checked,
+            List<Set<String>> unsharedByNode,
+            boolean isObserving) {
         Map<String, AuditLog.Counts> pages = new TreeMap<>(checked);
-        unshared.forEach(url -> pages.putIfAbsent(url, AuditLog.Counts.NONE));
+        unsharedByNode.stream()
+                .flatMap(Set::stream)
+                .forEach(url -> pages.putIfAbsent(url, AuditLog.Counts.NONE));
         List<AdminReply.AuditedPage> personalized = new ArrayList<>();
         List<AdminReply.AuditedPage> outdated = new ArrayList<>();
         List<AdminReply.AuditedPage> inconclusive = new ArrayList<>();
         List<AdminReply.AuditedPage> volatiles = new ArrayList<>();
         pages.forEach((url, counts) -> {
-            if (counts.personalized() > 0 || unshared.contains(url)) {
-                personalized.add(
-                        page(
-                                url,
-                                counts.personalized() + counts.outdated(),
-                                !unshared.contains(url)));
+            long wrong = counts.personalized() + counts.outdated();
+            long nodes = unsharedByNode.stream().filter(urls -> urls.contains(url)).count();
+            if (nodes > 0) {
+                boolean mayBeShared = nodes < unsharedByNode.size() || AuditLog.isAmbiguous(url);
+                personalized.add(unsharedPage(url, wrong, mayBeShared));
+            } else if (counts.personalized() > 0) {
+                personalized.add(page(url, wrong));
             } else if (counts.outdated() > 0) {
-                outdated.add(page(url, counts.outdated(), true));
+                outdated.add(page(url, counts.outdated()));
             } else if (counts.inconclusive() > 0) {
-                inconclusive.add(page(url, counts.inconclusive(), true));
+                inconclusive.add(page(url, counts.inconclusive()));
             } else {
-                volatiles.add(page(url, counts.volatiles(), true));
+                volatiles.add(page(url, counts.volatiles()));
             }
         });
         return Stream.of(
@@ -191,12 +204,16 @@ record Audits(
                 .toList();
     }
 
-    private static AdminReply.AuditedPage page(String url, long responses, boolean isShared) {
-        String text =
-                responses == 0
-                        ? "no longer shared"
-                        : responses(responses) + (isShared ? "" : ", no longer shared");
-        return new AdminReply.AuditedPage(url, responses, isShared, text);
+    private static AdminReply.AuditedPage page(String url, long responses) {
+        return new AdminReply.AuditedPage(url, responses, true, responses(responses));
+    }
+
+    /** Describes a page that at least one node has stopped sharing. */
+    private static AdminReply.AuditedPage unsharedPage(
+            String url, long responses, boolean mayBeShared) {
+        String state = mayBeShared ? "may still be shared" : "no longer shared";
+        String text = responses == 0 ? state : responses(responses) + ", " + state;
+        return new AdminReply.AuditedPage(url, responses, mayBeShared, text);
     }
 
     private static AdminReply.AuditedGroup group(

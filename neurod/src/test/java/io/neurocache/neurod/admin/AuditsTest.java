@@ -3,9 +3,13 @@ package io.neurocache.neurod.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.neurocache.edge.model.insight.AuditLog;
+import io.neurocache.edge.model.insight.PersonalizedPage;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests the report that combines the checks of all nodes. */
 class AuditsTest {
@@ -25,6 +29,36 @@ class AuditsTest {
         var node = new Audits(log.reports(), List.of(), Set.of("*"));
         assertThat(Audits.report("*", List.of(node)).summary())
                 .contains("So far, caching would not have saved any requests.");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "offers, true, no longer shared",
+        "offers, false, may still be shared",
+        "invoice/9f8a7b6c5d4e3f2a1b0c, true, may still be shared"
+    })
+    void aPageIsReportedAsUnsharedOnlyIfThatHoldsForEveryNodeAndUrl(
+            String path, boolean isOnAllNodes, String expected) {
+        String url = AuditLog.urlOf("https://example.com/" + path);
+        var node =
+                new Audits(
+                        Map.of(), List.of(new PersonalizedPage("*", url, false, true)), Set.of());
+        var other = isOnAllNodes ? node : new Audits(Map.of(), List.of(), Set.of());
+        assertThat(Audits.report("*", List.of(node, other)).lines(10))
+                .contains("  " + url + " (" + expected + ")");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"100, false", "101, true"})
+    void aReportSaysWhenItOmitsPagesThatWereWrong(int pages, boolean isIncomplete) {
+        var log = new AuditLog();
+        for (int i = 0; i < pages; i++) {
+            log.checked("*", "https://example.com/" + i, AuditLog.Result.PERSONALIZED, 1);
+        }
+        var node = new Audits(log.reports(), List.of(), Set.of());
+        assertThat(Audits.report("*", List.of(node)).summary())
+                .filteredOn(line -> line.startsWith("Too many pages"))
+                .hasSize(isIncomplete ? 1 : 0);
     }
 
     @Test

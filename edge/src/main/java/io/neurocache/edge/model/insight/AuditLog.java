@@ -161,6 +161,14 @@ public final class AuditLog {
     }
 
     /**
+     * Returns whether a result of {@link #urlOf} may stand for several pages, because it was
+     * redacted or truncated.
+     */
+    public static boolean isAmbiguous(String url) {
+        return url.length() > MAX_URL_CHARS || url.contains(UrlText.HIDDEN);
+    }
+
+    /**
      * Clears the log of each site whose observed routes have changed, which includes turning
      * observe mode on or off. Otherwise, the report would still show the mistakes of the old rules,
      * and would count responses that no visitor received as having been served.

@@ -341,7 +341,7 @@ public interface AdminReply {
      * A page for which a check has found a difference.
      *
      * @param responses the number of checked responses that had this kind of difference
-     * @param shared false if a node has stopped serving the page from its cache
+     * @param shared false if all nodes in the report have stopped serving the page from the cache
      * @param text a human-readable description of this result
      */
     record AuditedPage(String url, long responses, boolean shared, String text) {}
