@@ -292,7 +292,8 @@ def netty(server):
     server.name, server.has_cache, server.has_h3, server.has_jit = "bare Netty", False, True, True
     classpath = ":".join(map(str, [server.home, *ROOT.glob("target/neurocache/lib/netty-*.jar")]))
     subprocess.run([jdk_tool("javac"), "-cp", classpath, "-d", server.home, ROOT / "bench/BareNetty.java"], check=True)
-    server.run(jdk_tool("java"), f"@{ROOT}/bin/neurod.options", f"@{ROOT}/bin/serial.options", "-cp", classpath,
+    server.run(jdk_tool("java"), f"@{ROOT}/bin/neurod.options", f"@{ROOT}/bin/serial.options",
+               "-XX:+UseTransparentHugePages", "-cp", classpath,
                "BareNetty", server.port, ORIGIN_PORT, server.work, port=server.port)
 
 

@@ -87,6 +87,26 @@ class LauncherIT {
         assertEquals(added + "\n", run(0, "neurod", Map.of("PATH", path, "NEURO_JAVA_OPTS", own)));
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "echo 'always [madvise] never', '', true",
+        "echo 'always [madvise] never', -XX:-UseTransparentHugePages, false",
+        "echo 'always madvise [never]', '', false",
+        "exit 1, '', false"
+    })
+    void requestsHugePagesWhereTheKernelOffersThem(String kernel, String own, boolean isRequested)
+            throws Exception {
+        Files.createFile(Files.createDirectory(root.resolve("lib")).resolve("neurod.jar"));
+        Files.writeString(root.resolve("jdk/bin/java"), "#!/bin/sh\necho \"$@\"\n");
+        Path cat = Files.writeString(root.resolve("jdk/bin/cat"), "#!/bin/sh\n" + kernel);
+        assertTrue(cat.toFile().setExecutable(true));
+        String path = cat.getParent() + ":" + System.getenv("PATH");
+
+        String options = run(0, "neurod", Map.of("PATH", path, "NEURO_JAVA_OPTS", own));
+
+        assertEquals(isRequested, options.contains("-XX:+UseTransparentHugePages"), options);
+    }
+
     /** Creates a checkout in which the given script replaces Maven. */
     private void cloneWithMaven(String script) throws IOException {
         Files.createFile(root.resolve("pom.xml"));
