@@ -3,22 +3,22 @@ package io.neurocache.raft;
 import java.util.List;
 
 /**
- * An action that the Raft core asks its shell to perform. The shell is the code that drives {@link
+ * An action that the Raft core asks its driver to perform. The driver is the code that calls {@link
  * RaftNode} and does all I/O for it.
  *
- * <p>The shell must perform effects in order, and must perform one step's effects before the next
+ * <p>The driver must perform effects in order, and must perform one step's effects before the next
  * step's. It never has to wait for the disk, because the core holds back any message that depends
  * on a write until the matching {@link Event.Persisted} arrives.
  */
 public sealed interface Effect {
 
-    /** Asks the shell to send a message. Delivery does not have to be reliable. */
+    /** Asks the driver to send a message. Delivery does not have to be reliable. */
     record Send(Message message) implements Effect {}
 
     /**
-     * Asks the shell to write the hard state, truncate the log if necessary, and append entries, in
-     * that order. A crash before {@link Event.Persisted} may interrupt this sequence at any point.
-     * The order ensures that the log on disk never has a later term than the hard state.
+     * Asks the driver to write the hard state, truncate the log if necessary, and append entries,
+     * in that order. A crash before {@link Event.Persisted} may interrupt this sequence at any
+     * point. The order ensures that the log on disk never has a later term than the hard state.
      *
      * @param ticket the write's sequence number, which increases by one with each write. Reporting
      *     a ticket as persisted also confirms all earlier tickets.
@@ -32,7 +32,7 @@ public sealed interface Effect {
         }
     }
 
-    /** Asks the shell to apply these committed entries to the state machine, in order. */
+    /** Asks the driver to apply these committed entries to the state machine, in order. */
     record Apply(List<Entry> entries) implements Effect {
         public Apply {
             entries = List.copyOf(entries);
@@ -40,7 +40,7 @@ public sealed interface Effect {
     }
 
     /**
-     * Reports that a proposal was appended to the leader's log. The shell cannot be sure that the
+     * Reports that a proposal was appended to the leader's log. The driver cannot be sure that the
      * proposal was committed until its entries are applied.
      *
      * @param count the number of commands in the proposal; they have consecutive IDs and log
@@ -55,31 +55,31 @@ public sealed interface Effect {
     record ReadReady(long readId, long readIndex) implements Effect {}
 
     /**
-     * Asks the shell to read a chunk of the latest snapshot so that it can be sent to a follower.
+     * Asks the driver to read a chunk of the latest snapshot so that it can be sent to a follower.
      */
     record ReadSnapshot(int to, long lastIncludedIndex, long offset, int maxBytes)
             implements Effect {}
 
     /**
-     * Asks the shell to store a chunk of the leader's snapshot. An offset of 0 starts a new
+     * Asks the driver to store a chunk of the leader's snapshot. An offset of 0 starts a new
      * transfer.
      */
     record WriteSnapshot(SnapshotMeta snapshot, long offset, ByteString data, boolean done)
             implements Effect {}
 
     /**
-     * Asks the shell to install a fully received snapshot, discard the entire log, and load the
+     * Asks the driver to install a fully received snapshot, discard the entire log, and load the
      * state machine from the snapshot. The core applies no entries until it receives {@link
      * Event.SnapshotRestored}.
      */
     record Restore(SnapshotMeta snapshot) implements Effect {}
 
-    /** Allows the shell to discard the log entries up to and including {@code upTo}. */
+    /** Allows the driver to discard the log entries up to and including {@code upTo}. */
     record Compact(long upTo) implements Effect {}
 
     /**
      * Reports that a follower needs an entry that was corrupted on disk after this server had
-     * applied it. The shell should take a snapshot soon, so that the follower can be sent the
+     * applied it. The driver should take a snapshot soon, so that the follower can be sent the
      * snapshot instead.
      */
     record EntryCorrupt(long index) implements Effect {}
@@ -103,7 +103,7 @@ public sealed interface Effect {
     record Ignored(Message message, String reason) implements Effect {}
 
     /**
-     * Asks the shell to stop the server because the leader, although a legitimate voter, has a log
+     * Asks the driver to stop the server because the leader, although a legitimate voter, has a log
      * that contradicts committed entries. This means that a majority has lost those entries, and
      * following the leader could destroy the last remaining copy of them.
      */

@@ -4,16 +4,16 @@ import io.neurocache.raft.HardState.Checkpoint;
 import java.util.List;
 
 /**
- * An input to the Raft core. Events come from the shell, the code that drives {@link RaftNode} and
+ * An input to the Raft core. Events come from the driver, the code that calls {@link RaftNode} and
  * does all I/O for it. Events are the only way for the core to learn about the outside world.
  */
 public sealed interface Event {
 
-    /** One tick of the shell's clock has passed. The core measures all time in ticks. */
+    /** One tick of the driver's clock has passed. The core measures all time in ticks. */
     record Ticked() implements Event {}
 
     /**
-     * The shell has chosen a new election timeout, which overrides {@link
+     * The driver has chosen a new election timeout, which overrides {@link
      * RaftConfig#electionTimeoutTicks}. All of the core's timeouts are scaled accordingly, even if
      * they are already running, but the heartbeat interval stays the same. Servers may use
      * different values because the timeout affects only liveness, not safety.
@@ -23,7 +23,7 @@ public sealed interface Event {
     record TimeoutChanged(int electionTimeoutTicks) implements Event {}
 
     /**
-     * Identifies a connected server and its data directory. The shell repeats this event every
+     * Identifies a connected server and its data directory. The driver repeats this event every
      * second for each connected peer, and also delivers it for the local server at startup.
      *
      * @param server the ID of the peer or of the local server
@@ -36,14 +36,14 @@ public sealed interface Event {
             implements Event {}
 
     /**
-     * A peer has sent its {@link LogReport}. The shell delivers this event after each {@link
+     * A peer has sent its {@link LogReport}. The driver delivers this event after each {@link
      * Connected} event for the peer, and before any of the peer's messages.
      */
     record Reported(int server, LogReport report) implements Event {}
 
     /**
-     * It is time to persist a {@link Checkpoint}. The shell delivers this event about once a second
-     * and before shutting down.
+     * It is time to persist a {@link Checkpoint}. The driver delivers this event about once a
+     * second and before shutting down.
      */
     record CheckpointDue() implements Event {}
 
@@ -54,8 +54,8 @@ public sealed interface Event {
      * Clients have submitted commands for the log. The core accepts or rejects the commands as a
      * batch, and responds with {@link Effect.Accepted} or {@link Effect.Refused}.
      *
-     * @param proposalId the ID that the shell assigned to the first command. The remaining commands
-     *     are numbered consecutively.
+     * @param proposalId the ID that the driver assigned to the first command. The remaining
+     *     commands are numbered consecutively.
      */
     record Proposed(long proposalId, List<Payload.Command> commands) implements Event {
         public Proposed {
@@ -67,8 +67,8 @@ public sealed interface Event {
      * A client has requested a linearizable read. The core responds with {@link Effect.ReadReady}
      * or {@link Effect.Refused}.
      *
-     * @param readId the ID that the shell assigned to the read; it must be greater than all earlier
-     *     read IDs
+     * @param readId the ID that the driver assigned to the read; it must be greater than all
+     *     earlier read IDs
      */
     record ReadRequested(long readId) implements Event {}
 
@@ -88,7 +88,8 @@ public sealed interface Event {
      * An operator has declared a majority of the voters lost and is forcing a new configuration.
      * This server appends the commands and the new configuration even though it is not the leader,
      * and the new voters then hold a normal election. Entries that existed only on the lost servers
-     * are gone even if they were committed, so the shell must prevent those servers from rejoining.
+     * are gone even if they were committed, so the driver must prevent those servers from
+     * rejoining.
      *
      * @param target the new configuration, which must include this server as a voter and contain a
      *     new {@link Recovery}
@@ -114,7 +115,7 @@ public sealed interface Event {
     record Persisted(long ticket) implements Event {}
 
     /**
-     * The disk did not complete a write within the shell's timeout. The server steps down if it is
+     * The disk did not complete a write within the driver's timeout. The server steps down if it is
      * the leader, and does not campaign until the next {@link Persisted} event.
      */
     record StorageStalled() implements Event {}
@@ -122,14 +123,14 @@ public sealed interface Event {
     /**
      * The state machine cannot apply entries because its disk is full. Since the server cannot
      * serve clients, it steps down if it is the leader, and does not campaign until it receives
-     * {@link ApplyingResumed}. Until then, the shell holds on to the unapplied entries.
+     * {@link ApplyingResumed}. Until then, the driver holds on to the unapplied entries.
      */
     record ApplyingStalled() implements Event {}
 
     /** The state machine has applied all pending entries. */
     record ApplyingResumed() implements Event {}
 
-    /** The shell has written a snapshot of the state machine to disk. */
+    /** The driver has written a snapshot of the state machine to disk. */
     record SnapshotTaken(SnapshotMeta snapshot) implements Event {}
 
     /**
@@ -141,7 +142,7 @@ public sealed interface Event {
      */
     record CompactionNeeded(long upTo) implements Event {}
 
-    /** The shell has read the chunk that was requested by {@link Effect.ReadSnapshot}. */
+    /** The driver has read the chunk that was requested by {@link Effect.ReadSnapshot}. */
     record SnapshotRead(int to, long lastIncludedIndex, long offset, ByteString data, boolean done)
             implements Event {}
 

@@ -10,7 +10,7 @@ import java.util.random.RandomGenerator;
 
 /**
  * The Raft core, which models one server as a deterministic state machine. {@link #step} consumes
- * an event and returns the effects that the caller, known as the <em>shell</em>, must perform. The
+ * an event and returns the effects that the caller, known as the <em>driver</em>, must perform. The
  * server changes roles as follows:
  *
  * <pre>
@@ -32,10 +32,10 @@ import java.util.random.RandomGenerator;
  *   Follower      Follower      it saw a higher term
  * </pre>
  *
- * <p>The core holds back every action that depends on a disk write, so the shell never has to wait.
- * A server sends votes and acknowledgments, and a leader counts itself toward a majority, only
- * after the matching {@link Event.Persisted} has arrived. Each step returns its effects in this
- * order: replies and notifications, {@link Effect.Persist}, the leader's messages, {@link
+ * <p>The core holds back every action that depends on a disk write, so the driver never has to
+ * wait. A server sends votes and acknowledgments, and a leader counts itself toward a majority,
+ * only after the matching {@link Event.Persisted} has arrived. Each step returns its effects in
+ * this order: replies and notifications, {@link Effect.Persist}, the leader's messages, {@link
  * Effect.Apply}, reads that are ready, and {@link Effect.Compact}.
  *
  * <p>This class is not thread-safe. A step takes constant time for each entry that it accepts,

@@ -1,7 +1,7 @@
 /**
  * The Raft core, which implements the consensus algorithm as a deterministic function from events
  * to effects. Its entry point is {@link io.neurocache.raft.RaftNode}. The core has no direct access
- * to clocks, threads, sockets, files or randomness. It leaves all I/O to the <em>shell</em>, the
+ * to clocks, threads, sockets, files or randomness. It leaves all I/O to the <em>driver</em>, the
  * code that feeds it events and carries out the resulting effects.
  *
  * <p>Section and figure numbers refer to the extended Raft paper, unless a comment mentions

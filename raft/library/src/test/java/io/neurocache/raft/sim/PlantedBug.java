@@ -4,7 +4,7 @@ import io.neurocache.raft.sim.Mutant.Edit;
 import java.util.List;
 
 /**
- * Known bugs in Raft or its shell, each with the number of simulations within which it must be
+ * Known bugs in Raft or its driver, each with the number of simulations within which it must be
  * found.
  */
 enum PlantedBug {

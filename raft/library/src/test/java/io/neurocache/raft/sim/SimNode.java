@@ -24,7 +24,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One server: a Raft core and its shell, with a simulated disk and network. It performs the core's
+ * One server: a Raft core and its driver, with a simulated disk and network. It performs the core's
  * effects in order and reports them to the invariants. Single-threaded.
  */
 final class SimNode {
