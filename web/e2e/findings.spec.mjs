@@ -108,7 +108,7 @@ test("the first configuration cannot be undone", async ({ page, allowErrors }) =
     await expect(button(page, "Apply")).toBeDisabled();
 });
 
-test.describe("on a node that follows a file", () => {
+test.describe("on a node with a local origins.yaml", () => {
     test.use({ sites: SITE });
 
     test("a fix is a patch, and so is its undo when errors rise", async ({

@@ -25,7 +25,7 @@ export interface Action {
 export type PurgeScope = "key" | "tag" | "prefix";
 
 const UNCOUNTED =
-    "Removes every object with this tag on all nodes. Tags are stored only on the edges, so the number of objects is not known in advance. ";
+    "Removes every object with this tag on all nodes. The number of matching objects is not known in advance. ";
 
 export function purge(scope: PurgeScope, name: string): Action {
     const flag = scope === "key" ? "" : `--${scope} `;
@@ -34,7 +34,7 @@ export function purge(scope: PurgeScope, name: string): Action {
     ];
     return {
         title: `Purge ${scope} ${name}`,
-        effect: `${scope === "tag" ? UNCOUNTED : ""}The purge is confirmed once every edge has stopped serving the purged content.`,
+        effect: `${scope === "tag" ? UNCOUNTED : ""}The purge is confirmed once every node has stopped serving the purged content.`,
         countPath:
             scope === "tag" ? undefined : `/admin/purge?${scope}=${encodeURIComponent(name)}`,
         command: `neuroctl cache purge ${flag}${shellQuote(name)}`,
@@ -56,7 +56,7 @@ export function purgeSite(hosts: readonly string[]): Action {
     const others = more.map((each) => purge("prefix", each));
     const scope = isExact
         ? `Removes everything that is cached for ${hosts.join(", ")}.`
-        : "This site has no fixed list of hosts, so the pages of all sites are removed.";
+        : "This site has no fixed list of hosts, so this removes the cached pages of all sites.";
     return {
         ...first,
         title: `Purge ${isExact ? hosts[0] : "all sites"}`,
@@ -78,7 +78,7 @@ export function purgeSite(hosts: readonly string[]): Action {
 export function prefetch(key: string): Action {
     return {
         title: `Prefetch ${key}`,
-        effect: "Every edge fetches the object from a peer or the origin before a client requests it.",
+        effect: "Every node fetches the object from a peer or the origin before a client requests it.",
         command: `neuroctl cache prefetch ${shellQuote(key)}`,
         confirm: null,
         button: "Prefetch",
@@ -112,7 +112,7 @@ export function remove(id: number, left: number): Action {
     const voters = left === 1 ? "1 voter remains" : `${left} voters remain`;
     return {
         title: `Remove n${id} from the cluster`,
-        effect: `n${id} will stop receiving the Raft log. ${voters}, with a quorum of ${Math.floor(left / 2) + 1}. Other edges will stop fetching from its cache.`,
+        effect: `n${id} will stop receiving the Raft log. ${voters}, with a quorum of ${Math.floor(left / 2) + 1}. Other nodes will stop fetching from its cache.`,
         command: `neuroctl cluster remove ${id}`,
         confirm: `n${id}`,
         button: "Remove",

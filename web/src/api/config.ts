@@ -36,7 +36,7 @@ export interface Preview {
     changes: string[];
     /** Why the change cannot be applied from the dashboard, or an empty string if it can. */
     refusal: string;
-    /** The path of the file that the node follows, or an empty string if it has none. */
+    /** The path of the node's `--origins` file, or an empty string if it has none. */
     file: string;
     /** The change as a unified diff for `file`, or an empty string. */
     patch: string;

@@ -6,8 +6,8 @@ import { Command, CopyButton } from "./CopyButton";
 import { Modal } from "./Modal";
 
 /**
- * Shows a change to origins.yaml, applies it on all nodes, and offers to undo it. If the node follows
- * a file, the dialog offers a patch for that file instead.
+ * Shows a change to origins.yaml, applies it on all nodes, and offers to undo it. If the node reads
+ * its configuration from a local file, the dialog offers a patch for that file instead.
  */
 export function ChangeDialog({ change, onClose }: { change: Change | null; onClose: () => void }) {
     return (
@@ -87,7 +87,7 @@ function Review({ change, onClose }: { change: Change; onClose: () => void }) {
 
 const PATCH_NAME = "origins.patch";
 
-/** Explains how to make a change in the file that a node follows. */
+/** Explains how to make a change in a node's local origins.yaml. */
 function FileChange({ shown: { refusal, file, patch } }: { shown: Preview }) {
     if (patch === "") return <p>{refusal} Open the dashboard of that node to get a patch.</p>;
     return (

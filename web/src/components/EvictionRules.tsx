@@ -29,8 +29,8 @@ export function EvictionRules({ rules }: { rules: readonly EvictionRule[] }) {
             </ul>
             <p className="soft">
                 The scale runs from {percent(low, 0)} to {percent(high, 0)}. Shadow policies are
-                simulated on a sample of the same requests. If PPO falls behind, the best
-                alternative takes over.
+                simulated on a sample of the same requests. If the learned policy (PPO) falls
+                behind, the best alternative takes over.
             </p>
         </>
     );

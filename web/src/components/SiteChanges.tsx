@@ -105,7 +105,7 @@ const LIFETIME = (
         {field("path", "Paths (leave empty for the whole site)", "/img/**", false)}
         {field("time", "Lifetime", "30s, 10m, 1h or 7d")}
         <label>
-            Applies
+            How to apply it
             <select name="key">
                 {Object.entries(LIFETIMES).map(([key, { label }]) => (
                     <option key={key} value={key}>

@@ -78,7 +78,7 @@ function cacheSentence(event: CacheEvent): string {
 function metricsSentence(event: EventOf<"stats">): string {
     const requests = count(metric(event.stats, "cache.requests"));
     const ratio = percent(metric(event.stats, "cache.hit_ratio"));
-    return `${nodeName(event.node)} since start: ${requests} requests, hit ratio ${ratio}`;
+    return `${nodeName(event.node)} since startup: ${requests} requests, hit ratio ${ratio}`;
 }
 
 function fill(event: EventOf<"fill">): string {
@@ -88,7 +88,7 @@ function fill(event: EventOf<"fill">): string {
 }
 
 function sampled(weight: number): string {
-    return weight > 1 ? `(1 of ${weight}) ` : "";
+    return weight > 1 ? `(sampled 1 in ${weight}) ` : "";
 }
 
 function vote(event: EventOf<"vote">): string {

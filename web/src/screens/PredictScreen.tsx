@@ -52,7 +52,7 @@ export function PredictScreen() {
                 </div>
             </div>
             <Block
-                title="Gain and cost"
+                title="Benefit and cost of prefetching"
                 note={
                     <span className="keys-of">
                         <i className="key hit" /> waits avoided
@@ -64,10 +64,13 @@ export function PredictScreen() {
                 <PrefetchBars windowMs={windowMs} />
             </Block>
             <div className="two">
-                <Block title="Budget per origin" note="extra requests since the nodes started">
+                <Block
+                    title="Prefetch budget per origin"
+                    note="extra requests since the nodes started"
+                >
                     <Budgets origins={warmingByOrigin(metrics)} budget={budget ?? 0} />
                 </Block>
-                <Block title="Prefetched most often" note="visits expected">
+                <Block title="Prefetched most often" note="expected visits">
                     <MostPrefetched />
                 </Block>
             </div>

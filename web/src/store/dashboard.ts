@@ -214,7 +214,7 @@ export class Dashboard {
         this.mayHaveGap = true;
         if (reason !== "future") {
             this.set({
-                notice: "Some events are missing because they are no longer in the node's journal.",
+                notice: "Some events are missing because the node has already discarded them.",
             });
             return;
         }
