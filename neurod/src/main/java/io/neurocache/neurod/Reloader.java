@@ -105,9 +105,9 @@ final class Reloader {
     private long polledNanos = System.nanoTime();
 
     /**
-     * Creates a reloader that follows the cluster's configuration. From now on, a new lease (the
-     * permission to serve from the cache) takes effect only after {@link #update} has applied all
-     * configuration changes that precede the lease in the Raft log.
+     * Creates a reloader that applies changes to the cluster's configuration. From now on, a new
+     * lease (the permission to serve from the cache) takes effect only after {@link #update} has
+     * applied all configuration changes that precede the lease in the Raft log.
      *
      * @param certificates the certificates that the node started with
      * @param onChange called when {@link #update} has work to do. It may be called on any thread

@@ -53,7 +53,7 @@ public record Caller(
 
     /**
      * Creates a caller with the settings of a route. If the route is null, the request neither
-     * waits for a restart nor follows redirects.
+     * waits for the origin to restart nor follows redirects.
      */
     public static Caller of(
             Object client,

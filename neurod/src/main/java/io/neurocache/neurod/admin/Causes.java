@@ -110,9 +110,9 @@ final class Causes {
     }
 
     /**
-     * Returns whether a response was probably passed through only because its URL had not had an
-     * address check yet. The sample's query is redacted, so this method examines the same page
-     * without the query.
+     * Returns whether a response was probably passed through only because the node had not yet
+     * checked whether the page is restricted by IP address. The sample's query is redacted, so this
+     * method examines the same page without the query.
      */
     private boolean mayAwaitAddressCheck(SampledRequest request) {
         if (request.source() != Outcome.PASS

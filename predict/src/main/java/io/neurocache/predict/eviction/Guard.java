@@ -38,8 +38,8 @@ final class Guard {
     private static final double MIN_LEAD = 150;
 
     /**
-     * The cap on an expert's accumulated lead, as a multiple of the required lead. Without a cap, a
-     * large old lead would make the guard slow to react to changes.
+     * The cap on an expert's accumulated lead, as a multiple of the lead that it needs to take
+     * over. Without a cap, a large old lead would make the guard slow to react to changes.
      */
     private static final double MAX_LEAD = 2;
 

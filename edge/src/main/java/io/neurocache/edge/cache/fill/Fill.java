@@ -173,8 +173,8 @@ final class Fill implements OriginListener {
     private final @Nullable Validation validation;
 
     /**
-     * Whether the request is sent as a <i>stranger</i>, with a reserved address in place of the
-     * client's; see {@link GuestCheck}.
+     * Whether the request is sent as a <i>stranger</i>, with a placeholder instead of the client's
+     * address; see {@link GuestCheck}.
      */
     private boolean asksAsStranger;
 
@@ -205,7 +205,10 @@ final class Fill implements OriginListener {
      */
     private boolean isGuestCheck;
 
-    /** Whether the address check is left to the next request for the same URL. */
+    /**
+     * Whether the {@linkplain GuestCheck address check} is deferred until the next request for the
+     * same URL.
+     */
     private boolean isCheckPostponed;
 
     /** The response to use instead of sending a request, or null for an ordinary fill. */
@@ -916,8 +919,8 @@ final class Fill implements OriginListener {
     }
 
     /**
-     * Checks the size of a response that was fetched with the reserved address, unless a {@link
-     * GuestCheck} will do so.
+     * Checks the size of a response that was fetched with a placeholder client address, unless a
+     * {@link GuestCheck} will do so.
      */
     private void published(ObjectRef stored) {
         if (asksAsStranger && !isGuestCheck && recorded == null && call().peerInfo() == null) {
@@ -1104,8 +1107,8 @@ final class Fill implements OriginListener {
                 }
                 close(() -> {
                     if (failure.kind() == Kind.UNREACHABLE && request.isForPeer()) {
-                        // This fill was not allowed to wait for a restart, but the requests that
-                        // joined it might be.
+                        // A fill for a peer does not wait for the origin to restart, but the
+                        // requests that joined the fill may be allowed to wait.
                         delivery.dismissJoined(failure);
                     }
                     delivery.fail(failure);
@@ -1130,8 +1133,8 @@ final class Fill implements OriginListener {
     }
 
     /**
-     * Retries the initiator if the request was sent with the reserved address, because some origins
-     * reject an address by closing the connection.
+     * Retries the initiator if the request was sent with a placeholder client address, because some
+     * origins reject an address by closing the connection.
      */
     private void retryWithRealAddress() {
         WaitingRequest initiator =

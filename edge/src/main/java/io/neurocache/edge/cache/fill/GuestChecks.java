@@ -25,7 +25,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Tracks the {@linkplain GuestCheck guest checks} in progress, allowing at most one per object and
  * route. A guest check tests whether members (clients with credentials) receive the same response
- * as guests (clients without credentials).
+ * as guests (clients without credentials). An <i>address check</i> is a guest check that tests
+ * whether a page is restricted by IP address, by requesting it again with a placeholder client
+ * address.
  *
  * <p>This class is thread-safe.
  */
@@ -197,9 +199,9 @@ final class GuestChecks {
 
     /**
      * Returns whether the requested page has passed an address check, so that a fill can request it
-     * with the reserved address right away. The result applies only to the exact URL and variant.
-     * Otherwise, a client could send any number of requests without the origin ever seeing its
-     * address.
+     * with a placeholder client address right away. The result applies only to the exact URL and
+     * variant. Otherwise, a client could send any number of requests without the origin ever seeing
+     * its address.
      */
     boolean isOpenToStrangers(FillRequest request) {
         return openToStrangers.contains(
@@ -216,9 +218,10 @@ final class GuestChecks {
     }
 
     /**
-     * Discards a response that was fetched with the reserved address if it is much shorter or
-     * longer than the page that passed the address check. The origin may have started sending that
-     * address a block page with status 200, so the next visit checks the page again.
+     * Discards a response that was fetched with a placeholder client address if its size has
+     * changed substantially since the page was found to be public. The origin may have started
+     * blocking the placeholder address with an error page that has status 200, so the next visit
+     * checks the page again.
      *
      * @param stored the response. The caller retains ownership of its reference.
      * @return whether the response was discarded

@@ -76,7 +76,7 @@ final class FailoverCall extends PooledCall {
 
     private final long createdNanos;
 
-    /** The most recent wait for a restart, or null if the call has not had to wait. */
+    /** The most recent wait for the origin to restart, or null if the call has not had to wait. */
     private RestartWaits.@Nullable Wait restartWait;
 
     /**
@@ -463,7 +463,8 @@ final class FailoverCall extends PooledCall {
             restartWait.cancel();
         }
         stopWatching();
-        // A call that waits for a restart counts as one failed connection, however often it tries.
+        // A call that waits for the origin to restart counts as one failed connection, however
+        // often it tries.
         if (!isProbe && (restartWait == null || result != OriginStats.Result.CONNECT)) {
             stats().ended(result);
         }

@@ -96,9 +96,9 @@ final class Slots<T extends Slots.Holder> {
     }
 
     /**
-     * Returns the oldest request of the client that holds the most slots, provided that its lead
-     * over {@code client} is more than {@link #few} slots. Returns null if there is no such
-     * request. This method takes linear time.
+     * Returns the oldest request of the client that holds the most slots, provided that its slot
+     * count exceeds that of {@code client} by more than {@link #few}. Returns null if there is no
+     * such request. This method takes linear time.
      *
      * @param max the total number of slots
      * @param mayShed selects the requests that are eligible to be shed

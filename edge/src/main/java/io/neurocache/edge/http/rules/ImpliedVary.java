@@ -50,7 +50,7 @@ final class ImpliedVary {
         }
         if (type.contains("html") || fields.contains("Location")) {
             for (String name : ECHOED) {
-                // A page that needs an address check is fetched without the referrer.
+                // A page that may be restricted by IP address is fetched without the referrer.
                 boolean wasSent =
                         !name.equals(REFERER) || !policy.needsAddressCheck(fields, freshness);
                 if (wasSent && isUnsafeToEcho(request, name)) {
