@@ -465,7 +465,8 @@ public final class Joiner implements AutoCloseable {
         HostPort edge = RaftSettings.edgeAddress(settings, host, settings.listen().port());
         String shownEdge = edge.port() == 0 ? "" : edge.toString();
         String address = raftAddress(host).toString();
-        return new JoiningNode(directoryId, address, shownEdge, member, clusterId);
+        return new JoiningNode(
+                directoryId, address, shownEdge, member, clusterId, raft.status().term());
     }
 
     /**

@@ -14,13 +14,16 @@ import io.neurocache.raft.wire.Default;
  * @param member the member ID that the node was assigned earlier, or {@link HardState#NONE}
  * @param clusterId the ID of the cluster that the node's data belongs to, or 0 if the node has no
  *     data
+ * @param term the node's current Raft term, which shows whether it has missed a recovery of the
+ *     cluster
  */
 public record JoiningNode(
         @JsonProperty("directory") long directoryId,
         String raft,
         @Default String edge,
         @Default int member,
-        @Default long clusterId) {
+        @Default long clusterId,
+        @Default long term) {
     /**
      * The highest member ID that can be assigned. The next higher ID is reserved for nodes that are
      * still waiting to join.

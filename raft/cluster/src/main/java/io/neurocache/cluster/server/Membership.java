@@ -9,6 +9,7 @@ import io.neurocache.raft.Joins;
 import io.neurocache.raft.Leader;
 import io.neurocache.raft.MemberEndpoints;
 import io.neurocache.raft.RaftNode;
+import io.neurocache.raft.Recovery;
 import io.neurocache.raft.server.Confirmation;
 import io.neurocache.raft.server.Driver;
 import io.neurocache.raft.server.MemberChanges;
@@ -91,9 +92,7 @@ final class Membership {
         } else if (joining.clusterId() != 0 && joining.clusterId() != members.clusterId()) {
             pending.reject(
                     ErrorCode.INVALID_REQUEST, "this node's data belongs to another cluster");
-        } else if (joining.clusterId() != 0
-                && !members.contains(id)
-                && members.recovery().lost().containsKey(id)) {
+        } else if (wasExcludedByRecovery(id, joining)) {
             // The reply must not be NOT_FOUND, which tells a node to delete its data. This node may
             // hold the only copy of writes that the recovery lost.
             pending.reject(ErrorCode.INVALID_REQUEST, "the cluster was recovered without n" + id);
@@ -133,6 +132,21 @@ final class Membership {
                         .map(Map.Entry::getKey)
                         .findFirst()
                         .orElse(HardState.NONE);
+    }
+
+    /**
+     * Returns whether the cluster was recovered without a node that still has its old data. The
+     * list of lost members is not enough to decide this, because an entry is dropped when its
+     * address is reused or an operator removes it.
+     */
+    private boolean wasExcludedByRecovery(int id, JoiningNode joining) {
+        Configuration members = node.configuration();
+        if (joining.clusterId() == 0 || (members.contains(id) && isSameNode(id, joining))) {
+            return false;
+        }
+        Recovery recovery = members.recovery();
+        return recovery.lost().containsKey(id)
+                || (joining.term() < recovery.term() && !recovery.survivors().contains(id));
     }
 
     private boolean isSameNode(int id, JoiningNode joining) {

@@ -35,7 +35,7 @@ class JoinTest {
     }
 
     private Reply join(long directory, String raft, int member, long clusterId) {
-        JoiningNode node = new JoiningNode(directory, raft, "", member, clusterId);
+        JoiningNode node = new JoiningNode(directory, raft, "", member, clusterId, 0);
         return cluster.ask(cluster.follower(), id -> new MemberRequest.Join(id, node));
     }
 

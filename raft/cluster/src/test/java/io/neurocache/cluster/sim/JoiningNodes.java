@@ -79,7 +79,7 @@ final class JoiningNodes {
             join(
                     host,
                     contact,
-                    new JoiningNode(host.directoryId(), address, "", host.member(), clusterId));
+                    new JoiningNode(host.directoryId(), address, "", host.member(), clusterId, 0));
         }
         world.after(random.between(1, 2 * JOIN_MILLIS) * World.MILLI, () -> keepJoining(host));
     }

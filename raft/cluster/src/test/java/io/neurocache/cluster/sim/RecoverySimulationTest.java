@@ -106,8 +106,18 @@ class RecoverySimulationTest {
                     int lost = run.lost.getFirst();
                     var node =
                             new JoiningNode(
-                                    77, "10.0.0.99:7000", "", lost, own.status().clusterId());
+                                    77, "10.0.0.99:7000", "", lost, own.status().clusterId(), 1);
 
+                    assertThat(run.ask(LEARNER, new MemberRequest.Join(1, node)))
+                            .isEqualTo(
+                                    new Reply.Failed(
+                                            ErrorCode.INVALID_REQUEST,
+                                            "the cluster was recovered without n" + lost));
+
+                    // The cluster no longer lists the member as lost once an operator has removed
+                    // it.
+                    assertThat(run.ask(LEARNER, new MemberRequest.RemoveMember(1, lost)))
+                            .isNotInstanceOf(Reply.Failed.class);
                     assertThat(run.ask(LEARNER, new MemberRequest.Join(1, node)))
                             .isEqualTo(
                                     new Reply.Failed(
