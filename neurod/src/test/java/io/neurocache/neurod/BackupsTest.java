@@ -92,4 +92,14 @@ final class BackupsTest {
         new Backups(directory, 1, 0).save(CLUSTER + 1, DAY, this::snapshot);
         assertThat(names()).hasSize(2);
     }
+
+    @Test
+    void backupsThatAWrongClockDatedInTheFutureDoNotDisplaceNewOnes() throws Exception {
+        Backups backups = new Backups(directory, 1, 0);
+        for (int day = 0; day < 7; day++) {
+            backups.save(CLUSTER, DAY.plusYears(1).plusDays(day), this::snapshot);
+        }
+        backups.save(CLUSTER, DAY, this::snapshot);
+        assertThat(names()).contains("n1-2030-01-01-42.snap");
+    }
 }
