@@ -2,6 +2,7 @@ package io.neurocache.neurod.process;
 
 import static io.neurocache.neurod.process.StartFailuresIT.run;
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -118,9 +119,14 @@ class FrozenDiskSlowIT {
                     "the node is idle");
             assertTrue(run("fsfreeze", "-f", disk.toString()));
             try {
+                long frozenNanos = System.nanoTime();
                 node.await(
                         () -> node.log().contains("is not completing writes"),
                         "the log names the disk");
+                // The monitoring guide promises this limit. It is met only if the watchdog returns
+                // to one check per second as soon as a thread stops making progress.
+                assertThat(Duration.ofNanos(System.nanoTime() - frozenNanos))
+                        .isLessThan(Duration.ofSeconds(30));
             } finally {
                 assertTrue(run("fsfreeze", "-u", disk.toString()));
             }
