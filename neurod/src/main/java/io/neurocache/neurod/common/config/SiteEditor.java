@@ -206,6 +206,9 @@ public record SiteEditor(String text) {
         if (adds && old instanceof SequenceNode list) {
             return insert(list, isFlow(list) ? value : "- " + value);
         }
+        if (old instanceof SequenceNode list && list.getValue().size() == 1) {
+            old = list.getValue().getFirst();
+        }
         if (!(old instanceof ScalarNode single)) {
             throw new IllegalArgumentException(
                     key + " has several values; edit origins.yaml to change them");
