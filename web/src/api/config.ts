@@ -40,6 +40,8 @@ export interface Preview {
     file: string;
     /** The change as a unified diff for `file`, or an empty string. */
     patch: string;
+    /** The problems that do not prevent the change, such as an unreachable origin. */
+    warnings: string[];
 }
 
 export interface Applied {
@@ -58,8 +60,9 @@ export function preview({ query, base: given }: Change): Promise<Outcome<Preview
         // Use only the digits of the ETag, because a compressing proxy may add the weak prefix W/.
         const base = given ?? Number(current.headers.get("etag")?.replace(/\D/g, ""));
         const checked = await send({ "dry-run": "true" }, replacing(base, text));
-        const { changes, refusal, file, patch } = (await checked.json()) as Preview;
-        return { text, base, replaced: await current.text(), changes, refusal, file, patch };
+        const { changes, refusal, file, patch, warnings } = (await checked.json()) as Preview;
+        const replaced = await current.text();
+        return { text, base, replaced, changes, refusal, file, patch, warnings };
     });
 }
 

@@ -39,6 +39,11 @@ function Review({ change, onClose }: { change: Change; onClose: () => void }) {
         <div className="stack">
             <p>{change.effect}</p>
             {shown === null || isSame ? null : <Diff lines={shown.changes} />}
+            {shown?.warnings.map((warning) => (
+                <p key={warning} className="message">
+                    Warning: {warning}
+                </p>
+            ))}
             {isRefused ? <FileChange shown={shown} /> : <Command line={change.command} />}
             <div role="status">
                 {isSame ? (

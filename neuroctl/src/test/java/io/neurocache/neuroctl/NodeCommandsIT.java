@@ -729,7 +729,8 @@ class NodeCommandsIT {
     void aChangeToANodeWithAFilePrintsOnlyThePatchAndFails() {
         String patch = "--- a/o.yaml\n+++ b/o.yaml\n@@ -1 +1 @@\n-a\r\n+ü\r\n";
         var checked =
-                new AdminReply.ConfigChecked(List.of(), "It follows a file.", "/o.yaml", patch);
+                new AdminReply.ConfigChecked(
+                        List.of(), "It follows a file.", "/o.yaml", patch, List.of());
         edge.createContext(
                 "/admin/config",
                 exchange -> {
@@ -745,7 +746,7 @@ class NodeCommandsIT {
 
     @Test
     void aChangeThatIsAlreadyInTheFileFailsIfTheNodeCannotUseTheFile() {
-        var checked = new AdminReply.ConfigChecked(List.of(), "", "/o.yaml", "");
+        var checked = new AdminReply.ConfigChecked(List.of(), "", "/o.yaml", "", List.of());
         edge.createContext(
                 "/admin/config",
                 exchange -> {

@@ -153,4 +153,12 @@ class TokenCommandsIT {
         assertThat(err.toString(UTF_8)).contains("n3 may still accept it");
         assertThat(TokenList.of(stored).tokens()).isEmpty();
     }
+
+    @Test
+    void tokensAreListedEvenIfTheHttpPortIsClosed() {
+        assertEquals(0, run("token", "create", "--scope", "read"));
+        edge.stop(0);
+        assertEquals(0, run("token", "list"));
+        assertThat(out.toString(UTF_8)).contains("unknown");
+    }
 }

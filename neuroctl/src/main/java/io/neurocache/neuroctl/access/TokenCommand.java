@@ -163,21 +163,52 @@ public sealed interface TokenCommand extends Action {
             footer = {"neuroctl token list", "neuroctl token list --json"})
     final class Ls implements TokenCommand {
         /** A token's metadata, formatted for display. */
-        private record Token(String id, String scope, String ca, String created, String name) {
-            static Token of(TokenList.Token token) {
+        private record Token(
+                String id, String scope, String ca, String status, String created, String name) {
+            static Token of(TokenList.Token token, List<String> trustedCas) {
+                String status = trustedCas.stream().anyMatch(token::isOf) ? "valid" : "invalid";
                 String created = Instant.ofEpochSecond(token.created()).toString();
                 String ca = "%.8s".formatted(token.authority());
-                return new Token(token.id(), token.scope(), ca, created, token.name());
+                return new Token(
+                        token.id(),
+                        token.scope(),
+                        ca,
+                        trustedCas.isEmpty() ? "unknown" : status,
+                        created,
+                        token.name());
             }
         }
 
         @Override
         public void run(Io io) throws IOException {
+            List<TokenList.Token> tokens = all(io);
+            List<String> trustedCas = trustedCas(io);
             io.list(
                     "tokens",
-                    all(io).stream().map(Token::of).toList(),
-                    "ID,SCOPE,CA,CREATED,NAME",
-                    each -> List.of(each.id, each.scope, each.ca, each.created, each.name));
+                    tokens.stream().map(token -> Token.of(token, trustedCas)).toList(),
+                    "ID,SCOPE,CA,STATUS,CREATED,NAME",
+                    each ->
+                            List.of(
+                                    each.id,
+                                    each.scope,
+                                    each.ca,
+                                    each.status,
+                                    each.created,
+                                    each.name));
+        }
+
+        /**
+         * Returns the hashes of the CAs that a node trusts, or an empty list if its HTTP API is
+         * unavailable. The tokens must be listed even then, because revoking a token requires its
+         * ID.
+         */
+        private static List<String> trustedCas(Io io) throws IOException {
+            try {
+                return io.edge().json("/admin/session", AdminReply.Session.class).trustedCas();
+            } catch (CommandException e) {
+                io.info("cannot check which tokens are valid: " + e.getMessage());
+                return List.of();
+            }
         }
     }
 

@@ -105,6 +105,9 @@ record ClusterOrigins(EdgeClient edge, Io io) {
         for (String line : checked.changes()) {
             io.info(line);
         }
+        for (String warning : checked.warnings()) {
+            io.info("warning: " + warning);
+        }
     }
 
     /**

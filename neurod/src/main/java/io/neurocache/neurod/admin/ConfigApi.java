@@ -8,6 +8,7 @@ import io.neurocache.cluster.admin.AdminReply.ConfigVersion;
 import io.neurocache.cluster.protocol.Reply;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.RequestHead;
+import io.neurocache.edge.http.address.OriginAddress;
 import io.neurocache.edge.model.config.RouteKey;
 import io.neurocache.edge.model.config.Units;
 import io.neurocache.edge.model.exchange.BodyAggregator;
@@ -328,7 +329,31 @@ record ConfigApi(
                         : LineDiff.patch(
                                 String.valueOf(Path.of(file).getFileName()), current, text);
         return new AdminReply.ConfigChecked(
-                LineDiff.between(current, text), refusal(text), file, patch);
+                LineDiff.between(current, text),
+                refusal(text),
+                file,
+                patch,
+                file.isEmpty() ? warnings(current, text) : List.of());
+    }
+
+    /** Returns a warning for each origin that the text adds and this node cannot connect to. */
+    private List<String> warnings(String current, String text) throws InterruptedException {
+        List<OriginAddress> added = new ArrayList<>(originsIn(text));
+        added.removeAll(originsIn(current));
+        return OriginReachability.check(settings.id(), added);
+    }
+
+    private List<OriginAddress> originsIn(String text) {
+        try {
+            return settings.parseClusterOrigins(text).routes().originGroups().stream()
+                    .flatMap(group -> group.addresses().stream())
+                    .map(OriginAddress::withoutPath)
+                    .distinct()
+                    .toList();
+        } catch (ConfigException _) {
+            // The current configuration may be unusable, in which case all origins count as new.
+            return List.of();
+        }
     }
 
     /**

@@ -476,8 +476,10 @@ public final class OperatorHandler implements ExchangeHandler {
         switch (request.method()) {
             case "GET", "HEAD" -> {
                 String scope = Units.label(scopeOf(exchange));
-                String authority = cluster.security().requireSecret().authority().hash();
-                Responses.json(exchange, new AdminReply.Session(scope, authority));
+                var authority = cluster.security().requireSecret().authority();
+                Responses.json(
+                        exchange,
+                        new AdminReply.Session(scope, authority.hash(), authority.hashes()));
             }
             case "POST" -> {
                 Fields session = accessControl.startSession(request, isSecure);

@@ -222,6 +222,19 @@ class DocumentationIT {
 
     @Test
     @Tag("long")
+    void aNewOriginThatRefusesConnectionsCausesAWarning() throws Exception {
+        Path data = folder.resolve("mistyped");
+        String server = "127.0.0.1:" + origin.getAddress().getPort();
+        try (NeurodProcess trial = startWith(data, server)) {
+            assertThat(trial.neuroctl(data, 0, "site", "set", "*", "origin=127.0.0.1:1"))
+                    .contains("warning: n1 cannot connect to http://127.0.0.1:1");
+            assertThat(trial.neuroctl(data, 0, "site", "set", "*", "origin=" + server))
+                    .doesNotContain("warning: n1");
+        }
+    }
+
+    @Test
+    @Tag("long")
     void configChangesOverrideArgumentsUntilRollback() throws Exception {
         Path data = folder.resolve("changed");
         String server = "127.0.0.1:" + origin.getAddress().getPort();

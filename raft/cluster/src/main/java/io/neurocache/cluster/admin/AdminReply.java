@@ -22,8 +22,10 @@ public interface AdminReply {
      * The response from {@code /admin/session}, which reports the client's permissions.
      *
      * @param ca the hash of the cluster's certificate authority
+     * @param trustedCas the hashes of the authorities whose tokens the node accepts. There is more
+     *     than one while the cluster secret is being rotated.
      */
-    record Session(String scope, String ca) {}
+    record Session(String scope, String ca, List<String> trustedCas) {}
 
     /**
      * The response from {@code /admin/link}, which contains a one-time sign-in link for the
@@ -385,8 +387,14 @@ public interface AdminReply {
      * @param file the path of the node's {@code --origins} file, or an empty string if it has none
      * @param patch the change as a unified diff for {@code file}, or an empty string if there is no
      *     such file or no change
+     * @param warnings the problems that do not prevent the change, such as an unreachable origin
      */
-    record ConfigChecked(List<String> changes, String refusal, String file, String patch) {}
+    record ConfigChecked(
+            List<String> changes,
+            String refusal,
+            String file,
+            String patch,
+            List<String> warnings) {}
 
     /**
      * The response to {@code PUT /admin/config}, which contains the new version number and the
