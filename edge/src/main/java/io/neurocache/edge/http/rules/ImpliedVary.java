@@ -48,7 +48,10 @@ final class ImpliedVary {
                 && (type.contains("json") || type.contains("markdown"))) {
             fields = CompressionRules.withVary(fields, "Accept");
         }
-        if (type.contains("html") || fields.contains("Location")) {
+        // Browsers may render a response without a content type as HTML.
+        if (type.contains("html")
+                || !fields.contains("Content-Type")
+                || fields.contains("Location")) {
             for (String name : ECHOED) {
                 // A page that may be restricted by IP address is fetched without the referrer.
                 boolean wasSent =

@@ -31,6 +31,7 @@ class PresetPoisoningTest {
     private volatile String echoed = "Referer";
     private volatile String validator = "Server: example";
     private volatile String status = "200 OK";
+    private volatile String typeHeader = "Content-Type";
     private String hosts = HOST;
     private volatile String vary = "Cookie";
     private final FakeOrigin origin = FakeOrigin.inMemory(FakeOrigin.each(this::respond));
@@ -51,7 +52,7 @@ class PresetPoisoningTest {
         with.send(
                 FakeOrigin.lines(
                         "HTTP/1.1 " + status,
-                        "Content-Type: " + (wantsHtml ? "text/html" : otherType),
+                        typeHeader + ": " + (wantsHtml ? "text/html" : otherType),
                         "Vary: " + vary,
                         validator,
                         "Content-Length: " + body.length(),
@@ -206,6 +207,15 @@ class PresetPoisoningTest {
         try (VirtualEdge edge = start("default-ttl: 1m, share-hosts: on")) {
             assertThat(edge.ask("GET", forged, "/a", BROWSER, "Referer: https://" + forged + "/"))
                     .contains("back=");
+            assertThat(edge.ask("GET", HOST, "/a", BROWSER)).endsWith("back=");
+        }
+    }
+
+    @Test
+    void aResponseWithoutAContentTypeIsTreatedAsAPage() throws Exception {
+        typeHeader = "X-Type";
+        try (VirtualEdge edge = start("default-ttl: 1m")) {
+            edge.ask("GET", HOST, "/a", BROWSER, "Referer: javascript:alert(1)");
             assertThat(edge.ask("GET", HOST, "/a", BROWSER)).endsWith("back=");
         }
     }
