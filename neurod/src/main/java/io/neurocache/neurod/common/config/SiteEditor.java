@@ -31,6 +31,12 @@ public record SiteEditor(String text) {
     private static final String ROUTES = "routes";
     private static final Pattern SETTING = Pattern.compile("([a-z][a-z0-9-]*)(\\+?)=(.*)");
 
+    /**
+     * Matches {@code a,b} and values that start like a YAML list, but not an IPv6 address in
+     * brackets. Such a value would be stored as a single item that matches nothing.
+     */
+    private static final Pattern LIST = Pattern.compile("[\\w*.-]+,[\\w*.,-]*|\\[[^:]*");
+
     /** Adds a site, written in the same YAML style as the existing sites. */
     public SiteEditor add(String host, String origin) {
         SiteEditor added = withSite(host, origin);
@@ -112,6 +118,9 @@ public record SiteEditor(String text) {
         Matcher parts = SETTING.matcher(setting);
         Check.argument(parts.matches(), "a setting must be KEY=VALUE, or KEY+=VALUE for a list");
         String key = parts.group(1);
+        Check.argument(
+                !LIST.matcher(parts.group(3)).matches(),
+                "a setting takes one value; to build a list, use " + key + "+=VALUE for each item");
         String value = scalar(parts.group(3));
         boolean adds = !parts.group(2).isEmpty();
         NodeTuple found = site(host);

@@ -1,5 +1,6 @@
 package io.neurocache.neurod.common.config;
 
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
@@ -219,6 +220,21 @@ class SiteEditorTest {
         assertEquals(
                 "sites: [{ hosts: a, origin: b, ttl: { 404: 1s }, name: \"a},{lift:allow\" }]",
                 file.set("a", List.of(), "name=a},{lift:allow").text());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"=a,b", "+=a*,b", "=[a,b]", "=[a]", "=[a,"})
+    void aListIsNotMistakenForOneValue(String value) {
+        SiteEditor file = new SiteEditor("sites: { a: b }");
+        assertThatThrownBy(() -> file.set("a", List.of(), "pass-cookies" + value))
+                .hasMessageContaining("pass-cookies+=VALUE");
+    }
+
+    @Test
+    void anIpv6AddressIsNotMistakenForAList() {
+        assertEquals(
+                "sites: { a: { origin: \"[::1]:80\" } }",
+                new SiteEditor("sites: { a: b }").set("a", List.of(), "origin=[::1]:80").text());
     }
 
     @Test
