@@ -237,7 +237,7 @@ final class Causes {
      * attachment, so it qualifies only if a cached copy shows that a client without cookies also
      * received the image.
      */
-    private static boolean isStatic(OriginResponse response, @Nullable StoredCopy copy) {
+    static boolean isStatic(OriginResponse response, @Nullable StoredCopy copy) {
         String type = String.valueOf(response.fields().first("Content-Type"));
         return !response.fields().contains("Set-Cookie")
                 && !mayVaryByCookie(response)

@@ -195,7 +195,15 @@ record Diagnosis(
         Diagnosis observed = NotStored.explain(Storability.Reason.OBSERVED, report);
         Diagnosis otherwise = ofResponse(report, now);
         if (otherwise.verdict == Verdict.CACHED) {
-            return observed.followedBy(" Without observe mode, the response would be cacheable.");
+            StoredCopy copy = report.copy();
+            boolean isForGuests = copy != null && !Storability.hasStatedLifetime(copy.freshness());
+            return observed.followedBy(
+                    " Without observe mode, the response would be cacheable"
+                            + (isForGuests
+                                    ? ", but requests with a cookie or another credential would"
+                                          + " still go to the origin unless the route removes that"
+                                          + " credential."
+                                    : "."));
         }
         return otherwise.verdict == Verdict.NOT_CACHED && !otherwise.code.equals(observed.code)
                 ? otherwise.followedBy(

@@ -52,6 +52,11 @@ record Explanation(
         holders.addAll(report.copy() == null ? Set.of() : Set.of(node));
         edges = new TreeSet<>(edges);
         edges.addAll(holders);
+        // The predictor sees every observed request as uncacheable, so its forecast would mislead.
+        Route route = report.route();
+        if (route != null && route.isObserved()) {
+            forecast = null;
+        }
     }
 
     /**

@@ -1,7 +1,9 @@
 package io.neurocache.neurod.admin;
 
+import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.TrackingParameters;
 import io.neurocache.edge.http.address.OriginAddress;
+import io.neurocache.edge.http.rules.CacheControl;
 import io.neurocache.edge.http.rules.CacheTag;
 import io.neurocache.edge.http.rules.Storability;
 import io.neurocache.edge.http.rules.StorePolicy;
@@ -29,6 +31,40 @@ import org.jspecify.annotations.Nullable;
 final class NotStored {
     private static final int FIRST_SERVER_ERROR = 500;
 
+    /** The reasons why a response is never fresh, each with the route settings that override it. */
+    private enum NeverFresh {
+        NO_CACHE(
+                "Cache-Control",
+                "marks the response as no-cache",
+                "both ttl and \"ignore-cache-control: no-cache\""),
+        ZERO_LIFETIME("Cache-Control", "specifies a lifetime of zero", "ttl"),
+        EXPIRED("Expires", "marks the response as already expired", "ttl"),
+        NO_LIFETIME("", "does not specify a lifetime", "default-ttl");
+
+        private final String field;
+        private final String behavior;
+        private final String settings;
+
+        NeverFresh(String field, String behavior, String settings) {
+            this.field = field;
+            this.behavior = behavior;
+            this.settings = settings;
+        }
+
+        static NeverFresh of(UrlReport report) {
+            OriginResponse response = report.history().response();
+            Fields fields = response == null ? Fields.EMPTY : response.fields();
+            CacheControl.Response directives = CacheControl.ofResponse(fields);
+            if (directives.noCache()) {
+                return NO_CACHE;
+            }
+            if (directives.maxAge() == 0 || directives.sharedMaxAge() == 0) {
+                return ZERO_LIFETIME;
+            }
+            return fields.contains("Expires") ? EXPIRED : NO_LIFETIME;
+        }
+    }
+
     private NotStored() {}
 
     static Diagnosis explain(UrlReport report) {
@@ -50,21 +86,29 @@ final class NotStored {
     static Diagnosis explain(Storability.Reason reason, UrlReport report) {
         OriginResponse response = report.history().response();
         int status = response == null ? 0 : response.status();
-        String field =
-                response != null && response.reason() == reason && reason.field().isEmpty()
-                        ? response.requestField()
-                        : reason.field();
+        String field = field(reason, report);
         return new Diagnosis(
                 status >= FIRST_SERVER_ERROR ? Verdict.FAILING : Verdict.NOT_CACHED,
                 reason.detail(),
                 decider(reason),
                 field,
                 "Not stored",
-                text(reason, status, field)
+                text(reason, status, field, report)
                         + (decider(reason) == Decider.REQUEST
                                 ? ""
                                 : " Every request goes to the origin."),
                 change(reason, status, field, report));
+    }
+
+    /** Returns the name of the header that prevented caching, or an empty string. */
+    private static String field(Storability.Reason reason, UrlReport report) {
+        if (reason == Storability.Reason.NOT_REUSABLE) {
+            return NeverFresh.of(report).field;
+        }
+        OriginResponse response = report.history().response();
+        return response != null && response.reason() == reason && reason.field().isEmpty()
+                ? response.requestField()
+                : reason.field();
     }
 
     private static Decider decider(Storability.Reason reason) {
@@ -88,7 +132,8 @@ final class NotStored {
         };
     }
 
-    private static String text(Storability.Reason reason, int status, String field) {
+    private static String text(
+            Storability.Reason reason, int status, String field, UrlReport report) {
         return switch (reason) {
             case CACHE_OFF -> "A matching rule has \"cache: off\".";
             case OBSERVED -> "The site is being observed, so nothing is served from the cache.";
@@ -157,7 +202,9 @@ final class NotStored {
                                     + " and did not specify a lifetime.";
             case SET_COOKIE -> "The response sets a cookie, which is meant for one visitor.";
             case NOT_REUSABLE ->
-                    "The origin does not specify a lifetime and sends no ETag or Last-Modified"
+                    "The origin "
+                            + NeverFresh.of(report).behavior
+                            + " and sends no ETag or Last-Modified"
                             + " header for revalidating a cached copy.";
             case TOO_LARGE -> "The response exceeds the cache's maximum object size.";
             case NO_ROOM -> "The cache had no space for the response.";
@@ -203,11 +250,7 @@ final class NotStored {
                     Change.of(
                             "Have the origin omit must-understand or use a standard status"
                                     + " code.");
-            case CREDENTIAL ->
-                    Diagnosis.lifetime(
-                            report,
-                            "This is correct for a personalized page. If all visitors get the same"
-                                    + " page, have the origin specify a lifetime:");
+            case CREDENTIAL -> despiteCredential(report, field);
             case NOT_PUBLIC ->
                     Diagnosis.lifetime(
                             report,
@@ -224,10 +267,7 @@ final class NotStored {
                             report,
                             "This is correct for a personalized page. If all visitors get the same"
                                     + " page, have the origin send this header:");
-            case NOT_REUSABLE ->
-                    Diagnosis.lifetime(
-                            report,
-                            "If all visitors get the same page, have the origin send this header:");
+            case NOT_REUSABLE -> withLifetime(report, status);
             case STATUS ->
                     status >= FIRST_SERVER_ERROR
                             ? Change.of("Check the origin's log.")
@@ -257,6 +297,33 @@ final class NotStored {
             case NO_ROOM, NOT_ADMITTED ->
                     new Change("Use a larger cache:", "--slab-size 4g", Target.OPTIONS);
         };
+    }
+
+    private static Change withLifetime(UrlReport report, int status) {
+        // A plain ttl or default-ttl does not apply to errors.
+        String route =
+                status < Diagnosis.FIRST_ERROR
+                        ? "set " + NeverFresh.of(report).settings + " on its route, or "
+                        : "";
+        return Diagnosis.lifetime(
+                report,
+                "If all visitors get the same page, "
+                        + route
+                        + "have the origin send this header:");
+    }
+
+    private static Change despiteCredential(UrlReport report, String field) {
+        OriginResponse response = report.history().response();
+        boolean isFile =
+                isCookie(field) && response != null && Causes.isStatic(response, report.copy());
+        return Diagnosis.lifetime(
+                report,
+                isFile
+                        ? "If the file is public, add a route with \"pass-cookies: none\" that"
+                                + " matches only your static files, or have the origin specify a"
+                                + " lifetime:"
+                        : "This is correct for a personalized page. If all visitors get the same"
+                                + " page, have the origin specify a lifetime:");
     }
 
     /**

@@ -55,7 +55,9 @@ public final class ObservationPrinter {
             AdminReply.SiteAudit report = Audits.report(site, List.of(own));
             AdminReply.SiteAudit before = printed.get(site);
             if (report.observed().requests() > 0
-                    && (before == null || hasChanged.test(before, report))) {
+                    && (before == null
+                            || (hasChanged.test(before, report)
+                                    && !before.lines(MAX_PAGES).equals(report.lines(MAX_PAGES))))) {
                 printed.put(site, report);
                 String title = site.equals(HostMap.ANY) ? "Report" : "Report for " + site;
                 // Replace unprintable characters, because clients choose the URLs.

@@ -27,6 +27,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -795,6 +796,103 @@ class ExplainTest {
             }
         } finally {
             origin.close();
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+                    Cache-Control: no-cache   | as no-cache      | set both ttl    | ttl: 1m, ignore-cache-control: no-cache
+                    Cache-Control: max-age=0  | lifetime of zero | set ttl         | ttl: 1m
+                    Cache-Control: s-maxage=0 | lifetime of zero | set ttl         | ttl: 1m
+                    Expires: 0                | already expired  | set ttl         | ttl: 1m
+                    Server: test              | does not specify | set default-ttl | default-ttl: 1m
+                    """)
+    void theSuggestedSettingsCacheAPageWithoutAValidator(
+            String header, String cause, String advice, String settings) throws Exception {
+        String response =
+                FakeOrigin.lines(
+                        "HTTP/1.1 200 OK",
+                        "Cache-Control: no-transform",
+                        header,
+                        "Content-Length: 2",
+                        "",
+                        "ab");
+        try (FakeOrigin origin = FakeOrigin.inMemory(FakeOrigin.always(response))) {
+            Origins origins = origins(origin);
+            try (VirtualEdge rig = start(origins)) {
+                rig.get("/page");
+                assertThat(explain(rig, origins, "/page")).contains(cause, advice);
+
+                String fixed =
+                        "origins: [{ pattern: '**', origin: '%s', %s }]"
+                                .formatted(origin.address(), settings);
+                rig.edge().activate(origins(fixed).routes());
+                rig.get("/page");
+                assertThat(EdgeRig.status(rig.get("/page"))).contains("hit");
+            }
+        }
+    }
+
+    @Test
+    void explainsThatCookiesKeepAnObservedFileFromBeingCached() throws Exception {
+        String response =
+                FakeOrigin.lines(
+                        "HTTP/1.1 200 OK",
+                        OLD,
+                        "Content-Type: text/css",
+                        "Content-Length: 2",
+                        "",
+                        "ab");
+        try (FakeOrigin origin = FakeOrigin.inMemory(FakeOrigin.always(response))) {
+            Origins origins = origins(origin);
+            try (VirtualEdge rig = VirtualEdge.start(folder, origins.routes().observed())) {
+                rig.get("/a.css", "Cookie", "session=1");
+                assertThat(explain(rig, origins, "/a.css")).contains("pass-cookies: none");
+                rig.get("/a.css");
+                assertThat(explain(rig, origins, "/a.css"))
+                        .contains("cacheable, but requests with a cookie");
+            }
+        }
+    }
+
+    @Test
+    void anObservedPageHasNoForecast() throws Exception {
+        try (FakeOrigin origin = FakeOrigin.inMemory(FakeOrigin.each(ExplainTest::answer));
+                VirtualEdge rig = VirtualEdge.start(folder, origins(origin).routes().observed())) {
+            var request = new RequestHead("GET", "http", "localhost", "/", Fields.EMPTY);
+            var forecast = new ExplainedForecast(0, 0, 0, 0, "", List.of(), "", "Not refreshed");
+            var explanation =
+                    new Explanation(
+                            rig.edge().explain("/page", request),
+                            origins(origin).file(),
+                            1,
+                            Set.of(1),
+                            Set.of(),
+                            0,
+                            forecast);
+            assertThat(explanation.text()).doesNotContain("Not refreshed");
+        }
+    }
+
+    @Test
+    void theSameObservationReportIsPrintedOnlyOnce() throws Exception {
+        try (FakeOrigin origin = FakeOrigin.inMemory(FakeOrigin.each(ExplainTest::answer));
+                VirtualEdge rig = VirtualEdge.start(folder, origins(origin).routes().observed())) {
+            List<String> printed = new ArrayList<>();
+            var printer = new ObservationPrinter(rig.edge(), printed::add);
+            for (int i = 0; i < 4; i++) {
+                rig.get("/private");
+                printer.printNews();
+            }
+            assertThat(printed).hasSize(1);
+
+            rig.get("/page");
+            rig.get("/page");
+            printer.printFinal();
+            assertThat(printed).hasSize(2);
         }
     }
 

@@ -90,7 +90,7 @@ public record OriginResponse(
                         name,
                         switch (name) {
                             case "Set-Cookie" -> mostSensitive(values);
-                            case "Vary" -> cut(String.join(", ", values));
+                            case "Cache-Control", "Vary" -> cut(String.join(", ", values));
                             default -> cut(values.getFirst());
                         });
             }
