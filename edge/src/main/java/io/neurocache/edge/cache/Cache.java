@@ -5,7 +5,6 @@ import io.neurocache.edge.cache.fill.ActiveFills;
 import io.neurocache.edge.cache.fill.ChangeTracker;
 import io.neurocache.edge.cache.fill.KeyHints;
 import io.neurocache.edge.cache.fill.OriginAllowance;
-import io.neurocache.edge.cache.fill.PrivateKeys;
 import io.neurocache.edge.cache.upstream.UpstreamSelector;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.PeerRequestInfo;
@@ -127,7 +126,7 @@ public final class Cache {
     private final Cluster cluster;
     private final EdgeCounters counters;
     private final Uploads uploads;
-    private final PrivateKeys privateKeys;
+    private final KeyHints hints;
     private final StalePolicy stalePolicy;
     private final CacheErrors errors;
     private final Responder responder;
@@ -159,7 +158,7 @@ public final class Cache {
         this.cluster = context.cluster();
         this.counters = context.counters();
         this.uploads = uploads;
-        this.privateKeys = hints.privateKeys();
+        this.hints = hints;
 
         SteadyClock clock = context.clock();
         var stored = new StoredResponses(objects.store(), objects.variants());
@@ -174,7 +173,7 @@ public final class Cache {
                         context,
                         upstreams,
                         new WritePurges(clock, invalidator, routes),
-                        privateKeys,
+                        hints.privateKeys(),
                         throttle,
                         originLog,
                         errors,
@@ -254,11 +253,11 @@ public final class Cache {
     }
 
     /**
-     * Forgets which keys had only private responses. Call this when the routes change, because the
-     * new routes may allow those responses to be stored.
+     * Forgets which keys had only private or uncacheable responses. Call this when the routes
+     * change, because the new routes may allow those responses to be stored.
      */
     public void routesReplaced() {
-        privateKeys.clear();
+        hints.routesReplaced();
         auditor.routesReplaced();
     }
 

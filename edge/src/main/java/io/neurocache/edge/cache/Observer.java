@@ -392,7 +392,10 @@ final class Observer {
                     guest.toFetch(exchange.visitor(), invalidator),
                     exchange.eventLoop(),
                     mayValidate ? stale : null,
-                    (outcome, _) -> exchange.onLoop(() -> filled(outcome, own)));
+                    (outcome, _) -> {
+                        hints.fetchedAsGuest(request.key());
+                        exchange.onLoop(() -> filled(outcome, own));
+                    });
         }
 
         private boolean isUsable(ObjectRef object) {
@@ -429,7 +432,7 @@ final class Observer {
                     isPartial(received) ? new ResponseHead(200, received.fields()) : received;
             long now = context.clock().millis();
             var times = new ResponseTimes(now, now, context.clock().wallMillis());
-            return !hints.isUncacheable(request.key())
+            return !hints.isUncacheableForGuests(request.key())
                     && !hints.isTooLarge(request.key())
                     && Storability.decide(
                                     request.withoutCredentials().head(),

@@ -199,6 +199,64 @@ class AuditTest {
     }
 
     @Test
+    void pagesThatNewRulesMakeCacheableAreCheckedAtOnce() throws IOException {
+        headers = "";
+        page = AuditTest::greeting;
+        start(AuditTest::observedWithoutCookies);
+        visit(1);
+
+        edge.edge()
+                .activate(
+                        routes(rule ->
+                                observedWithoutCookies(rule)
+                                        .with(RouteKey.DEFAULT_TTL, Duration.ofHours(1))));
+        visitSignedIn(2);
+        assertThat(report().counts().personalized()).isOne();
+        assertThat(report().observed().requests()).as("requests under the new rules").isOne();
+    }
+
+    @Test
+    void aMembersPrivateResponseDoesNotKeepAPageFromBeingChecked() throws IOException {
+        headers = "Cache-Control: private\r\n";
+        page = AuditTest::greeting;
+        start(rule ->
+                rule.with(RouteKey.OBSERVE, true)
+                        .with(RouteKey.PASS_COOKIES, List.of(Glob.ofText("admin"))));
+        visit(1, "Cookie", "admin=1");
+        edge.pass(Duration.ofSeconds(1));
+
+        headers = CACHEABLE;
+        visitSignedIn(2);
+        assertThat(report().counts().personalized()).isOne();
+    }
+
+    @Test
+    void aPageThatRejectsGuestsIsFetchedAgainOnlyAfterTheRulesChange() throws IOException {
+        headers = "";
+        status = request -> request.field("Cookie") == null ? "403 Forbidden" : "200 OK";
+        UnaryOperator<Rule> rules =
+                rule ->
+                        observedWithoutCookies(rule)
+                                .with(RouteKey.DEFAULT_TTL, Duration.ofHours(1));
+        start(rules);
+        for (int i = 0; i < 5; i++) {
+            visitSignedIn(i);
+            edge.pass(Duration.ofSeconds(1));
+        }
+        assertThat(origin.requests()).hasSize(5 + 1);
+
+        edge.edge().activate(routes(rules));
+        visitSignedIn(5);
+        edge.pass(Duration.ofSeconds(1));
+        assertThat(origin.requests()).hasSize(6 + 2);
+    }
+
+    private static Rule observedWithoutCookies(Rule rule) {
+        return rule.with(RouteKey.OBSERVE, true)
+                .with(RouteKey.PASS_COOKIES, List.of(Glob.ofText("none")));
+    }
+
+    @Test
     void nothingThatWasStoredBeforeObservingIsServedLater() throws IOException {
         headers += "Vary: Accept-Language\r\n";
         start(rule -> rule);

@@ -22,6 +22,7 @@ public final class KeyHints {
     private final UncacheableKeys tooLarge = new UncacheableKeys();
     private final UncacheableKeys unread = new UncacheableKeys();
     private final UncacheableKeys unsliced = new UncacheableKeys();
+    private final UncacheableKeys uncacheableForGuests = new UncacheableKeys();
 
     private final PrivateKeys privateKeys = new PrivateKeys(uncacheable);
 
@@ -53,6 +54,28 @@ public final class KeyHints {
             boolean isStalled = !store.isWritable(CacheKey.bytes(request.key()));
             uncacheable.add(request.key(), isStalled ? 503 : status, clock.nanoTime());
         }
+    }
+
+    /**
+     * Returns whether observe mode has recently fetched the key without credentials and could not
+     * store the response. In contrast, {@link #isUncacheable} may also reflect a member's response
+     * or an earlier configuration.
+     */
+    public boolean isUncacheableForGuests(String key) {
+        return isUncacheable(key) && uncacheableForGuests.contains(key, clock.nanoTime());
+    }
+
+    /** Records that observe mode has finished fetching the key without credentials. */
+    public void fetchedAsGuest(String key) {
+        if (isUncacheable(key)) {
+            uncacheableForGuests.add(key, 200, clock.nanoTime());
+        }
+    }
+
+    /** Drops the hints that would keep new routes from storing a response. */
+    public void routesReplaced() {
+        privateKeys.clear();
+        uncacheableForGuests.clear();
     }
 
     /** Re-enables request collapsing for the key. */

@@ -2,8 +2,11 @@ package io.neurocache.edge.model.insight;
 
 import io.neurocache.edge.http.UrlText;
 import io.neurocache.edge.http.rules.CacheKey;
+import io.neurocache.edge.http.rules.StorePolicy;
 import io.neurocache.edge.model.config.Route;
+import io.neurocache.edge.model.config.RouteKey;
 import io.neurocache.edge.model.config.Routes;
+import io.neurocache.edge.model.config.StaleWindow;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -14,6 +17,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Records, for each site, how often cached responses were checked against the origin and what the
@@ -32,10 +36,8 @@ public final class AuditLog {
 
     private final Map<String, SiteLog> sites = new ConcurrentHashMap<>();
 
-    /**
-     * The {@linkplain Route#identity identities} of each site's observed routes. Guarded by this.
-     */
-    private Map<String, List<Long>> observedRoutes = Map.of();
+    /** The settings of each site's observed routes. Guarded by this. */
+    private Map<String, List<RouteSettings>> observedRoutes = Map.of();
 
     /** Creates an empty log. */
     public AuditLog() {}
@@ -174,11 +176,16 @@ public final class AuditLog {
      * and would count responses that no visitor received as having been served.
      */
     public synchronized void routesReplaced(Routes routes) {
-        Map<String, List<Long>> next = new HashMap<>();
+        Map<String, List<RouteSettings>> next = new HashMap<>();
         for (Routes.Listed listed : routes.all()) {
             Route route = listed.route();
             if (route.isObserved()) {
-                next.computeIfAbsent(route.site(), _ -> new ArrayList<>()).add(route.identity());
+                next.computeIfAbsent(route.site(), _ -> new ArrayList<>())
+                        .add(
+                                new RouteSettings(
+                                        route.identity(),
+                                        route.storePolicy(),
+                                        route.find(RouteKey.STALE_WHILE_REVALIDATE)));
             }
         }
         sites.keySet().removeIf(site -> !Objects.equals(observedRoutes.get(site), next.get(site)));
@@ -195,6 +202,10 @@ public final class AuditLog {
         sites.forEach((site, log) -> reports.put(site, log.report()));
         return reports;
     }
+
+    /** The settings that determine which responses a route would serve from the cache. */
+    private record RouteSettings(
+            long identity, StorePolicy policy, @Nullable StaleWindow staleWindow) {}
 
     /** The mutable counterpart of a {@link Report}. */
     private static final class SiteLog {
