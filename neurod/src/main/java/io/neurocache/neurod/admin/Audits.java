@@ -197,8 +197,9 @@ record Audits(
                                 AuditLog.Result.VOLATILE,
                                 "Pages that differ every time",
                                 "These pages contain a timestamp, a nonce or random content. They"
-                                        + " are safe to cache unless each visitor needs a unique"
-                                        + " value.",
+                                    + " are safe to cache unless each visitor needs a unique value."
+                                    + " Do not cache a form that contains a CSRF token, such as a"
+                                    + " login form, because visitors could no longer submit it.",
                                 volatiles))
                 .filter(group -> !group.pages().isEmpty())
                 .toList();

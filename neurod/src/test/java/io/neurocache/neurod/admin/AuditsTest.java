@@ -62,6 +62,15 @@ class AuditsTest {
     }
 
     @Test
+    void theAdviceForPagesThatAlwaysDifferWarnsAboutForms() {
+        var log = new AuditLog();
+        log.checked("*", "https://example.com/login", AuditLog.Result.VOLATILE, 1);
+        var node = new Audits(log.reports(), List.of(), Set.of("*"));
+        assertThat(Audits.report("*", List.of(node)).lines(10))
+                .anyMatch(line -> line.contains("CSRF token"));
+    }
+
+    @Test
     void aPageWithAnInconclusiveCheckIsNotCalledSafe() {
         var log = new AuditLog();
         log.checked("*", "https://example.com/", AuditLog.Result.VOLATILE, 5);
