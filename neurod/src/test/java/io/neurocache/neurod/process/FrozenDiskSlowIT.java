@@ -123,8 +123,7 @@ class FrozenDiskSlowIT {
                 node.await(
                         () -> node.log().contains("is not completing writes"),
                         "the log names the disk");
-                // The monitoring guide promises this limit. It is met only if the watchdog returns
-                // to one check per second as soon as a thread stops making progress.
+                // The monitoring guide promises this limit.
                 assertThat(Duration.ofNanos(System.nanoTime() - frozenNanos))
                         .isLessThan(Duration.ofSeconds(30));
             } finally {
