@@ -25,6 +25,7 @@ def check_application(application, record):
         record("false alarms while observing", lambda: observation.raises_no_alarm(node))
         if application.planted_page:
             record("planted personalizations found", lambda: observation.finds_planted_pages(node))
+        observation.predict_waiting_time(node)
     earlier_requests = len(application.access_log.read_text().splitlines())
     with Node(application.logs / "neurod.log") as node:
         node.start(f"neurod localhost:{ORIGIN_PORT}")

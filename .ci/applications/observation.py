@@ -11,6 +11,13 @@ from system import eventually, expect
 VISITORS = 40
 TOLERANCE = 0.1
 
+# A new JVM spends milliseconds on each request until it has compiled its code, and more on forwarding than on hits.
+# That difference would be mistaken for time saved by caching, so waiting times are measured after a warm-up.
+WARM_UP_REQUESTS = 12_000
+# The warm-up ends early if responses take longer than this, because the node's share of the time is then small.
+SLOW_RESPONSE_SECONDS = 0.03
+TIMED_ROUNDS = 3
+
 # The ways in which a planted page depends on its visitor. The page "nonce" differs every time, but is not personalized.
 PERSONALIZATIONS = ["cookie", "analytics", "language", "address", "device-and-nonce"]
 
@@ -29,7 +36,7 @@ class Observation:
         self.uncached_bytes = sum(self._response_sizes()[before:])
 
     def raises_no_alarm(self, node):
-        responses, self.observed_seconds = self._browse()
+        responses = self._browse()
         expect(not any(response.is_hit for response in responses), "a visitor got a cached response")
         self.predicted = _report(node)["saved"]
 
@@ -69,29 +76,52 @@ class Observation:
         expect(urls["cookie"] in text and "Customer" not in text, f"neuroctl audit printed:\n{text}")
         return f"{len(PERSONALIZATIONS)} of {len(PERSONALIZATIONS)}"
 
+    def predict_waiting_time(self, node):
+        """Times visits in observe mode, and notes how much of that time the node expects caching to save."""
+        self._warm_up()
+        before = _report(node)["saved"]["wait_ms"]
+        self.observed_seconds = self._time_public_pages(TIMED_ROUNDS)
+        self.predicted_seconds = (_report(node)["saved"]["wait_ms"] - before) / 1000
+
     def prediction_comes_true(self):
         """Repeats the visits with caching enabled. The times depend on the machine's load, so they are only shown."""
         before = len(self._response_sizes())
-        responses, seconds = self._browse()
+        responses = self._browse()
         sizes = self._response_sizes()[before:]
         results = []
         for unit, saved in (("requests", len(responses) - len(sizes)), ("bytes", self.uncached_bytes - sum(sizes))):
             predicted = self.predicted[unit]
             expect(abs(predicted - saved) <= TOLERANCE * saved, f"predicted {predicted} {unit}, but saved {saved}")
             results.append(f"{predicted} / {saved} {unit}")
-        results.append(f"{self.predicted['wait_ms'] / 1000:.2f} / {self.observed_seconds - seconds:.2f} s")
+        self._warm_up()
+        saved_seconds = self.observed_seconds - self._time_public_pages(TIMED_ROUNDS)
+        results.append(f"{self.predicted_seconds:.2f} / {saved_seconds:.2f} s")
         return ", ".join(results)
 
-    def _browse(self, server=SITE):
-        """Lets guests read the public pages, and some open the login page. Returns the responses and the time taken."""
+    def _warm_up(self):
+        per_round = VISITORS * len(self.application.public_pages)
+        for _ in range(WARM_UP_REQUESTS // per_round):
+            if self._time_public_pages(1) / per_round > SLOW_RESPONSE_SECONDS:
+                break
+
+    def _time_public_pages(self, rounds):
+        """Lets every guest read the public pages once per round, and returns the total time in seconds."""
         start = time.monotonic()
+        for number in list(range(VISITORS)) * rounds:
+            browser = visitor(number)
+            for page in self.application.public_pages:
+                browser.get(page).expect()
+        return time.monotonic() - start
+
+    def _browse(self, server=SITE):
+        """Lets guests read the public pages, and some open the login page. Returns the responses."""
         host = {"Host": urlsplit(SITE).netloc}
         responses = []
         for number in range(VISITORS):
             pages = self.application.public_pages + ([self.application.login_page] if number % 10 == 0 else [])
             browser = visitor(number)
             responses += [browser.send("GET", server + page, headers=host).expect() for page in pages]
-        return responses, time.monotonic() - start
+        return responses
 
     def _response_sizes(self):
         return [int(line.split()[-1]) for line in self.application.access_log.read_text().splitlines()]
