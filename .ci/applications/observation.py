@@ -11,7 +11,7 @@ from system import eventually, expect
 VISITORS = 40
 TOLERANCE = 0.1
 
-# A new JVM spends milliseconds on each request until it has compiled its code, and more on forwarding than on hits.
+# Until a new JVM has compiled its code, it takes much longer to forward a request than to serve a hit.
 # That difference would be mistaken for time saved by caching, so waiting times are measured after a warm-up.
 WARM_UP_REQUESTS = 12_000
 # The warm-up ends early if responses take longer than this, because the node's share of the time is then small.

@@ -123,8 +123,8 @@ record Backups(Path directory, int node, long reserveBytes) {
                 Files.newDirectoryStream(directory, fileName(clusterId, "????-??-??"))) {
             files.forEach(all::add);
         }
-        // Ignore files dated in the future by a wrong clock, which would displace every new
-        // snapshot.
+        // Ignore files with future dates, which a wrong clock can leave behind. They would
+        // otherwise displace every new snapshot.
         all.tailSet(file, false).clear();
         while (all.size() > KEPT) {
             Files.delete(all.removeFirst());

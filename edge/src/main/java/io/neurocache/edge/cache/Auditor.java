@@ -166,7 +166,7 @@ final class Auditor {
     /**
      * Sets {@link CacheRequest#wasPersonalized} if the sharing of the requested page has ever been
      * stopped. Checks cannot prove that a page has been fixed, because a maintenance page or a run
-     * of expired sessions passes them too. The mark keeps a signed-in visitor's version out of the
+     * of expired sessions passes them too. The flag keeps a signed-in visitor's version out of the
      * cache if sharing has resumed by mistake, on this edge or on a peer.
      */
     CacheRequest markIfPersonalized(CacheRequest request) {

@@ -632,7 +632,7 @@ class AuditTest {
         assertThatGreetingsDoNotLeak();
     }
 
-    /** Lets a maintenance page pass for a fix, and then brings back the personalized page. */
+    /** Serves a maintenance page until sharing resumes, and then restores the personalized page. */
     private void resumeByMistake() throws IOException {
         startWithThreeWitnesses();
         page = _ -> "Back soon";

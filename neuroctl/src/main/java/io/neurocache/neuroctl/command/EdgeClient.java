@@ -454,8 +454,8 @@ public final class EdgeClient {
         try {
             out = connection.getOutputStream();
         } catch (ProtocolException _) {
-            return; // Ignore the error. The edge rejected the request early, and the caller will
-            // see why from the status.
+            // The edge rejected the request early. The caller will see why from the status.
+            return;
         }
         // Leave the stream open after an error, because closing it would make a truncated body look
         // complete.

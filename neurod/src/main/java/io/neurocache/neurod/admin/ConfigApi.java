@@ -336,7 +336,7 @@ record ConfigApi(
                 file.isEmpty() ? warnings(current, text) : List.of());
     }
 
-    /** Returns a warning for each origin that the text adds and this node cannot connect to. */
+    /** Returns a warning for each newly added origin that this node cannot connect to. */
     private List<String> warnings(String current, String text) throws InterruptedException {
         List<OriginAddress> added = new ArrayList<>(originsIn(text));
         added.removeAll(originsIn(current));

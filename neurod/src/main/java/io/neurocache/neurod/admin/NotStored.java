@@ -300,7 +300,7 @@ final class NotStored {
     }
 
     private static Change withLifetime(UrlReport report, int status) {
-        // A plain ttl or default-ttl does not apply to errors.
+        // Do not suggest ttl or default-ttl for an error, which they do not cover by default.
         String route =
                 status < Diagnosis.FIRST_ERROR
                         ? "set " + NeverFresh.of(report).settings + " on its route, or "

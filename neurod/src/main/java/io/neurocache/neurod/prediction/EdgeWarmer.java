@@ -45,8 +45,8 @@ final class EdgeWarmer implements WarmedCache {
     private static final int BUSY_FILLS = 32;
 
     /**
-     * The interval at which the allowance for waking the prediction thread on page requests grows
-     * by one. The interval limits the rate of wake-ups that do not lead to a prefetch.
+     * How often page requests are granted another wake-up of the prediction thread. This limits the
+     * rate of wake-ups that do not lead to a prefetch.
      */
     private static final long WAKE_UP_NANOS = 1_000_000_000;
 

@@ -386,8 +386,8 @@ public final class RingObserver implements CacheObserver {
     // The following methods are called by the prediction thread unless noted otherwise.
 
     /**
-     * Arranges for requests for the page to wake the consumer, starting {@code inNanos} nanoseconds
-     * from now.
+     * Watches a page, so that a request for it wakes the consumer once {@code inNanos} nanoseconds
+     * have passed.
      */
     void watch(String page, long inNanos) {
         watches.put(page, clock.getAsLong(), inNanos);

@@ -259,8 +259,8 @@ public final class PersonalizedPages {
      * Records that a visitor received the same page as an anonymous client.
      *
      * @param coversMembers whether the result also applies to visitors with credentials
-     * @param beforeResuming runs just before sharing resumes, if this result causes it to. The
-     *     action must not block.
+     * @param beforeResuming an action that runs first if this result causes sharing to resume. It
+     *     must not block.
      */
     public synchronized void agreed(
             String key,

@@ -1133,8 +1133,8 @@ final class Fill implements OriginListener {
     }
 
     /**
-     * Retries the initiator if the request was sent with a placeholder client address, because some
-     * origins reject an address by closing the connection.
+     * Retries the request that started this fill if it was sent with a placeholder client address.
+     * Some origins reject an address by closing the connection.
      */
     private void retryWithRealAddress() {
         WaitingRequest initiator =

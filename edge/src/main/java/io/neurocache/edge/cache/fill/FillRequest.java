@@ -131,9 +131,9 @@ public record FillRequest(
     }
 
     /**
-     * Returns the request as a GET for the host in the cache key, which is empty if the key has no
-     * host. The rules for storing must not trust the client's Host header, because several hosts
-     * can share a key.
+     * Returns the request as a GET for the host in the cache key, or for an empty host if the key
+     * has none. The decision to store a response must not rely on the client's Host header, because
+     * several hosts can share a key.
      */
     RequestHead headForStoring() {
         return new RequestHead("GET", head().scheme(), keyHost(), head().target(), head().fields());

@@ -58,8 +58,8 @@ public final class KeyHints {
 
     /**
      * Returns whether observe mode has recently fetched the key without credentials and could not
-     * store the response. In contrast, {@link #isUncacheable} may also reflect a member's response
-     * or an earlier configuration.
+     * store the response. In contrast, {@link #isUncacheable} may also reflect a signed-in
+     * visitor's response or an earlier configuration.
      */
     public boolean isUncacheableForGuests(String key) {
         return isUncacheable(key) && uncacheableForGuests.contains(key, clock.nanoTime());

@@ -8,8 +8,8 @@ import java.time.Duration;
  * owners from fetching everything from the origin again.
  *
  * <p>A lookup that finds nothing only delays the response, and in a new cluster there is nothing to
- * find. After a long series of unsuccessful lookups, they are therefore limited to a sample of the
- * misses until one of them succeeds.
+ * find. After many consecutive failures, the edge therefore performs lookups for only a sample of
+ * its misses, until a lookup succeeds.
  *
  * <p>This class is thread-safe.
  */

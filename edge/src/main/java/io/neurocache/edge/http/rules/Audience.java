@@ -167,8 +167,8 @@ public record Audience(
     }
 
     /**
-     * Returns the audience that must include a request for its response to be stored. It is the
-     * same as the result of {@link #of}, unless the policy stores responses {@linkplain
+     * Returns the audience whose requests may cause this response to be stored. The result is the
+     * same as that of {@link #of}, unless the policy stores responses {@linkplain
      * StorePolicy#onlyFromGuests only from guests}.
      */
     public static Audience forStoring(

@@ -171,9 +171,9 @@ public record StorePolicy(
          */
         ZERO_MAX_AGE,
         /**
-         * Represents the permission that {@code public} gives to store the response to a request
-         * with credentials. Unlike the other directives, it cannot be ignored by a setting, but
-         * only through {@link #onlyFromGuests}.
+         * The {@code public} directive, which allows a response to be stored even if its request
+         * had credentials. Operators cannot configure a route to ignore it. Only {@link
+         * #onlyFromGuests} does so.
          */
         PUBLIC
     }
