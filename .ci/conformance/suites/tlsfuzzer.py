@@ -1,6 +1,7 @@
 """Runs tlsfuzzer's scripts for TLS 1.2 and 1.3 against a node and, for comparison, against nginx."""
 
 import re
+import shlex
 from concurrent.futures import ThreadPoolExecutor
 
 from results import Result
@@ -21,9 +22,11 @@ SCRIPTS = {
         invalid_client_hello_w_record_overflow invalid_compression_methods invalid_content_type no_mlkem_in_old_tls
         record_layer_fragmentation renegotiation_disabled truncating_of_client_hello version_numbers zero_length_data""",
     "-d": """
-        aes_gcm_nonces alpn_negotiation extended_master_secret_extension invalid_server_name_extension
+        aes_gcm_nonces extended_master_secret_extension invalid_server_name_extension
         message_skipping no_heartbeat sessionID_resumption ssl_death_alert tls13_session_resumption
         tls13_version_negotiation""",
+    # The excluded case switches to HTTP/2 and closes the connection, and fails if the server's SETTINGS come first.
+    "-d -e 'resumption with alpn change'": "alpn_negotiation",
     "--repeat 1 -C TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256": "connection_abort",
     "--repeat 1": "tls13_connection_abort",
     "--extra-exts": "chacha20",
@@ -64,7 +67,7 @@ def test(logs):
 def run_scripts(port, logs):
     logs.mkdir()
     with ThreadPoolExecutor(3) as pool:
-        runs = [pool.submit(run_script, script, options.split(), port, logs / f"{script}.log")
+        runs = [pool.submit(run_script, script, shlex.split(options), port, logs / f"{script}.log")
                 for options, scripts in SCRIPTS.items() for script in scripts.split()]
     return [result for each in runs for result in each.result()]
 
