@@ -39,6 +39,8 @@ PARAGRAPHS = 150  # This makes a page about 50 KB long.
 LIFETIME_SECONDS = 60
 VISITORS = 64
 WARM_UP_RATE = 2_000
+# The warm-up uses a separate site, because it would otherwise exhaust the rate limit for the measured site's checks.
+WARM_UP_HOST = "warm-up.localhost"
 
 # A sample belongs to the first part whose pattern matches its stack trace.
 PARTS = {
@@ -74,19 +76,19 @@ class Origin:
                     f"Content-Length: {len(body)}\r\n\r\n{body}".encode())
 
 
-async def visit(number, rate, seconds):
+async def visit(host, number, rate, seconds):
     """Sends one visitor's requests on a single connection."""
     context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
     context.check_hostname, context.verify_mode = False, ssl.CERT_NONE  # The node uses a development certificate.
     reader, writer = await asyncio.open_connection(
-        "127.0.0.1", NEUROCACHE_PORT, ssl=context, server_hostname="localhost", local_addr=(f"127.0.1.{number + 1}", 0))
+        "127.0.0.1", NEUROCACHE_PORT, ssl=context, server_hostname=host, local_addr=(f"127.0.1.{number + 1}", 0))
     rng = random.Random(number)
     due = start = time.monotonic()
     with contextlib.closing(writer):
         while max(due := due + rng.expovariate(rate), time.monotonic()) < start + seconds:
             await asyncio.sleep(due - time.monotonic())
             writer.write(
-                f"GET /{rng.randrange(PAGES)}.html HTTP/1.1\r\nHost: localhost\r\nUser-Agent: Mozilla/5.0\r\n"
+                f"GET /{rng.randrange(PAGES)}.html HTTP/1.1\r\nHost: {host}\r\nUser-Agent: Mozilla/5.0\r\n"
                 "Accept: text/html\r\nAccept-Encoding: gzip, br\r\n\r\n".encode())
             async with asyncio.timeout(60):
                 await read_response(reader)
@@ -104,8 +106,8 @@ async def read_response(reader):
     await reader.readline()
 
 
-async def load(rate, seconds):
-    await asyncio.gather(*(visit(number, rate / VISITORS, seconds) for number in range(VISITORS)))
+async def load(host, rate, seconds):
+    await asyncio.gather(*(visit(host, number, rate / VISITORS, seconds) for number in range(VISITORS)))
 
 
 def jdk(tool, *arguments):
@@ -125,11 +127,11 @@ async def measure(server, origin, options):
     [pid] = server.groups
     recording = server.home / "profile.jfr"
     with contextlib.closing(await asyncio.start_server(origin.serve, "127.0.0.1", ORIGIN_PORT)):
-        await load(WARM_UP_RATE, LIFETIME_SECONDS)
+        await load(WARM_UP_HOST, WARM_UP_RATE, LIFETIME_SECONDS)
         jdk("jcmd", pid, "JFR.start", "name=cpu", "settings=none", "+jdk.CPUTimeSample#enabled=true",
             "+jdk.CPUTimeSample#stackTrace=true", "+jdk.CPUTimeSample#throttle=4ms")
         before, origin.requests = await cache_metrics(), 0
-        await load(options.rate, options.seconds)
+        await load("localhost", options.rate, options.seconds)
         after = await cache_metrics()
         jdk("jcmd", pid, "JFR.stop", "name=cpu", f"filename={recording}")
 
@@ -156,7 +158,7 @@ def main():
         with contextlib.ExitStack() as cleanup:
             work = Path(cleanup.enter_context(tempfile.TemporaryDirectory()))
             server = Server(cleanup, work, NEUROCACHE_PORT, cores)
-            run_node(server, "https", {"localhost": site})
+            run_node(server, "https", {"localhost": site, WARM_UP_HOST: site})
             cells = asyncio.run(measure(server, Origin(has_nonce), options))
             print(f"| {name} | {' | '.join(cells)} |", flush=True)
 
