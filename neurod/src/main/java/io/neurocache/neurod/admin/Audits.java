@@ -39,6 +39,16 @@ record Audits(
                         .collect(Collectors.toCollection(TreeSet::new)));
     }
 
+    /** Combines the replies of a cluster's nodes into a report for each of the given sites. */
+    static AdminReply.Audit combine(Set<String> sites, NodeReplies<Audits> replies) {
+        List<Audits> nodes = new ArrayList<>(replies.values());
+        // A node that did not reply may still be serving visitors, so it counts as a node that
+        // shares every page.
+        replies.missingNodes().forEach(_ -> nodes.add(new Audits(Map.of(), List.of(), Set.of())));
+        return new AdminReply.Audit(
+                sites.stream().map(site -> report(site, nodes)).toList(), replies.missingNodes());
+    }
+
     /** Combines the results of several nodes for one site. */
     static AdminReply.SiteAudit report(String site, List<Audits> nodes) {
         AuditLog.Report sum =

@@ -253,9 +253,7 @@ record TrafficApi(
                         nodes,
                         Duration.ofMillis(
                                 query.count("timeout", TIMEOUT_MILLIS, MAX_TIMEOUT_MILLIS)));
-        return new AdminReply.Audit(
-                sites.stream().map(site -> Audits.report(site, replies.values())).toList(),
-                replies.missingNodes());
+        return Audits.combine(sites, replies);
     }
 
     private Causes causes() {

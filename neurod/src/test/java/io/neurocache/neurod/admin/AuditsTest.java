@@ -48,6 +48,15 @@ class AuditsTest {
                 .contains("  " + url + " (" + expected + ")");
     }
 
+    @Test
+    void aNodeThatDoesNotReplyMayStillShareAPage() {
+        var page = new PersonalizedPage("*", "https://example.com/offers", false, true);
+        var node = new Audits(Map.of(), List.of(page), Set.of());
+        var audit = Audits.combine(Set.of("*"), new NodeReplies<>(List.of(node), List.of(2)));
+        assertThat(audit.sites().getFirst().lines(10))
+                .contains("  https://example.com/offers (may still be shared)");
+    }
+
     @ParameterizedTest
     @CsvSource({"100, false", "101, true"})
     void aReportSaysWhenItOmitsPagesThatWereWrong(int pages, boolean isIncomplete) {
