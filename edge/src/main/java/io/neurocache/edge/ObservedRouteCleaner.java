@@ -10,8 +10,12 @@ import io.neurocache.edge.model.environment.Worker;
 import io.neurocache.edge.store.StoredHead;
 import io.neurocache.edge.store.StoredObjects;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
 import java.util.Set;
-import java.util.stream.Collectors;
 
 /**
  * Removes the responses that a route stored before it was switched to observe mode. Observe mode
@@ -30,8 +34,8 @@ final class ObservedRouteCleaner {
     private final StoredObjects objects;
     private final Worker worker;
 
-    /** The hosts and patterns of the rules that are currently observed. Guarded by this. */
-    private Set<String> observed = Set.of();
+    /** Descriptions of the rules of each site that has an observed route. Guarded by this. */
+    private Map<String, List<String>> rulesBySite = Map.of();
 
     // The routes for the current scan, and the ID of the next object to visit, which is 0 if no
     // scan is running. Both are confined to the worker.
@@ -43,15 +47,25 @@ final class ObservedRouteCleaner {
         this.worker = worker;
     }
 
-    /** Starts a scan if any of the new routes is observed and was not observed before. */
+    /**
+     * Starts a scan if a site with an observed route has different rules than before. Unobserved
+     * rules count too, because deleting or moving one can hand its URLs to an observed route.
+     */
     synchronized void routesReplaced(Routes next) {
-        Set<String> before = observed;
-        observed =
-                next.all().stream()
-                        .filter(each -> each.route().isObserved())
-                        .map(each -> each.hosts() + " " + each.rule())
-                        .collect(Collectors.toSet());
-        if (!before.containsAll(observed)) {
+        Map<String, List<String>> before = rulesBySite;
+        rulesBySite = new HashMap<>();
+        Set<String> observedSites = new HashSet<>();
+        for (Routes.Listed each : next.all()) {
+            Route route = each.route();
+            rulesBySite
+                    .computeIfAbsent(route.site(), _ -> new ArrayList<>())
+                    .add(each.hosts() + " " + each.rule() + " " + route.isObserved());
+            if (route.isObserved()) {
+                observedSites.add(route.site());
+            }
+        }
+        rulesBySite.keySet().retainAll(observedSites);
+        if (!before.entrySet().containsAll(rulesBySite.entrySet())) {
             worker.execute(() -> restart(next));
         }
     }

@@ -281,6 +281,22 @@ class AuditTest {
     }
 
     @Test
+    void oldCopiesAreRemovedWhenAnExemptionFromObservingIsDeleted() throws IOException {
+        start(rule -> rule);
+        Rule shop = Rules.of(Glob.of("/shop/**"), List.of(origin.address()));
+        Rule rest = Rules.of(Glob.of("**"), List.of(origin.address()));
+        Rule observed = rest.with(RouteKey.OBSERVE, true);
+        edge.edge().activate(new Routes(List.of(shop.with(RouteKey.OBSERVE, false), observed)));
+        edge.get("/shop/hats");
+        edge.pass(Duration.ofSeconds(1));
+        edge.edge().activate(new Routes(List.of(observed)));
+        page = _ -> "Edited";
+        edge.pass(Duration.ofSeconds(1));
+        edge.edge().activate(new Routes(List.of(rest)));
+        assertThat(edge.get("/shop/hats").body()).contains("Edited");
+    }
+
+    @Test
     void theObserveFlagOverridesTheSetting() throws IOException {
         start(rule -> rule);
         edge.edge().observeAll();
