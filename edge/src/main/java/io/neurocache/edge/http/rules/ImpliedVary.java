@@ -10,9 +10,9 @@ import java.util.List;
 import java.util.regex.Pattern;
 
 /**
- * Adds header names to a response's Vary header unless the response's lifetime comes from the
- * origin. An origin that specifies no lifetime may not expect a cache, so it has no reason to list
- * the request headers that it uses.
+ * Adds header names to a response's Vary header unless the origin allows the response to be reused
+ * without revalidation. Any other origin may not expect a cache, so it has no reason to list the
+ * request headers that it uses.
  *
  * <p>Pages often echo a request header, for example the referrer in a "back" link. Varying by these
  * headers all the time would defeat caching, so a page varies by one of them only if the value
@@ -38,7 +38,9 @@ final class ImpliedVary {
     static ResponseHead addTo(
             ResponseHead response, RequestHead request, Freshness freshness, StorePolicy policy) {
         Freshness.Source source = freshness.source();
-        if (source.isExplicit()) {
+        // Revalidating on every request is no protection, because a validator that is based on a
+        // modification time or a revision stays the same whatever the page echoes.
+        if (source.isExplicit() && Storability.hasStatedLifetime(freshness)) {
             return response;
         }
         Fields fields = response.fields();
@@ -48,10 +50,8 @@ final class ImpliedVary {
                 && (type.contains("json") || type.contains("markdown"))) {
             fields = CompressionRules.withVary(fields, "Accept");
         }
-        // Browsers may render a response without a content type as HTML.
-        if (type.contains("html")
-                || !fields.contains("Content-Type")
-                || fields.contains("Location")) {
+        // Browsers may render a response without a valid content type as HTML.
+        if (type.contains("html") || !type.contains("/") || fields.contains("Location")) {
             for (String name : ECHOED) {
                 // A page that may be restricted by IP address is fetched without the referrer.
                 boolean wasSent =

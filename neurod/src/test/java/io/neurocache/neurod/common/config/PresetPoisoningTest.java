@@ -211,6 +211,30 @@ class PresetPoisoningTest {
         }
     }
 
+    @ParameterizedTest
+    @CsvSource({"Cache-Control: max-age=0", "Expires: 0", "'Cache-Control: no-cache, max-age=60'"})
+    void aPageThatIsRevalidatedOnEveryRequestIsProtectedToo(String header) throws Exception {
+        validator = FakeOrigin.lines("ETag: W/\"revision-1\"", header);
+        try (VirtualEdge edge = start("preset: none")) {
+            for (int visit = 0; visit < 3; visit++) {
+                edge.ask("GET", HOST, "/a", BROWSER, "Referer: javascript:alert(1)");
+            }
+
+            assertThat(edge.ask("GET", HOST, "/a", BROWSER)).endsWith("back=");
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"''", "text"})
+    void aResponseWithAnInvalidContentTypeIsTreatedAsAPage(String type) throws Exception {
+        otherType = type;
+        try (VirtualEdge edge = start("default-ttl: 1m")) {
+            edge.ask("GET", HOST, "/a", "Referer: javascript:alert(1)");
+
+            assertThat(edge.ask("GET", HOST, "/a")).endsWith("back=");
+        }
+    }
+
     @Test
     void aResponseWithoutAContentTypeIsTreatedAsAPage() throws Exception {
         typeHeader = "X-Type";
