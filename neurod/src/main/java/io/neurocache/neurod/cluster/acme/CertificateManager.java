@@ -356,7 +356,9 @@ public final class CertificateManager implements ChallengeSource, AutoCloseable 
         Throwable cause = e.getCause() == null ? e : e.getCause();
         RenewalPlan next =
                 cause instanceof AcmeRateLimitedException limited
-                        ? limited.getRetryAfter().map(retry::notBefore).orElse(retry)
+                        ? limited.getRetryAfter()
+                                .map(time -> retry.notBefore(time, clock.instant()))
+                                .orElse(retry)
                         : retry;
         if (!next.equals(retry)) {
             store.write(PLAN + host, next.text());

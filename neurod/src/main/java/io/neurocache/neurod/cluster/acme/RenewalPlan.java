@@ -37,6 +37,10 @@ record RenewalPlan(Instant next, int failures, String directory) {
      */
     private static final double JITTER = 0.1;
 
+    /** The longest delay that a CA can request. Let's Encrypt's rate limits last up to a week. */
+    private static final Duration MAX_RETRY_DELAY = Duration.ofDays(7);
+
+    private static final Duration MAX_CLOCK_SKEW = Duration.ofHours(1);
     private static final Duration SHORT_LIFETIME = Duration.ofDays(10);
 
     /** Truncates the time to whole seconds, which is the precision of the stored form. */
@@ -60,7 +64,11 @@ record RenewalPlan(Instant next, int failures, String directory) {
     }
 
     boolean isDue(Instant now, String currentDirectory) {
-        return !now.isBefore(next) || !directory.equals(currentDirectory);
+        // A retry this far in the future was scheduled with a wrong clock. The certificate could
+        // expire before then.
+        boolean isTooLate =
+                failures > 0 && next.isAfter(now.plus(MAX_RETRY_DELAY).plus(MAX_CLOCK_SKEW));
+        return !now.isBefore(next) || isTooLate || !directory.equals(currentDirectory);
     }
 
     /**
@@ -75,9 +83,11 @@ record RenewalPlan(Instant next, int failures, String directory) {
 
     /**
      * Returns a plan that is due no earlier than the given time, as a CA may require after rate
-     * limiting an order.
+     * limiting an order. The delay is capped at one week.
      */
-    RenewalPlan notBefore(Instant earliest) {
+    RenewalPlan notBefore(Instant requested, Instant now) {
+        Instant limit = now.plus(MAX_RETRY_DELAY);
+        Instant earliest = requested.isAfter(limit) ? limit : requested;
         return next.isBefore(earliest) ? new RenewalPlan(earliest, failures, directory) : this;
     }
 

@@ -145,6 +145,20 @@ final class CertificateManagerTest {
     }
 
     @Test
+    void aRetryThatWasScheduledWithAWrongClockDoesNotBlockRenewal() throws Exception {
+        cluster.role = "leader";
+        Clock ahead = Clock.offset(Clock.systemUTC(), Duration.ofDays(365));
+        try (var manager = new CertificateManager(cluster, directory, ahead)) {
+            manager.configure(ACME, SharedSecret.of(List.of(OLD)));
+            await(() -> manager.failed() == 1);
+        }
+
+        try (CertificateManager manager = start(OLD)) {
+            await(() -> manager.failed() == 1);
+        }
+    }
+
+    @Test
     void sealedValuesSurviveSecretRotation() throws Exception {
         store.setSecret(SharedSecret.of(List.of(OLD)));
         store.write("plan/" + HOST, "text");

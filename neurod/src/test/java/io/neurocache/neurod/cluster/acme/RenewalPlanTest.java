@@ -65,7 +65,17 @@ final class RenewalPlanTest {
     void honorsTheCaRetryDelay() {
         RenewalPlan plan = new RenewalPlan(NOW, 1, AUTHORITY);
 
-        assertEquals(plan, plan.notBefore(NOW.minusSeconds(1)));
-        assertEquals(NOW.plusSeconds(1), plan.notBefore(NOW.plusSeconds(1)).next());
+        assertEquals(plan, plan.notBefore(NOW.minusSeconds(1), NOW));
+        assertEquals(NOW.plusSeconds(1), plan.notBefore(NOW.plusSeconds(1), NOW).next());
+    }
+
+    @Test
+    void retriesWithinAWeekButDoesNotRenewEarly() {
+        Instant distant = NOW.plus(Duration.ofDays(60));
+        RenewalPlan limited = new RenewalPlan(NOW, 1, AUTHORITY).notBefore(distant, NOW);
+
+        assertFalse(limited.isDue(NOW.minusSeconds(60), AUTHORITY));
+        assertTrue(limited.isDue(NOW.plus(Duration.ofDays(7)), AUTHORITY));
+        assertFalse(new RenewalPlan(distant, 0, AUTHORITY).isDue(NOW, AUTHORITY));
     }
 }
