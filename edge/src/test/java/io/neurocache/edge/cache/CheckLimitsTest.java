@@ -25,6 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the limits on the requests and memory that checks use, and one client's share of them. */
 class CheckLimitsTest {
@@ -169,6 +170,43 @@ class CheckLimitsTest {
                             restarted.agreed(url, member(network), SIZE, true, () -> {}));
         }
         assertThat(urls).noneMatch(restarted::contains);
+    }
+
+    private void resumeSharing(PersonalizedPages pages, String url) {
+        time.advanceTimeBy(1, TimeUnit.MINUTES);
+        IntStream.range(10, 30)
+                .forEach(network -> pages.agreed(url, member(network), SIZE, true, () -> {}));
+    }
+
+    @Test
+    void rechecksEndADayAfterSharingHasResumed(@TempDir Path folder) {
+        PersonalizedPages pages = pagesIn(folder);
+        String url = personalize(pages, "offers", 1).getFirst();
+        resumeSharing(pages, url);
+        time.advanceTimeBy(TimeUnit.DAYS.toSeconds(1) - 1, TimeUnit.SECONDS);
+        assertThat(pages.needsRecheck(url, member(9))).isTrue();
+        time.advanceTimeBy(1, TimeUnit.SECONDS);
+        assertThat(pages.needsRecheck(url, member(9))).isFalse();
+        assertThat(pages.wasEverUnshared(url)).isTrue();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aFullTableForgetsResumedPagesFirstAndThenTheOldest(
+            boolean restarts, @TempDir Path folder) {
+        PersonalizedPages original = pagesIn(folder);
+        List<String> urls = new ArrayList<>();
+        for (String name : List.of("d", "a", "e", "c", "b")) {
+            urls.addAll(personalize(original, name + "/".repeat(20_000), 1));
+        }
+        resumeSharing(original, urls.get(3));
+        time.runPendingTasks();
+        PersonalizedPages pages = restarts ? pagesIn(folder) : original;
+
+        // This URL leaves room for only three of the five pages.
+        personalize(pages, "x".repeat((24 << 20) - 70_000), 1);
+        assertThat(IntStream.range(0, 5).filter(i -> !pages.wasEverUnshared(urls.get(i))))
+                .containsExactly(0, 3);
     }
 
     @Test

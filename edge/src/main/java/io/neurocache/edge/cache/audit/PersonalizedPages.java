@@ -469,11 +469,20 @@ public final class PersonalizedPages {
         }
     }
 
+    private synchronized List<String> urlsInEvictionOrder() {
+        return List.copyOf(noticeOrder);
+    }
+
     private void save() {
         isSaveQueued.set(false);
         // Read the position first, so that the file contains all notices up to that position.
         StringBuilder text = new StringBuilder(position.toLine()).append('\n');
-        notices.forEach((url, notice) -> text.append(notice.toLine(url)).append('\n'));
+        for (String url : urlsInEvictionOrder()) {
+            Notice notice = notices.get(url);
+            if (notice != null) {
+                text.append(notice.toLine(url)).append('\n');
+            }
+        }
         try {
             AtomicFiles.writeSecret(file, text.toString().getBytes(StandardCharsets.ISO_8859_1));
         } catch (IOException e) {
