@@ -281,7 +281,7 @@ public final class Cache {
                 auditor.markIfPersonalized(
                         trustsKeyHeaders ? received.trustingKeyHeaders() : received);
         if (peer == null) {
-            serveClient(exchange, request);
+            lookup.start(exchange, request, Attempt.FIRST);
         } else {
             counters.peerRequests.increment();
             Slice slice = Slice.ofPeer(exchange.request().fields());
@@ -292,16 +292,6 @@ public final class Cache {
                         .lookup(exchange, request.forPeer(peer), slice)
                         .servePeer(responder, errors);
             }
-        }
-    }
-
-    private void serveClient(Exchange exchange, CacheRequest request) {
-        if (request.isObserved() || !auditor.excludes(exchange, request)) {
-            lookup.start(exchange, request, Attempt.FIRST);
-        } else if (request.isOnlyIfCached()) {
-            errors.onlyIfCached(exchange);
-        } else {
-            observer.excluded(exchange, request);
         }
     }
 

@@ -108,8 +108,24 @@ final class Lookup {
         this.misses = misses;
     }
 
-    /** Looks up the requested object, and either serves it or starts fetching it. */
+    /**
+     * Looks up the requested object, and either serves it or starts fetching it. A client who must
+     * bypass the cache for a personalized page is forwarded to the origin instead. This is decided
+     * again on each attempt, because sharing may have stopped while the request was waiting.
+     */
     void start(Exchange exchange, CacheRequest request, Attempt attempt) {
+        if (request.peer() != null
+                || request.isObserved()
+                || !auditor.excludes(exchange, request)) {
+            acquire(exchange, request, attempt);
+        } else if (request.isOnlyIfCached()) {
+            errors.onlyIfCached(exchange);
+        } else {
+            observations.excluded(exchange, request);
+        }
+    }
+
+    private void acquire(Exchange exchange, CacheRequest request, Attempt attempt) {
         // The index must be read before the response is acquired.
         long seenIndex = cluster.appliedIndex();
         Acquired acquired = stored.tryAcquire(request);
@@ -246,13 +262,16 @@ final class Lookup {
         boolean isStale = action == Action.SERVE_AND_REVALIDATE;
         boolean isDiverted =
                 (action == Action.SERVE || isStale)
-                        && attempt.isFirst()
+                        && attempt.mayBeChecked()
                         && !request.isObserved()
                         && auditor.divertsHit(exchange, request, object, isStale);
         if (isDiverted) {
             // The fallback repeats the lookup, because the response may be purged in the meantime.
             observations.diverted(
-                    exchange, request, object, () -> start(exchange, request, attempt));
+                    exchange,
+                    request,
+                    object,
+                    () -> start(exchange, request, Attempt.AFTER_FAILED_CHECK));
         }
         return isDiverted;
     }

@@ -28,6 +28,7 @@ import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -698,6 +699,22 @@ class AuditTest {
     }
 
     @Test
+    void membersGetHitsAfterAPageHasBeenFixed() throws IOException {
+        startWithThreeWitnesses();
+        page = _ -> "Welcome";
+        visitAsMembers(25);
+        List<String> statuses = new ArrayList<>();
+        for (int i = 30; i < 50; i++) {
+            statuses.add(EdgeRig.status(visitSignedIn(i)));
+        }
+        assertThat(statuses)
+                .filteredOn(each -> !each.contains("detail=checked"))
+                .hasSizeGreaterThanOrEqualTo(10)
+                .allMatch(each -> each.contains("; hit"));
+        edge.pass(Duration.ofSeconds(2));
+    }
+
+    @Test
     void aMistakenResumptionIsNoticedWithinAHundredHits() throws IOException {
         resumeByMistake();
         visitAsMembers(100);
@@ -1070,6 +1087,39 @@ class AuditTest {
         edge.pass(Duration.ofSeconds(6));
         assertThat(EdgeRig.status(call.get())).contains("hit");
         assertThat(origin.requests().getLast().field("Cookie")).isEqualTo("user=member3");
+    }
+
+    @Test
+    void aFailedCheckIsNotRepeatedForTheSameRequest() throws IOException {
+        startSuspicious();
+        isHanging = true;
+        var call = edge.begin("GET", "/", "", "Cookie", "user=jane");
+        edge.pass(Duration.ofSeconds(1));
+        isHanging = false;
+        // A new witness makes all visitors eligible for another follow-up check.
+        visitSignedIn(3);
+        edge.pass(Duration.ofSeconds(7));
+        assertThat(EdgeRig.status(call.get())).contains("hit");
+        assertThat(origin.requests())
+                .filteredOn(each -> "user=jane".equals(each.field("Cookie")))
+                .hasSize(1);
+    }
+
+    @Test
+    void aFailedCheckDoesNotFallBackToTheCacheOnceSharingHasStopped() throws IOException {
+        startSuspicious();
+        edge.edge().activate(routes(rule -> rule));
+        visit(1);
+        isHanging = true;
+        var jane = edge.begin("GET", "/", "", "Cookie", "user=jane");
+        var john = edge.begin("GET", "/", "", "Cookie", "user=john");
+        edge.pass(Duration.ofSeconds(1));
+        isHanging = false;
+        visitSignedIn(3);
+        visitSignedIn(4);
+        edge.pass(Duration.ofSeconds(7));
+        assertThat(jane.get().body()).contains("jane");
+        assertThat(john.get().body()).contains("john");
     }
 
     @Test
