@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -24,19 +25,33 @@ import java.util.stream.Stream;
  *
  * @param unshared the pages that the node no longer serves from its cache
  * @param observed the sites that the node is observing
+ * @param cached the sites for which the node serves at least one route from its cache
  */
 record Audits(
-        Map<String, AuditLog.Report> sites, List<PersonalizedPage> unshared, Set<String> observed) {
+        Map<String, AuditLog.Report> sites,
+        List<PersonalizedPage> unshared,
+        Set<String> observed,
+        Set<String> cached) {
     /** Returns the results of the local node. */
     static Audits of(EdgeCore edge) {
         return new Audits(
                 edge.counters().audit.reports(),
                 edge.personalizedPages().stream().filter(page -> !page.isShared()).toList(),
-                edge.routes().all().stream()
-                        .map(Routes.Listed::route)
-                        .filter(Route::isObserved)
-                        .map(Route::site)
-                        .collect(Collectors.toCollection(TreeSet::new)));
+                sitesWith(edge.routes(), Route::isObserved),
+                sitesWith(
+                        edge.routes(),
+                        route ->
+                                !route.isObserved()
+                                        && route.isCached()
+                                        && !route.origins().isEmpty()));
+    }
+
+    private static Set<String> sitesWith(Routes routes, Predicate<Route> condition) {
+        return routes.all().stream()
+                .map(Routes.Listed::route)
+                .filter(condition)
+                .map(Route::site)
+                .collect(Collectors.toCollection(TreeSet::new));
     }
 
     /** Combines the replies of a cluster's nodes into a report for each of the given sites. */
@@ -44,7 +59,8 @@ record Audits(
         List<Audits> nodes = new ArrayList<>(replies.values());
         // A node that did not reply may still be serving visitors, so it counts as a node that
         // shares every page.
-        replies.missingNodes().forEach(_ -> nodes.add(new Audits(Map.of(), List.of(), Set.of())));
+        replies.missingNodes()
+                .forEach(_ -> nodes.add(new Audits(Map.of(), List.of(), Set.of(), Set.of())));
         return new AdminReply.Audit(
                 sites.stream().map(site -> report(site, nodes)).toList(), replies.missingNodes());
     }
@@ -57,9 +73,16 @@ record Audits(
                         .reduce(AuditLog.Report.EMPTY, AuditLog.Report::plus);
         List<Set<String>> unshared = nodes.stream().map(node -> node.unsharedUrls(site)).toList();
         boolean isObserving = nodes.stream().anyMatch(node -> node.observed.contains(site));
+        boolean isCaching = nodes.stream().anyMatch(node -> node.cached.contains(site));
+        boolean isHypothetical = isObserving && !isCaching;
         AuditLog.Counts counts = sum.counts();
         List<String> summary = new ArrayList<>(isObserving ? savings(sum) : List.of());
-        summary.add(checks(counts, isObserving));
+        summary.add(checks(counts, isHypothetical));
+        if (isObserving && isCaching) {
+            summary.add(
+                    "Some routes or nodes are not in observe mode, so the results may include"
+                            + " responses that visitors received from the cache.");
+        }
         if (isObserving && 2 * sum.saved().requests() < sum.observed().requests()) {
             summary.add(
                     "Uncacheable pages are not checked. To see if a page is cacheable, run neuroctl"
@@ -87,7 +110,7 @@ record Audits(
                 load(sum.observed()),
                 load(sum.saved()),
                 summary,
-                groups(sum.pages(), unshared, isObserving));
+                groups(sum.pages(), unshared, isHypothetical));
     }
 
     private Set<String> unsharedUrls(String site) {
@@ -134,7 +157,7 @@ record Audits(
                 : String.format(Locale.ROOT, "%,.1f MiB", bytes / 1024.0 / 1024);
     }
 
-    private static String checks(AuditLog.Counts counts, boolean isObserving) {
+    private static String checks(AuditLog.Counts counts, boolean isHypothetical) {
         if (counts.checked() == 0) {
             return "No cached response has been checked against the origin yet.";
         }
@@ -145,7 +168,7 @@ record Audits(
                 "Of %s checked against the origin, %,d %s wrong.",
                 responses(counts.checked()),
                 wrong,
-                isObserving ? "would have been" : verb);
+                isHypothetical ? "would have been" : verb);
     }
 
     private static String responses(long count) {
@@ -155,7 +178,7 @@ record Audits(
     private static List<AdminReply.AuditedGroup> groups(
             Map<String, AuditLog.Counts> checked,
             List<Set<String>> unsharedByNode,
-            boolean isObserving) {
+            boolean isHypothetical) {
         Map<String, AuditLog.Counts> pages = new TreeMap<>(checked);
         unsharedByNode.stream()
                 .flatMap(Set::stream)
@@ -183,14 +206,14 @@ record Audits(
         return Stream.of(
                         group(
                                 AuditLog.Result.PERSONALIZED,
-                                isObserving
+                                isHypothetical
                                         ? "Pages that differ between visitors and would have leaked"
                                         : "Pages that differ between visitors",
                                 PersonalizedPage.ADVICE,
                                 personalized),
                         group(
                                 AuditLog.Result.OUTDATED,
-                                isObserving
+                                isHypothetical
                                         ? "Pages that would have been outdated"
                                         : "Pages that were outdated",
                                 "Purge these pages when they change, or give them a shorter"

@@ -17,7 +17,7 @@ class AuditsTest {
     void aReportWithFewSavingsSaysThatUncacheablePagesAreNotChecked() {
         var log = new AuditLog();
         log.observed("*", new AuditLog.Load(10, 0, 0), new AuditLog.Load(3, 0, 0));
-        var node = new Audits(log.reports(), List.of(), Set.of("*"));
+        var node = new Audits(log.reports(), List.of(), Set.of("*"), Set.of());
         assertThat(Audits.report("*", List.of(node)).summary())
                 .anyMatch(line -> line.startsWith("Uncacheable pages are not checked."));
     }
@@ -26,7 +26,7 @@ class AuditsTest {
     void aRequestThatBeganBeforeAResetDoesNotBreakTheReport() {
         var log = new AuditLog();
         log.observed("*", AuditLog.Load.NONE, new AuditLog.Load(1, 100, 0));
-        var node = new Audits(log.reports(), List.of(), Set.of("*"));
+        var node = new Audits(log.reports(), List.of(), Set.of("*"), Set.of());
         assertThat(Audits.report("*", List.of(node)).summary())
                 .contains("So far, caching would not have saved any requests.");
     }
@@ -42,16 +42,35 @@ class AuditsTest {
         String url = AuditLog.urlOf("https://example.com/" + path);
         var node =
                 new Audits(
-                        Map.of(), List.of(new PersonalizedPage("*", url, false, true)), Set.of());
-        var other = isOnAllNodes ? node : new Audits(Map.of(), List.of(), Set.of());
+                        Map.of(),
+                        List.of(new PersonalizedPage("*", url, false, true)),
+                        Set.of(),
+                        Set.of());
+        var other = isOnAllNodes ? node : new Audits(Map.of(), List.of(), Set.of(), Set.of());
         assertThat(Audits.report("*", List.of(node, other)).lines(10))
                 .contains("  " + url + " (" + expected + ")");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "*, 1 was wrong., differ between visitors:",
+        "example.com, 1 would have been wrong., would have leaked:"
+    })
+    void aLeakIsReportedAsHypotheticalOnlyIfNoNodeCachesTheSite(
+            String cachedSite, String count, String title) {
+        var log = new AuditLog();
+        log.checked("*", "https://example.com/", AuditLog.Result.PERSONALIZED, 1);
+        var observing = new Audits(log.reports(), List.of(), Set.of("*"), Set.of());
+        var caching = new Audits(Map.of(), List.of(), Set.of(), Set.of(cachedSite));
+        assertThat(Audits.report("*", List.of(observing, caching)).lines(10))
+                .anyMatch(line -> line.endsWith(count))
+                .anyMatch(line -> line.endsWith(title));
     }
 
     @Test
     void aNodeThatDoesNotReplyMayStillShareAPage() {
         var page = new PersonalizedPage("*", "https://example.com/offers", false, true);
-        var node = new Audits(Map.of(), List.of(page), Set.of());
+        var node = new Audits(Map.of(), List.of(page), Set.of(), Set.of());
         var audit = Audits.combine(Set.of("*"), new NodeReplies<>(List.of(node), List.of(2)));
         assertThat(audit.sites().getFirst().lines(10))
                 .contains("  https://example.com/offers (may still be shared)");
@@ -64,7 +83,7 @@ class AuditsTest {
         for (int i = 0; i < pages; i++) {
             log.checked("*", "https://example.com/" + i, AuditLog.Result.PERSONALIZED, 1);
         }
-        var node = new Audits(log.reports(), List.of(), Set.of());
+        var node = new Audits(log.reports(), List.of(), Set.of(), Set.of());
         assertThat(Audits.report("*", List.of(node)).summary())
                 .filteredOn(line -> line.startsWith("Too many pages"))
                 .hasSize(isIncomplete ? 1 : 0);
@@ -74,7 +93,7 @@ class AuditsTest {
     void theAdviceForPagesThatAlwaysDifferWarnsAboutForms() {
         var log = new AuditLog();
         log.checked("*", "https://example.com/login", AuditLog.Result.VOLATILE, 1);
-        var node = new Audits(log.reports(), List.of(), Set.of("*"));
+        var node = new Audits(log.reports(), List.of(), Set.of("*"), Set.of());
         assertThat(Audits.report("*", List.of(node)).lines(10))
                 .anyMatch(line -> line.contains("CSRF token"));
     }
@@ -84,7 +103,7 @@ class AuditsTest {
         var log = new AuditLog();
         log.checked("*", "https://example.com/", AuditLog.Result.VOLATILE, 5);
         log.checked("*", "https://example.com/", AuditLog.Result.INCONCLUSIVE, 1);
-        var node = new Audits(log.reports(), List.of(), Set.of());
+        var node = new Audits(log.reports(), List.of(), Set.of(), Set.of());
         assertThat(Audits.report("*", List.of(node, node)).lines(10))
                 .containsSubsequence(
                         "Of 10 responses checked against the origin, 0 were wrong.",

@@ -81,7 +81,7 @@ final class TrafficCheck {
         String consequence =
                 example.isShared()
                         ? "The visitors who got a different version now bypass the cache."
-                        : "It is no longer shared.";
+                        : "This node no longer shares it.";
         String others = pages.size() > 1 ? " Other pages are affected too." : "";
         return Kind.PAGE_PERSONALIZED.about(
                 site,
