@@ -10,6 +10,7 @@ import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.Tokens;
 import io.neurocache.edge.http.UpstreamFields;
 import io.neurocache.edge.http.UrlPath;
+import io.neurocache.edge.http.rules.Audience;
 import io.neurocache.edge.http.rules.CacheControl;
 import io.neurocache.edge.http.rules.CacheKey;
 import io.neurocache.edge.http.rules.Slice;
@@ -261,7 +262,11 @@ public record CacheRequest(
      * by every client that may receive the response.
      */
     CacheRequest asGuestOf(StoredHead stored) {
-        return with(head.withFields(stored.audience().asGuest(head.fields(), stored.fields())));
+        Audience audience =
+                wasPersonalized
+                        ? Audience.forStoring(stored.response(), stored.freshness(), storePolicy())
+                        : stored.audience();
+        return with(head.withFields(audience.asGuest(head.fields(), stored.fields())));
     }
 
     /**

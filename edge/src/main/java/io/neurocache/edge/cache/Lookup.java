@@ -114,15 +114,20 @@ final class Lookup {
      * again on each attempt, because sharing may have stopped while the request was waiting.
      */
     void start(Exchange exchange, CacheRequest request, Attempt attempt) {
-        if (request.peer() != null
-                || request.isObserved()
-                || !auditor.excludes(exchange, request)) {
+        if (!mustBypass(exchange, request)) {
             acquire(exchange, request, attempt);
         } else if (request.isOnlyIfCached()) {
             errors.onlyIfCached(exchange);
         } else {
             observations.excluded(exchange, request);
         }
+    }
+
+    /** Returns whether a client must not get a shared response because the page is personalized. */
+    boolean mustBypass(Exchange exchange, CacheRequest request) {
+        return request.peer() == null
+                && !request.isObserved()
+                && auditor.excludes(exchange, request);
     }
 
     private void acquire(Exchange exchange, CacheRequest request, Attempt attempt) {

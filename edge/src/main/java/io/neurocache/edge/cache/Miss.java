@@ -462,9 +462,18 @@ final class Miss implements WaitingRequest, SlicedBody.Owner {
         exchange.onLoop(() -> respond(response, status, Outcome.STALE, ""));
     }
 
-    /** Sends the response that this request was waiting for. */
+    /**
+     * Sends the response that this request was waiting for, unless the page has been found to be
+     * personalized in the meantime. Even the request that started the fill must then start over,
+     * because a peer's copy or a revalidated copy may be another visitor's version.
+     */
     private void respond(
             SelectedResponse response, CacheStatus status, Outcome source, String upstream) {
+        if (lookup.mustBypass(exchange, request)) {
+            response.release();
+            lookAgain(attempts + 1);
+            return;
+        }
         exchange.describe(source, upstream);
         responder.announce(exchange, response.head(), response.length(), this::variant);
 

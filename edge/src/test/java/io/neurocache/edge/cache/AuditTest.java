@@ -8,6 +8,7 @@ import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.address.AddressRange;
 import io.neurocache.edge.http.address.HostMap;
 import io.neurocache.edge.http.glob.Glob;
+import io.neurocache.edge.http.rules.Slices;
 import io.neurocache.edge.http.rules.StorePolicy;
 import io.neurocache.edge.model.coherence.Purge;
 import io.neurocache.edge.model.config.RouteKey;
@@ -29,6 +30,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -67,6 +69,7 @@ class AuditTest {
     private int chargedRequests;
     private final CountDownLatch testEnded = new CountDownLatch(1);
     private boolean isHanging;
+    private Duration headerDelay = Duration.ZERO;
     private Duration renderingTime = Duration.ZERO;
     private boolean hasBudget = true;
 
@@ -74,6 +77,13 @@ class AuditTest {
             throws IOException, InterruptedException {
         if (isHanging) {
             with.await(testEnded);
+            return;
+        }
+        if (headerDelay.isPositive()) {
+            with.pause(headerDelay);
+        }
+        if (headers.contains("Accept-Ranges")) {
+            respondWithLargeFile(request, with);
             return;
         }
         byte[] body =
@@ -100,6 +110,27 @@ class AuditTest {
         if (!request.method().equals("HEAD")) {
             with.send(body);
         }
+    }
+
+    /** Serves a file that is stored in slices. Each requested range starts with the page's text. */
+    private void respondWithLargeFile(Conversation.Request request, Conversation with)
+            throws IOException {
+        int total = Slices.MAX_WHOLE_BYTES + 100;
+        String range = request.field("Range");
+        if (range == null) {
+            // The edge reads only the headers of this response.
+            with.send("HTTP/1.1 200 OK\r\n" + headers + "Content-Length: " + total + "\r\n\r\n");
+            return;
+        }
+        String[] parts = range.split("[=-]", -1);
+        int first = Integer.parseInt(parts[1]);
+        int last = Integer.parseInt(parts[2]);
+        int length = last - first + 1;
+        with.send("HTTP/1.1 206 Partial Content\r\n" + headers);
+        with.send(
+                "Content-Range: bytes %d-%d/%d\r\nContent-Length: %d\r\n\r\n"
+                        .formatted(first, last, total, length));
+        with.send(Arrays.copyOf(page.apply(request).getBytes(StandardCharsets.UTF_8), length));
     }
 
     private Routes routes(UnaryOperator<Rule> settings) {
@@ -295,6 +326,22 @@ class AuditTest {
         edge.pass(Duration.ofSeconds(1));
         edge.edge().activate(new Routes(List.of(rest)));
         assertThat(edge.get("/shop/hats").body()).contains("Edited");
+    }
+
+    @Test
+    void theReportIsResetWhenTheLastExemptionFromObservingIsDeleted() throws IOException {
+        start(rule -> rule);
+        Rule shop =
+                Rules.of(Glob.of("/shop/**"), List.of(origin.address()))
+                        .with(RouteKey.OBSERVE, false);
+        Rule rest = Rules.of(Glob.of("**"), List.of(origin.address())).with(RouteKey.OBSERVE, true);
+        edge.edge().activate(new Routes(List.of(shop, rest)));
+        visit(1);
+        edge.edge().activate(new Routes(List.of(shop, rest)));
+        assertThat(report().observed().requests()).as("after reloading the same rules").isOne();
+
+        edge.edge().activate(new Routes(List.of(rest)));
+        assertThat(report()).isEqualTo(AuditLog.Report.EMPTY);
     }
 
     @Test
@@ -696,6 +743,17 @@ class AuditTest {
             assertThat(response.body()).contains(edition);
             edge.pass(Duration.ofSeconds(11));
         }
+    }
+
+    @Test
+    void aMembersSliceIsNotStoredAfterSharingHasResumed() throws IOException {
+        resumeByMistake();
+        headers = CACHEABLE + "Accept-Ranges: bytes\r\nETag: \"1\"\r\n";
+        visit(50, "Range", "bytes=0-99");
+        visit(51, "Range", "bytes=-100", "Cookie", "user=jane");
+        var response = visit(52, "Range", "bytes=-100");
+        assertThat(response.body()).startsWith("Hello guest");
+        assertThat(EdgeRig.status(response)).contains("hit");
     }
 
     @Test
@@ -1122,6 +1180,28 @@ class AuditTest {
         assertThat(john.get().body()).contains("john");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"200 OK", "304 Not Modified", "503 Service Unavailable"})
+    void waitingRequestsGetNoSharedResponseOnceSharingHasStopped(String revalidation)
+            throws IOException {
+        page = AuditTest::greeting;
+        headers = "Cache-Control: public, max-age=10, stale-if-error=60\r\nETag: \"1\"\r\n";
+        status = request -> request.field("If-None-Match") == null ? "200 OK" : revalidation;
+        start(rule -> rule);
+        visitSignedIn(1);
+        edge.pass(Duration.ofSeconds(11));
+
+        headerDelay = Duration.ofSeconds(2);
+        var jane = edge.begin("GET", "/", "", "Cookie", "user=jane");
+        var john = edge.begin("GET", "/", "", "Cookie", "user=john");
+        edge.pass(Duration.ofSeconds(1));
+        headerDelay = Duration.ZERO;
+        receiveNoticeToStopSharing();
+        edge.pass(Duration.ofSeconds(5));
+        assertThat(jane.get().body()).contains("jane");
+        assertThat(john.get().body()).contains("john");
+    }
+
     @Test
     void aFailedCheckDoesNotFallBackToAPurgedCopy() throws IOException {
         startSuspicious();
@@ -1177,12 +1257,16 @@ class AuditTest {
 
     private void startUnshared(UnaryOperator<Rule> settings) throws IOException {
         start(settings);
+        receiveNoticeToStopSharing();
+        edge.settle();
+        assertThat(EdgeRig.status(visitSignedIn(1))).contains("detail=personalized");
+    }
+
+    private void receiveNoticeToStopSharing() {
         int kind = Witness.of(Visitor.none("http"), Fields.of("Cookie", "user=a")).kind();
         String notice =
                 "neurocache/unshared/%x/*/http://127.0.0.1:%d/".formatted(kind, edge.port());
         edge.cluster().purge(new Purge(Purge.Target.KEYS, List.of(notice), false), _ -> {});
-        edge.settle();
-        assertThat(EdgeRig.status(visitSignedIn(1))).contains("detail=personalized");
     }
 
     private void visitAsMembers(int count) throws IOException {

@@ -38,12 +38,7 @@ record Audits(
                 edge.counters().audit.reports(),
                 edge.personalizedPages().stream().filter(page -> !page.isShared()).toList(),
                 sitesWith(edge.routes(), Route::isObserved),
-                sitesWith(
-                        edge.routes(),
-                        route ->
-                                !route.isObserved()
-                                        && route.isCached()
-                                        && !route.origins().isEmpty()));
+                sitesWith(edge.routes(), Route::servesFromCache));
     }
 
     private static Set<String> sitesWith(Routes routes, Predicate<Route> condition) {

@@ -506,6 +506,11 @@ public final class Route {
                         .noneMatch(header -> header.name().equalsIgnoreCase("Cookie"));
     }
 
+    /** Returns whether clients may get an origin's responses from the cache on this route. */
+    public boolean servesFromCache() {
+        return isCached() && !isObserved() && !origins.isEmpty();
+    }
+
     public boolean isCached() {
         return storePolicy.caching() != Caching.OFF;
     }

@@ -11,10 +11,12 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
@@ -38,6 +40,9 @@ public final class AuditLog {
 
     /** The settings of each site's observed routes. Guarded by this. */
     private Map<String, List<RouteSettings>> observedRoutes = Map.of();
+
+    /** The sites that serve at least one route from the cache. Guarded by this. */
+    private Set<String> cachedSites = Set.of();
 
     /** Creates an empty log. */
     public AuditLog() {}
@@ -174,9 +179,13 @@ public final class AuditLog {
      * Clears the log of each site whose observed routes have changed, which includes turning
      * observe mode on or off. Otherwise, the report would still show the mistakes of the old rules,
      * and would count responses that no visitor received as having been served.
+     *
+     * <p>The log is also cleared when a partly observed site stops serving from the cache, because
+     * the report would then describe real mistakes as hypothetical.
      */
     public synchronized void routesReplaced(Routes routes) {
         Map<String, List<RouteSettings>> next = new HashMap<>();
+        Set<String> nextCached = new HashSet<>();
         for (Routes.Listed listed : routes.all()) {
             Route route = listed.route();
             if (route.isObserved()) {
@@ -186,10 +195,18 @@ public final class AuditLog {
                                         route.identity(),
                                         route.storePolicy(),
                                         route.find(RouteKey.STALE_WHILE_REVALIDATE)));
+            } else if (route.servesFromCache()) {
+                nextCached.add(route.site());
             }
         }
         sites.keySet().removeIf(site -> !Objects.equals(observedRoutes.get(site), next.get(site)));
+        for (String site : next.keySet()) {
+            if (cachedSites.contains(site) && !nextCached.contains(site)) {
+                sites.remove(site);
+            }
+        }
         observedRoutes = next;
+        cachedSites = nextCached;
     }
 
     private SiteLog logOf(String site) {
