@@ -9,7 +9,7 @@ import java.util.function.Predicate;
 @SuppressWarnings("ImmutableEnumChecker") // a function without state, and a record of strings
 enum NodeBug implements SimulatedBug {
     LEASE_COVERS_AN_EARLIER_LOOKUP(
-            1169853,
+            1473570,
             NodeBug::hasStalls,
             "edge/cache/Lookup.java",
             "leased = cluster.isLeased([seenIndex])",
@@ -39,7 +39,7 @@ enum NodeBug implements SimulatedBug {
             "purgeGuard.lowerIndex([peer.asOfIndex()]);",
             "Long.MAX_VALUE"),
     LAGGING_PEER_SENDS_COPIES(
-            58914,
+            60400,
             NodeBug::hasLongLeases,
             "edge/cache/Cache.java",
             "[cluster.appliedIndex() >= peer.lastPurgeIndex()]",
@@ -69,7 +69,7 @@ enum NodeBug implements SimulatedBug {
             "Purge.Target.ALL, List.of(), [false]",
             "true"),
     FORGOTTEN_PURGES_ARE_IGNORED(
-            202315,
+            231583,
             NodeBug::hasShortHistory,
             "neurod/cluster/RaftCluster.java",
             "[skippedIndex > settledIndex]",
@@ -99,7 +99,7 @@ enum NodeBug implements SimulatedBug {
             "public long index() { return [index];",
             "Math.max(index, activePurges.last())"),
     PURGED_RESPONSE_IS_PUBLISHED(
-            4606,
+            5141,
             NodeBug::isStrict,
             "edge/store/Variants.java",
             "if ([!purgeGuard.mayPublish()])",
@@ -123,13 +123,13 @@ enum NodeBug implements SimulatedBug {
             "toHexDigits([generation])",
             "0L"),
     PURGES_OF_A_SNAPSHOT_ARE_SKIPPED(
-            14577,
+            16351,
             NodeBug::hasRestarts,
             "neurod/cluster/RaftCluster.java",
             "[Math.max(settledIndex, skippedIndex)]",
             "index"),
     OLDER_SLAB_IS_TRUSTED(
-            31810,
+            65115,
             NodeBug::hasOldSlabs,
             "edge/store/SlabPosition.java",
             "[Math.min(volume.mark(CHECKPOINT), appliedIndex)]",
@@ -152,7 +152,7 @@ enum NodeBug implements SimulatedBug {
             "[nowNanos - endNanos] <",
             "-1L"),
     LEASE_STARTS_AT_THE_GRANT(
-            46626,
+            48772,
             NodeBug::hasPartitions,
             "cluster/server/LeaseRenewer.java",
             "hold([granted], kv);",

@@ -224,7 +224,10 @@ final class NodeSimulation implements Edges {
     @Override
     public CacheListener started(int id, SimulatedServer server) {
         if (!disks.containsKey(id)) {
-            unchecked(() -> disks.put(id, new SlabDisk(directory.resolve("slab" + id), random)));
+            // Simulations with checks send bursts of requests, whose concurrent fills need more
+            // space.
+            Path home = directory.resolve("slab" + id);
+            unchecked(() -> disks.put(id, new SlabDisk(home, random, /* isWhole= */ hasChecks)));
         }
         SlabDisk disk = disks.get(id);
         if (disk.hasBackup() && random.chance(plan.oldSlabPermille())) {

@@ -50,7 +50,7 @@ enum PrivacyBug implements SimulatedBug {
             "if ([updated.notStored() == null]) {",
             "updated.notStored() != Storability.Reason.VARY"),
     GUEST_CHECK_KEEPS_THE_CREDENTIALS(
-            52,
+            242,
             "edge/cache/fill/GuestChecks.java",
             "anonymous = [audience.asGuest(member.head().fields(), response.fields())];",
             "member.head().fields()");

@@ -23,16 +23,19 @@ import org.jspecify.annotations.Nullable;
 final class SlabDisk {
     private static final int BLOCK_BYTES = 4096;
 
-    /** The slab fills its file from the start, and a run stores little. */
-    private static final int USED_BYTES = 2 << 20;
+    /** The slab fills its file from the start, and most simulations store less than this. */
+    private static final int TYPICAL_BYTES = 2 << 20;
+
+    private static final int FILE_BYTES = Math.toIntExact(SlabConfig.MIN_SIZE_BYTES);
 
     private static final MemorySegment UNUSED = MemorySegment.ofArray(new byte[BLOCK_BYTES]);
 
-    /** The start of an empty slab. */
+    /** The contents of an empty slab. */
     private static byte @Nullable [] empty;
 
     private final Path directory;
     private final SimRandom random;
+    private final int simulatedBytes;
 
     /** The start of the file as it is on the disk; null if that is the same as in memory. */
     private byte @Nullable [] synced;
@@ -44,10 +47,13 @@ final class SlabDisk {
 
     /**
      * Creates an empty slab. It overwrites that of an earlier run, which is faster than a new file.
+     *
+     * @param isWhole whether to simulate the whole file, which is slower than simulating its start
      */
-    SlabDisk(Path directory, SimRandom random) throws IOException {
+    SlabDisk(Path directory, SimRandom random, boolean isWhole) throws IOException {
         this.directory = directory;
         this.random = random;
+        this.simulatedBytes = isWhole ? FILE_BYTES : TYPICAL_BYTES;
         if (!Files.exists(file())) {
             Slab.open(SlabConfig.of(file(), SlabConfig.MIN_SIZE_BYTES), Reclaimer.NEVER).close();
         }
@@ -57,7 +63,7 @@ final class SlabDisk {
 
     private static byte[] empty(SlabDisk created) throws IOException {
         if (empty == null) {
-            empty = created.read(USED_BYTES);
+            empty = created.read(FILE_BYTES);
         }
         return empty;
     }
@@ -75,14 +81,14 @@ final class SlabDisk {
 
     /** Simulates the kernel writing dirty pages to disk. */
     void writeBack() throws IOException {
-        synced = read(USED_BYTES);
+        synced = read(simulatedBytes);
     }
 
     /** Writes the start of the mapped file, or all of it, to disk. */
     void sync(MemorySegment start) {
         Check.state(
-                start.byteSize() < USED_BYTES
-                        || start.asSlice(USED_BYTES, BLOCK_BYTES).mismatch(UNUSED) < 0,
+                start.byteSize() <= simulatedBytes
+                        || start.asSlice(simulatedBytes, BLOCK_BYTES).mismatch(UNUSED) < 0,
                 "the slab uses more of its file than is simulated");
         if (synced != null && !isAbandoned) {
             MemorySegment.copy(
@@ -90,7 +96,7 @@ final class SlabDisk {
                     0,
                     MemorySegment.ofArray(synced),
                     0,
-                    Math.min(start.byteSize(), USED_BYTES));
+                    Math.min(start.byteSize(), simulatedBytes));
         }
     }
 
@@ -105,7 +111,7 @@ final class SlabDisk {
 
     /** Copies the file, whether it is open or not. */
     void backUp() throws IOException {
-        backup = read(USED_BYTES);
+        backup = read(simulatedBytes);
     }
 
     boolean hasBackup() {
@@ -125,8 +131,8 @@ final class SlabDisk {
             return;
         }
         int lostPermille = Math.clamp(random.between(-300, 1_500), 0, 1_000);
-        byte[] blocks = read(USED_BYTES);
-        for (int at = 0; at < USED_BYTES; at += BLOCK_BYTES) {
+        byte[] blocks = read(simulatedBytes);
+        for (int at = 0; at < simulatedBytes; at += BLOCK_BYTES) {
             if (random.chance(lostPermille)) {
                 System.arraycopy(synced, at, blocks, at, BLOCK_BYTES);
             }
