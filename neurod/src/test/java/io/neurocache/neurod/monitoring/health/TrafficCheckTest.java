@@ -31,7 +31,7 @@ class TrafficCheckTest {
                 .extracting(Finding::kind)
                 .containsExactly(Finding.Kind.PAGE_PERSONALIZED);
         assertThat(findings.getFirst().message())
-                .contains("https://example.com/account", "no longer shared", "Other pages")
+                .contains("https://example.com/account", "no longer shares it", "Other pages")
                 .doesNotContain("hunter2");
     }
 }
