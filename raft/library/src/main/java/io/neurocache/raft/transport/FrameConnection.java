@@ -297,20 +297,26 @@ public abstract class FrameConnection extends ChannelInboundHandlerAdapter {
     /**
      * Pauses or resumes reading. While reading is paused, buffered frames are not delivered and TCP
      * applies backpressure to the sender.
+     *
+     * <p>A resumed connection delivers all of its buffered frames before it reads from the socket
+     * again. An overloaded server accepts only a few frames between pauses, so reading any earlier
+     * would move the sender's entire backlog into the heap.
      */
     public void setReading(boolean reading) {
         isPaused = !reading;
-        channel.config().setAutoRead(reading);
         if (reading && partialLength > 0) {
             // Deliver the buffered frames in a separate task, because the caller may be in the
             // middle of handling a frame.
             channel.eventLoop().execute(this::resume);
+        } else {
+            channel.config().setAutoRead(reading);
         }
     }
 
     private void resume() {
         try {
             deliverPartial();
+            channel.config().setAutoRead(!isPaused);
         } catch (RuntimeException | Error e) {
             internalError(e);
         }
