@@ -63,13 +63,14 @@ public record Freshening(
         // Always drop the stored Date. If the 304 has no Date, keeping the previous value would
         // make the response look old.
         Fields.Builder fields = stored.fields().toBuilder().remove("Date").setAll(fresh);
-        ResponseHead merged = stored.withFields(fields.build());
-        RequestHead get = ImpliedVary.forRevalidation(request.withMethod("GET"), stored);
+        ResponseHead merged =
+                stored.withFields(ImpliedVary.restore(fields.build(), stored.fields()));
+        RequestHead get = ImpliedVary.forRevalidation(request.withMethod("GET"));
         return switch (Storability.decide(get, merged, times, policy)) {
             case Storability.Store store -> new Freshening(store.head(), store.freshness(), null);
             case Storability.DoNotStore(Storability.Reason reason) ->
                     new Freshening(
-                            merged.withFields(fields.remove("Age").build()),
+                            merged.withFields(merged.fields().toBuilder().remove("Age").build()),
                             Freshness.of(merged, times, policy),
                             reason);
         };

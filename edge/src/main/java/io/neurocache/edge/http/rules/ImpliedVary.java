@@ -22,6 +22,13 @@ import java.util.regex.Pattern;
 final class ImpliedVary {
     private static final String REFERER = "Referer";
     private static final List<String> ECHOED = List.of(REFERER, "User-Agent", "Accept-Language");
+    private static final String DESTINATION = "Sec-Fetch-Dest";
+
+    /** Matches the content types of XML documents, including SVG, in which browsers run scripts. */
+    private static final Pattern XML = Pattern.compile("[/+]x[ms]l\\b");
+
+    /** Matches a referrer without a path, which is what browsers send to other sites by default. */
+    private static final Pattern SITE_ONLY = Pattern.compile("https?://[\\w.:-]+/");
 
     /**
      * Matches a character that can break out of HTML text, a quoted attribute or a JavaScript
@@ -50,14 +57,14 @@ final class ImpliedVary {
                 && (type.contains("json") || type.contains("markdown"))) {
             fields = CompressionRules.withVary(fields, "Accept");
         }
-        // Browsers may render a response without a valid content type as HTML.
-        if (type.contains("html") || !type.contains("/") || fields.contains("Location")) {
+        if (mayRunScripts(type) || fields.contains("Location")) {
             for (String name : ECHOED) {
                 // A page that may be restricted by IP address is fetched without the referrer.
                 boolean wasSent =
                         !name.equals(REFERER) || !policy.needsAddressCheck(fields, freshness);
                 if (wasSent && isUnsafeToEcho(request, name)) {
-                    fields = CompressionRules.withVary(fields, name);
+                    boolean isSafeAsImage = name.equals(REFERER) && isEmbeddedSvg(request, fields);
+                    fields = CompressionRules.withVary(fields, isSafeAsImage ? DESTINATION : name);
                 }
             }
         }
@@ -69,14 +76,46 @@ final class ImpliedVary {
      * request that merely revalidated it, so this method removes the request headers that might
      * otherwise be added to Vary.
      */
-    static RequestHead forRevalidation(RequestHead request, ResponseHead stored) {
+    static RequestHead forRevalidation(RequestHead request) {
         RequestHead result = request;
         for (String name : ECHOED) {
-            if (!Tokens.has(stored.fields(), "Vary", name)) {
-                result = result.without(name);
+            result = result.without(name);
+        }
+        return result;
+    }
+
+    /**
+     * Restores the implied names that a 304 has removed from Vary. The stored body has not changed,
+     * so it still needs them.
+     */
+    static Fields restore(Fields merged, Fields stored) {
+        Fields result = merged;
+        for (String name : Tokens.list(stored, "Vary")) {
+            if (name.equalsIgnoreCase(DESTINATION)
+                    || ECHOED.stream().anyMatch(name::equalsIgnoreCase)) {
+                result = CompressionRules.withVary(result, name);
             }
         }
         return result;
+    }
+
+    /**
+     * Returns whether an SVG was requested as an image, with a referrer that names only a site.
+     * Browsers disable scripts and links in images, so all embedding sites can share such a copy as
+     * long as it is not served as a document.
+     */
+    private static boolean isEmbeddedSvg(RequestHead request, Fields response) {
+        String referrer = request.fields().combined(REFERER);
+        return StorePolicy.typeOf(response).startsWith("image/svg+xml")
+                && !response.contains("Location")
+                && "image".equals(UpstreamFields.sharedValue(request.fields(), DESTINATION))
+                && referrer != null
+                && SITE_ONLY.matcher(referrer).matches();
+    }
+
+    private static boolean mayRunScripts(String type) {
+        // Browsers may render a response without a valid content type as HTML.
+        return type.contains("html") || !type.contains("/") || XML.matcher(type).find();
     }
 
     private static boolean isUnsafeToEcho(RequestHead request, String name) {

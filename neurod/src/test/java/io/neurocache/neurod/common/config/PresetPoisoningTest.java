@@ -24,6 +24,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class PresetPoisoningTest {
     private static final String HOST = "example.com";
     private static final String BROWSER = "Accept: text/html,*/*;q=0.8";
+    private static final String AS_IMAGE = "Sec-Fetch-Dest: image";
 
     @TempDir Path folder;
 
@@ -232,6 +233,44 @@ class PresetPoisoningTest {
             edge.ask("GET", HOST, "/a", "Referer: javascript:alert(1)");
 
             assertThat(edge.ask("GET", HOST, "/a")).endsWith("back=");
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "image/svg+xml, document, Referer, https://other.example.com/",
+        "image/svg+xml, image, Referer, https://other.example.com/<script>",
+        "image/svg+xml, image, Referer, https://other.example.com/reset?token=abc",
+        "image/svg+xml; charset=utf-8, image, User-Agent, <script>",
+        "application/xml, document, Referer, javascript:alert(1)",
+        "text/xsl, document, Referer, javascript:alert(1)"
+    })
+    void anXmlDocumentIsTreatedAsAPage(String type, String destination, String name, String value)
+            throws Exception {
+        otherType = type;
+        echoed = name;
+        String use = "Sec-Fetch-Dest: " + destination;
+        try (VirtualEdge edge = start("default-ttl: 1m")) {
+            edge.ask("GET", HOST, "/a", use, name + ": " + value);
+
+            assertThat(edge.ask("GET", HOST, "/a", use)).endsWith("back=");
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"Sec-Fetch-Dest: document", "Sec-Fetch-Dest: object", "User-Agent: old"})
+    void sitesThatEmbedAnSvgShareACopyThatIsServedOnlyAsAnImage(String otherUse) throws Exception {
+        otherType = "image/svg+xml";
+        validator = "ETag: \"1\"";
+        try (VirtualEdge edge = start("default-ttl: 1m")) {
+            edge.ask("GET", HOST, "/a", AS_IMAGE, "Referer: https://a.example.com/");
+            assertThat(edge.ask("GET", HOST, "/a", AS_IMAGE, "Referer: https://b.example.com/"))
+                    .contains("; hit");
+
+            edge.pass(Duration.ofMinutes(2));
+            edge.ask("GET", HOST, "/a", AS_IMAGE);
+            assertThat(edge.ask("GET", HOST, "/a", AS_IMAGE)).contains("; hit", "Sec-Fetch-Dest");
+            assertThat(edge.ask("GET", HOST, "/a", otherUse)).endsWith("back=");
         }
     }
 
