@@ -302,12 +302,12 @@ public final class CertificateManager implements ChallengeSource, AutoCloseable 
     }
 
     private void order(Acme acme, String host, RenewalPlan retry, boolean isRenewal)
-            throws IOException, GeneralSecurityException, InterruptedException {
-
-        // Identify the old certificate only in the first attempt, because a CA rejects a second
-        // order that replaces the same certificate.
-        X509Certificate replaced = isRenewal && retry.failures() == 1 ? current(host).leaf() : null;
+            throws IOException, InterruptedException {
         try {
+            // Identify the old certificate only in the first attempt, because a CA rejects a second
+            // order that replaces the same certificate.
+            X509Certificate replaced =
+                    isRenewal && retry.failures() == 1 ? current(host).leaf() : null;
             ServerCertificate certificate = order(acme, host, retry.failures() - 1, replaced);
             store.write(CERTIFICATE + host, PemFiles.encode(certificate));
             RenewalPlan next = RenewalPlan.of(certificate.leaf(), acme.directory().toString());
@@ -321,8 +321,11 @@ public final class CertificateManager implements ChallengeSource, AutoCloseable 
                     acme.directory().getHost(),
                     certificate.expiresAt(),
                     next.next());
-
-        } catch (ExecutionException | TimeoutException e) {
+        } catch (ExecutionException
+                | TimeoutException
+                | IOException
+                | GeneralSecurityException
+                | RuntimeException e) {
             reportFailure(host, retry, e);
         }
         store.delete(CHALLENGE + host);
@@ -353,7 +356,8 @@ public final class CertificateManager implements ChallengeSource, AutoCloseable 
     private void reportFailure(String host, RenewalPlan retry, Exception e)
             throws IOException, InterruptedException {
         failed.increment();
-        Throwable cause = e.getCause() == null ? e : e.getCause();
+        Throwable cause =
+                e instanceof ExecutionException && e.getCause() != null ? e.getCause() : e;
         RenewalPlan next =
                 cause instanceof AcmeRateLimitedException limited
                         ? limited.getRetryAfter()

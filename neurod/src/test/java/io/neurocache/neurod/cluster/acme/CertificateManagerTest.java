@@ -1,5 +1,6 @@
 package io.neurocache.neurod.cluster.acme;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -141,6 +142,28 @@ final class CertificateManagerTest {
             assertTrue(plan.next().isAfter(Instant.now().plusSeconds(30)), plan::toString);
             assertEquals("the old one", Files.readString(file));
             assertEquals(0, manager.issued());
+        }
+    }
+
+    @Test
+    void anErrorBeforeTheAuthorityIsContactedCountsAsAFailedOrder() {
+        cluster.role = "leader";
+        var acme =
+                new Acme(
+                        ACME.email(),
+                        ACME.directory(),
+                        directory.resolve("missing-ca.pem"),
+                        ACME.hosts(),
+                        List.of(Scheme.HTTP),
+                        null,
+                        Duration.ZERO,
+                        null);
+        try (var manager = new CertificateManager(cluster, directory, Clock.systemUTC())) {
+            manager.configure(acme, SharedSecret.of(List.of(OLD)));
+
+            await(() -> !manager.problem().isEmpty());
+            assertThat(manager.problem()).contains(HOST, "missing-ca.pem");
+            assertEquals(1, manager.failed());
         }
     }
 
