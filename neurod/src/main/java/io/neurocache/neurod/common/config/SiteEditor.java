@@ -217,6 +217,10 @@ public record SiteEditor(String text) {
         }
         if (old instanceof SequenceNode list && list.getValue().size() == 1) {
             old = list.getValue().getFirst();
+        } else if (old instanceof SequenceNode list
+                && list.getValue().stream().allMatch(ScalarNode.class::isInstance)) {
+            return replace(
+                    end(entry(into, key).orElseThrow().getKeyNode()), end(list), ": " + value);
         }
         if (!(old instanceof ScalarNode single)) {
             throw new IllegalArgumentException(

@@ -230,6 +230,18 @@ class SiteEditorTest {
                 .hasMessageContaining("pass-cookies+=VALUE");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {" []", " [a, b]", "\n      - a\n      - b", "\n    - a\n    - b"})
+    void aValueReplacesAList(String list) {
+        String file = "sites:\n  a:\n    pass-cookies:%s\n    # The shop.\n    origin: b\n";
+        SiteEditor edited =
+                new SiteEditor(file.formatted(list)).set("a", List.of(), "pass-cookies=c");
+
+        assertEquals(file.formatted(" c"), edited.text());
+        assertEquals(
+                file.formatted(" [c, d]"), edited.set("a", List.of(), "pass-cookies+=d").text());
+    }
+
     @Test
     void anIpv6AddressIsNotMistakenForAList() {
         assertEquals(
