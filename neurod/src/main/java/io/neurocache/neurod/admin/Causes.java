@@ -100,7 +100,7 @@ final class Causes {
         }
         String url = request.url() + "?" + request.query();
         if (TrackingParameters.in(url).isEmpty()
-                || (request.source() != Outcome.MISS && !mayAwaitAddressCheck(request))) {
+                || (request.source() != Outcome.MISS && !wouldHaveMissed(request))) {
             return "";
         }
         // Examine the cache key instead of the URL, because the key omits parameters that are
@@ -110,28 +110,30 @@ final class Causes {
     }
 
     /**
-     * Returns whether a response was probably passed through only because the node had not yet
-     * checked whether the page is restricted by IP address. The sample's query is redacted, so this
-     * method examines the same page without the query.
+     * Returns whether a response was probably passed through only because the site is being
+     * observed, or because the node had not yet checked whether the page is restricted by IP
+     * address. The sample's query is redacted, so this method examines the same page without the
+     * query.
      */
-    private boolean mayAwaitAddressCheck(SampledRequest request) {
+    private boolean wouldHaveMissed(SampledRequest request) {
         if (request.source() != Outcome.PASS
                 || request.status() != 200
                 || request.hasCookies()
                 || request.isCacheOff()) {
             return false;
         }
-        return report(request.url()).filter(Causes::isCacheableAfterAddressCheck).isPresent();
+        return report(request.url()).filter(Causes::mayBeCachedLater).isPresent();
     }
 
-    private static boolean isCacheableAfterAddressCheck(UrlReport page) {
+    private static boolean mayBeCachedLater(UrlReport page) {
         Route route = page.route();
         OriginResponse response = page.history().response();
         Storability.Reason obstacle =
                 response == null || page.copy() != null ? null : response.reason();
         return route != null
-                && route.storePolicy().checksAddresses()
+                && (route.isObserved() || route.storePolicy().checksAddresses())
                 && (obstacle == null
+                        || obstacle == Storability.Reason.OBSERVED
                         || obstacle == Storability.Reason.ADDRESS
                         || obstacle == Storability.Reason.CREDENTIAL);
     }

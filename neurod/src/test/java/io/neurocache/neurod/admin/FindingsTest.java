@@ -695,4 +695,21 @@ class FindingsTest {
         repeat(5, VISITOR, "/");
         assertThat(only().text()).contains("GET / now gets status 502");
     }
+
+    @Test
+    void anObservedSiteReportsAPageThatSetsACookie() throws Exception {
+        fields = _ -> SETS_COOKIE;
+        start("observe: on");
+        repeat(40, VISITOR, "/a");
+
+        assertThat(only().title()).startsWith("A cookie keeps");
+    }
+
+    @Test
+    void anObservedSiteReportsTrackingParameters() throws Exception {
+        start("observe: on");
+        repeat(40, VISITOR, "/a?fbclid=#");
+
+        assertThat(only().title()).startsWith("Tracking parameters");
+    }
 }
