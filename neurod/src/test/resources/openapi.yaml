@@ -52,12 +52,13 @@ paths:
         "204": { description: The existing object was replaced. }
         "412": &changed { description: A precondition such as If-Match was not met. }
         "413": { description: The request body exceeds the max-body limit. }
+        "501": &conditional { description: Conditional writes are not supported in a cluster of several nodes. }
         "503": *unknown
         "507": { description: The cache has no space for the object. }
     delete:
       operationId: deleteObject
       summary: Purges an object on all nodes.
-      responses: { "202": *pending, "204": { description: The object was purged. }, "404": *absent, "412": *changed, "503": *unknown }
+      responses: { "202": *pending, "204": { description: The object was purged. }, "404": *absent, "412": *changed, "501": *conditional, "503": *unknown }
   /health:
     get:
       operationId: getHealth

@@ -307,6 +307,11 @@ public final class UpstreamSelector {
         return peerSet.ranked(key, _ -> true);
     }
 
+    /** Returns whether the cluster has any other edge, even one that is out of service. */
+    public boolean isInCluster() {
+        return !peerSet.all().isEmpty();
+    }
+
     /**
      * Returns the peer with the given member ID, even if it is drained. Returns null if the ID is
      * unknown or belongs to this edge.

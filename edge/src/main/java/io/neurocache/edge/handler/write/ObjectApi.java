@@ -80,7 +80,7 @@ public final class ObjectApi {
         this.names = names;
         this.responses = responses;
         this.maxBodyBytes = objects.store().maxBodyBytes(context.limits());
-        this.gate = new WriteGate(context, objects.variants(), responses);
+        this.gate = new WriteGate(context, objects, upstreams, responses);
         this.replies = new WriteReplies(context, names, responses);
 
         ResponseStore store = objects.store();
@@ -113,13 +113,13 @@ public final class ObjectApi {
                             + " printable ASCII characters.");
         } else if (exchange.requestBodyLength() > maxBodyBytes) {
             replies.tooLarge(exchange, maxBodyBytes);
-        } else if (!gate.isCold(exchange, key) && !gate.meetsPreconditions(exchange, key)) {
-            // This check serves only to reject the request early. The preconditions are evaluated
-            // again once the body has arrived, because other writes may finish while the body is
-            // being received.
-            responses.preconditionFailed(exchange);
         } else {
-            puts.create(exchange, key).start();
+            Runnable rejection = gate.earlyRejection(exchange, key);
+            if (rejection == null) {
+                puts.create(exchange, key).start();
+            } else {
+                rejection.run();
+            }
         }
     }
 
@@ -146,14 +146,15 @@ public final class ObjectApi {
                 exchange,
                 key,
                 () -> {
-                    if (gate.meetsPreconditions(exchange, key)) {
+                    Runnable rejection = gate.rejection(exchange, key);
+                    if (rejection == null) {
                         submit(
                                 exchange,
                                 new PurgeBody(Target.KEYS, List.of(key), false),
                                 replies.ofKey(key, deleted));
                     } else {
                         gate.unlock(key);
-                        responses.preconditionFailed(exchange);
+                        rejection.run();
                     }
                 });
     }

@@ -231,18 +231,18 @@ final class PutHandler implements Exchange.BodyReceiver, Exchange.Listener {
                 Freshness.ofUpload(
                         new ResponseHead(200, storedFields),
                         new ResponseTimes(now, now, clock.wallMillis()));
-        boolean isAllowed = gate.meetsPreconditions(exchange, key);
-        if (!isAllowed || !freshness.isServable(now)) {
+        Runnable rejection = gate.rejection(exchange, key);
+        if (rejection != null || !freshness.isServable(now)) {
             gate.unlock(key);
             abandon();
-            if (isAllowed) {
+            if (rejection == null) {
                 responses.text(
                         exchange,
                         400,
                         "Nothing was changed: the object would expire immediately. Give it a longer"
                                 + " lifetime, or use no-cache without a lifetime.");
             } else {
-                responses.preconditionFailed(exchange);
+                rejection.run();
             }
             return;
         }

@@ -1,5 +1,6 @@
 package io.neurocache.edge.handler.write;
 
+import io.neurocache.edge.cache.upstream.UpstreamSelector;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.ResponseHead;
@@ -13,11 +14,17 @@ import io.neurocache.edge.model.exchange.Exchange;
 import io.neurocache.edge.model.exchange.SyntheticResponses;
 import io.neurocache.edge.store.Acquired;
 import io.neurocache.edge.store.ObjectRef;
+import io.neurocache.edge.store.StagedPuts;
+import io.neurocache.edge.store.StoredObjects;
 import io.neurocache.edge.store.Variants;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Decides when a PUT or DELETE may proceed. It orders the writes to each key on this edge and
  * evaluates their preconditions against the stored object.
+ *
+ * <p>Only an edge without peers accepts conditional writes. In a cluster, this edge may have no
+ * copy of the object, and another edge could change the object between the check and the write.
  *
  * <p>This class is thread-safe.
  */
@@ -28,13 +35,21 @@ final class WriteGate {
     private final Cluster cluster;
     private final SteadyClock clock;
     private final Variants variants;
+    private final StagedPuts stagedPuts;
+    private final UpstreamSelector upstreams;
     private final SyntheticResponses responses;
     private final KeyLocks keyLocks = new KeyLocks(MAX_WAITING_WRITES);
 
-    WriteGate(EdgeContext context, Variants variants, SyntheticResponses responses) {
+    WriteGate(
+            EdgeContext context,
+            StoredObjects objects,
+            UpstreamSelector upstreams,
+            SyntheticResponses responses) {
         this.cluster = context.cluster();
         this.clock = context.clock();
-        this.variants = variants;
+        this.variants = objects.variants();
+        this.stagedPuts = objects.stagedPuts();
+        this.upstreams = upstreams;
         this.responses = responses;
     }
 
@@ -73,8 +88,48 @@ final class WriteGate {
         }
     }
 
+    /**
+     * Returns the action that rejects a PUT before its body is read, or null if the body is needed.
+     * Other writes may finish in the meantime, so the caller must still call {@link #rejection}.
+     */
+    @Nullable Runnable earlyRejection(Exchange exchange, String key) {
+        return isCold(exchange, key) || stagedPuts.isStaged(key) ? null : rejection(exchange, key);
+    }
+
+    /**
+     * Checks the preconditions of a write that holds the lock for its key. Returns null if the
+     * write may proceed, or else the action that sends the error response.
+     */
+    @Nullable Runnable rejection(Exchange exchange, String key) {
+        // If-Modified-Since applies only to GET and HEAD (RFC 9110 §13.1.3).
+        if (!Conditional.isConditional(exchange.request().without("If-Modified-Since").fields())) {
+            return null;
+        }
+        if (upstreams.isInCluster()) {
+            return () ->
+                    responses.text(
+                            exchange,
+                            501,
+                            "Nothing was changed: If-Match, If-None-Match and If-Unmodified-Since"
+                                + " are not supported for writes to a cluster of several nodes.");
+        }
+        // Without a lease, this edge may not know its peers yet. A staged upload is not visible,
+        // but
+        // may already be the current version.
+        if (!cluster.isLeased(cluster.appliedIndex()) || stagedPuts.isStaged(key)) {
+            return () ->
+                    responses.unavailable(
+                            exchange,
+                            "Nothing was changed: the precondition cannot be checked yet. Try"
+                                    + " again.");
+        }
+        return meetsPreconditions(exchange, key)
+                ? null
+                : () -> responses.preconditionFailed(exchange);
+    }
+
     /** Returns whether {@link #meetsPreconditions} would block on a disk read. */
-    boolean isCold(Exchange exchange, String key) {
+    private boolean isCold(Exchange exchange, String key) {
         Fields fields = exchange.request().fields();
         if (!Conditional.isConditional(fields)) {
             return false;
@@ -90,11 +145,8 @@ final class WriteGate {
      * Evaluates a write's preconditions (RFC 9110 §13.1) against the object currently stored on
      * this edge.
      */
-    boolean meetsPreconditions(Exchange exchange, String key) {
+    private boolean meetsPreconditions(Exchange exchange, String key) {
         RequestHead request = exchange.request();
-        if (!Conditional.isConditional(request.fields())) {
-            return true;
-        }
         ResponseHead stored = null;
         try (ObjectRef object = variants.acquire(key, VariantSet.ANY_ROUTE, request.fields())) {
             if (object != null

@@ -256,6 +256,26 @@ class OrderedPutTest {
     }
 
     @Test
+    void aConditionalPutDoesNotOverlookAPendingPut() throws Exception {
+        rig.cluster().cutOff(new PendingNode(7, 8000, 0));
+        assertEquals(202, status(put("first")));
+
+        assertEquals(503, status(put("second", "If-None-Match", "*")));
+
+        rig.cluster().cutOff();
+        assertEquals("first", rig.get(PATH).body());
+        assertEquals(412, status(put("second", "If-None-Match", "*")));
+    }
+
+    @Test
+    void aConditionalWriteRequiresALease() throws Exception {
+        rig.send("PUT", PATH, "old");
+        rig.cluster().loseLease(0);
+
+        assertEquals(503, rig.send("DELETE", PATH, "", "If-Match", "*").statusCode());
+    }
+
+    @Test
     void aPutSurvivesTheReplayOfItsOwnPurge() throws Exception {
         rig.cluster().holdPurges();
         Call put = put("mine");

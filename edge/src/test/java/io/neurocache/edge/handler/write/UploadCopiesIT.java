@@ -104,6 +104,19 @@ class UploadCopiesIT {
     }
 
     @Test
+    void everyEdgeOfAClusterRejectsConditionalWrites() throws Exception {
+        start(SMALL, SMALL, SMALL);
+        String tag = edge(1).send("PUT", PATH, "old").headers().firstValue("ETag").orElseThrow();
+
+        for (EdgeRig rig : edges) {
+            assertEquals(501, rig.send("PUT", PATH, "new", "If-None-Match", "*").statusCode());
+            assertEquals(501, rig.send("PUT", PATH, "new", "If-Match", tag).statusCode());
+            assertEquals(501, rig.send("DELETE", PATH, "", "If-None-Match", tag).statusCode());
+        }
+        assertEquals("old", edge(1).get(PATH).body());
+    }
+
+    @Test
     void singleEdgeReportsOneCopy() throws Exception {
         start(SMALL);
         assertEquals("1", copies(edge(1).send("PUT", PATH, "alone")));
@@ -183,6 +196,7 @@ class UploadCopiesIT {
                                 PeerSet.Shields.NONE));
 
         assertEquals("2", copies(edge(1).send("PUT", PATH, "new")));
+        assertEquals(501, edge(2).send("PUT", PATH, "newer", "If-Match", "*").statusCode());
     }
 
     @Test
