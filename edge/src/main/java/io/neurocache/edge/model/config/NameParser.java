@@ -169,8 +169,8 @@ public record NameParser(Routes routes, List<Integer> ports, boolean areSitePort
                             .orElse("example.com")
                             .replace("*", "www");
             throw new IllegalArgumentException(
-                    "this path could belong to more than one host; enter the full URL, such as"
-                            + " https://"
+                    "this path could belong to more than one host; enter the full URL with the host"
+                            + " and port that visitors use, such as https://"
                             + example
                             + "/");
         }
