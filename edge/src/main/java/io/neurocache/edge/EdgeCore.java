@@ -38,6 +38,7 @@ import io.neurocache.edge.model.coherence.ObjectCatalog;
 import io.neurocache.edge.model.coherence.Purge;
 import io.neurocache.edge.model.config.Limit;
 import io.neurocache.edge.model.config.Limits;
+import io.neurocache.edge.model.config.LocalState;
 import io.neurocache.edge.model.config.NameParser;
 import io.neurocache.edge.model.config.Route;
 import io.neurocache.edge.model.config.RouteKey;
@@ -119,7 +120,7 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
     private final UploadRepair repair;
     private final KeyRuleFile keyRules;
     private final StaleRules staleRules;
-    private final ObservedRouteCleaner cleaner;
+    private final SiteGenerations generations;
     private final Outside outside;
     private volatile List<Integer> sitePorts = List.of();
     private volatile List<Integer> ownPort = List.of();
@@ -204,7 +205,7 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
         upstreams.exchangeSitePorts(
                 keyRules::knownPortOf, port -> keyRules.addPort(port, inspections));
         staleRules = new StaleRules(Path.of(storage.slab().home() + ".changes"), inspections);
-        cleaner = new ObservedRouteCleaner(objects, inspections);
+        generations = new SiteGenerations(Path.of(storage.slab().home() + ".observed"));
         var changes = new ChangeTracker(context, staleRules);
         fills =
                 new ActiveFills(
@@ -368,18 +369,20 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
         // Update access control first. The node must stop trusting browsers on a host before a new
         // route starts serving an origin's pages there.
         accessControl.replaceRoutes(next);
-        routes.set(
-                next.equals(Routes.PENDING)
-                        ? next
-                        : keyRules.remember(
-                                traffic.register(observesAll ? next.observed() : next)));
+        routes.set(next.equals(Routes.PENDING) ? next : forThisEdge(next));
         accessControl.setAwaitingConfiguration(next.equals(Routes.PENDING));
         cache.routesReplaced();
         counters.audit.routesReplaced(routes.get());
-        cleaner.routesReplaced(routes.get());
         refusedPurges.clear();
         upstreams.origins().configure(next.originGroups());
         builds.watch(next);
+    }
+
+    /** Combines the configured routes with this edge's flags, counters and history. */
+    private Routes forThisEdge(Routes configured) {
+        Routes effective = observesAll ? configured.observed() : configured;
+        var local = new LocalState(traffic::series, generations.update(effective));
+        return keyRules.remember(effective.withLocalState(local));
     }
 
     /** Prefetches the named objects, or does nothing if the edge is not serving yet. */

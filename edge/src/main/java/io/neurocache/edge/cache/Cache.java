@@ -6,6 +6,7 @@ import io.neurocache.edge.cache.fill.ChangeTracker;
 import io.neurocache.edge.cache.fill.KeyHints;
 import io.neurocache.edge.cache.fill.OriginAllowance;
 import io.neurocache.edge.cache.upstream.UpstreamSelector;
+import io.neurocache.edge.http.Credentials;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.PeerRequestInfo;
 import io.neurocache.edge.http.RequestHead;
@@ -288,11 +289,19 @@ public final class Cache {
             if (slice == null) {
                 serveWhenCaughtUp(exchange, request.forPeer(peer), peer, MAX_CATCH_UP_CHECKS);
             } else {
-                sliceSource
-                        .lookup(exchange, request.forPeer(peer), slice)
-                        .servePeer(responder, errors);
+                serveSlice(exchange, request.forPeer(peer), slice);
             }
         }
+    }
+
+    private void serveSlice(Exchange exchange, CacheRequest request, Slice slice) {
+        SliceLookup found = sliceSource.lookup(exchange, request, slice);
+        // The peer may not know that the page has been personalized. If this edge fetched the slice
+        // with a visitor's credentials, it would share that visitor's version with everyone.
+        if (request.wasPersonalized() && Credentials.find(request.unkeyedFields()) != null) {
+            found.forbidFetch();
+        }
+        found.servePeer(responder, errors);
     }
 
     /**

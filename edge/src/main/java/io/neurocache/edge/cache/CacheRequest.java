@@ -218,7 +218,11 @@ public record CacheRequest(
      * same route as this edge.
      */
     public boolean isFromEqualPeer() {
-        return peer != null && peer.routeIdentity() == routeIdentity() && head.isRead();
+        return peer != null && hasRouteOf(peer) && head.isRead();
+    }
+
+    private boolean hasRouteOf(PeerRequestInfo peer) {
+        return peer.routeHash() == (route == null ? 0 : route.settingsHash());
     }
 
     /** Returns the {@linkplain Route#identity identity} of the route, or 0 if there is no route. */
@@ -232,7 +236,7 @@ public record CacheRequest(
      * propagates through the cluster.
      */
     CacheRequest forPeer(PeerRequestInfo peer) {
-        return peer.routeIdentity() == routeIdentity() ? this : withoutRoute();
+        return hasRouteOf(peer) ? this : withoutRoute();
     }
 
     /**

@@ -407,6 +407,11 @@ final class Miss implements WaitingRequest, SlicedBody.Owner {
     }
 
     @Override
+    public boolean mustBypass() {
+        return lookup.mustBypass(exchange, request);
+    }
+
+    @Override
     public void closed(boolean complete) {
         if (!complete) {
             isGone = true;
@@ -469,7 +474,7 @@ final class Miss implements WaitingRequest, SlicedBody.Owner {
      */
     private void respond(
             SelectedResponse response, CacheStatus status, Outcome source, String upstream) {
-        if (lookup.mustBypass(exchange, request)) {
+        if (mustBypass()) {
             response.release();
             lookAgain(attempts + 1);
             return;

@@ -147,6 +147,9 @@ final class SlicedBody implements BodyReader {
         /** Returns whether the client disconnected while this owner was the exchange's listener. */
         boolean isGone();
 
+        /** Returns whether the page is personalized, so that the client must not get its slices. */
+        boolean mustBypass();
+
         /** Repeats the cache lookup. */
         void retry();
 
@@ -210,7 +213,10 @@ final class SlicedBody implements BodyReader {
         }
         follow(() -> {
             SliceLookup first = hold(part.first(), part.last() + 1);
-            if (first.response != null) {
+            if (first.isDone() && owner.mustBypass()) {
+                release();
+                owner.retry();
+            } else if (first.response != null) {
                 responder.send(exchange, request, whole, describe(first.filled, status));
             } else if (first.isDone()) {
                 release();

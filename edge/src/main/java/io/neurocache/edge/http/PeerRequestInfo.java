@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
  * @param member the ID of the requesting edge
  * @param lastPurgeIndex the log index of the last purge that the requesting edge has applied. The
  *     responding edge must apply the same purges before it responds.
- * @param routeIdentity the identity hash of the requesting edge's route, or 0 if it has no route.
- *     Only responses for the same route are acceptable.
+ * @param routeHash the settings hash of the requesting edge's route, or 0 if it has no route. Only
+ *     responses for the same route are acceptable.
  * @param isPage whether the path belongs to a proxied site, even if the responding edge has an
  *     endpoint at the same path
  * @param isForShield whether the receiver is being asked as the cache key's owner in the shield
@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 public record PeerRequestInfo(
         int member,
         long lastPurgeIndex,
-        long routeIdentity,
+        long routeHash,
         boolean isPage,
         boolean isForShield,
         int sitePort,
@@ -44,7 +44,7 @@ public record PeerRequestInfo(
         Map<String, StructuredDictionary.Item> members = StructuredDictionary.of(request, NAME);
         if (!(members.get("member") instanceof IntegerItem(long member))
                 || !(members.get("ordered") instanceof IntegerItem(long ordered))
-                || !(members.get("origins") instanceof IntegerItem(long routeIdentity))
+                || !(members.get("origins") instanceof IntegerItem(long routeHash))
                 || member < 1
                 || member > Integer.MAX_VALUE
                 || ordered < 0) {
@@ -53,7 +53,7 @@ public record PeerRequestInfo(
         return new PeerRequestInfo(
                 (int) member,
                 ordered,
-                routeIdentity,
+                routeHash,
                 StructuredDictionary.TRUE.equals(members.get("page")),
                 StructuredDictionary.TRUE.equals(members.get("shield")),
                 members.get("site-port") instanceof IntegerItem(long port)
@@ -64,7 +64,7 @@ public record PeerRequestInfo(
 
     public String fieldValue() {
         String field =
-                "member=" + member + ", ordered=" + lastPurgeIndex + ", origins=" + routeIdentity;
+                "member=" + member + ", ordered=" + lastPurgeIndex + ", origins=" + routeHash;
         return field
                 + (isPage ? ", page" : "")
                 + (isForShield ? ", shield" : "")

@@ -15,7 +15,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BiConsumer;
-import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import java.util.function.ObjLongConsumer;
 import java.util.function.Predicate;
@@ -87,33 +86,6 @@ public final class StoredObjects implements AutoCloseable {
      */
     public List<Path> stalledDisks() {
         return store.disks().stalled();
-    }
-
-    /**
-     * Visits a batch of objects, and removes the fetched responses that match a filter. Uploaded
-     * objects are always kept. This method blocks on disk I/O.
-     *
-     * @param from the ID at which to start, which is 1 for the first batch
-     * @param count the maximum number of objects to visit
-     * @param filter receives a response's cache key and metadata
-     * @return the ID at which to continue, or 0 if all objects have been visited
-     */
-    public int removeIf(int from, int count, BiPredicate<String, StoredHead> filter) {
-        Slab slab = store.slab();
-        return slab.visit(
-                from,
-                count,
-                handle -> {
-                    if (!slab.isHeadLoaded(slab.id(handle))) {
-                        slab.loadHead(slab.id(handle));
-                    }
-                    StoredHead head = slab.isLost(handle) ? null : store.head(handle);
-                    if (head != null
-                            && !head.isUpload()
-                            && filter.test(StoredKey.cacheKey(slab.key(handle)), head)) {
-                        slab.remove(handle);
-                    }
-                });
     }
 
     public ResponseStore store() {

@@ -8,6 +8,7 @@ import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.address.AddressRange;
 import io.neurocache.edge.http.address.HostMap;
 import io.neurocache.edge.http.glob.Glob;
+import io.neurocache.edge.http.rules.Slice;
 import io.neurocache.edge.http.rules.Slices;
 import io.neurocache.edge.http.rules.StorePolicy;
 import io.neurocache.edge.model.coherence.Purge;
@@ -299,6 +300,52 @@ class AuditTest {
         edge.pass(Duration.ofSeconds(1));
         edge.edge().activate(routes(rule -> rule));
         assertThat(visit(3).body()).contains("Edited");
+    }
+
+    @Test
+    void aFetchThatOutlastsObservingIsNotServedLater() throws IOException {
+        start(rule -> rule);
+        renderingTime = Duration.ofSeconds(3);
+        var slow = edge.begin("/");
+        edge.pass(Duration.ofSeconds(1));
+        renderingTime = Duration.ZERO;
+        edge.edge().activate(routes(rule -> rule.with(RouteKey.OBSERVE, true)));
+        page = _ -> "Edited";
+        edge.pass(Duration.ofSeconds(1));
+        edge.edge().activate(routes(rule -> rule));
+        edge.pass(Duration.ofSeconds(2));
+        assertThat(slow.get().body()).contains("Welcome");
+        assertThat(visit(1).body()).contains("Edited");
+    }
+
+    @Test
+    void leavingObserveModeByARestartEmptiesTheCacheOnlyOnce() throws IOException {
+        start(rule -> rule);
+        visit(1);
+        edge.close();
+        observe();
+        page = _ -> "Edited";
+        edge.close();
+        start(rule -> rule);
+        assertThat(visit(2).body()).contains("Edited");
+        edge.close();
+        start(rule -> rule);
+        assertThat(EdgeRig.status(visit(3))).contains("; hit");
+    }
+
+    @Test
+    void aPeerThatNeverObservedStillGetsThisNodesCopies() throws IOException {
+        observe();
+        edge.edge().activate(routes(rule -> rule));
+        visit(1);
+        page = _ -> "Edited";
+        assertThat(edge.get("/", peerHeader()).body()).contains("Welcome");
+    }
+
+    /** Returns the name and value of the header that identifies a peer with default settings. */
+    private String[] peerHeader() {
+        long hash = routes(rule -> rule).all().getFirst().route().settingsHash();
+        return edge.expectPeer(hash).split(": ", 2);
     }
 
     @Test
@@ -743,6 +790,38 @@ class AuditTest {
             assertThat(response.body()).contains(edition);
             edge.pass(Duration.ofSeconds(11));
         }
+    }
+
+    @Test
+    void aRequestThatWaitsForASliceBypassesTheCacheOnceSharingHasStopped() throws IOException {
+        page = AuditTest::greeting;
+        headers = CACHEABLE + "Accept-Ranges: bytes\r\nETag: \"1\"\r\n";
+        start(rule -> rule);
+        visit(50, "Range", "bytes=0-99");
+
+        headerDelay = Duration.ofSeconds(2);
+        String range = "bytes=" + Slices.MAX_WHOLE_BYTES + "-" + (Slices.MAX_WHOLE_BYTES + 99);
+        var jane = edge.begin("GET", "/", "", "Range", range, "Cookie", "user=jane");
+        var john = edge.begin("GET", "/", "", "Range", range, "Cookie", "user=john");
+        edge.pass(Duration.ofSeconds(1));
+        headerDelay = Duration.ZERO;
+        receiveNoticeToStopSharing();
+        edge.pass(Duration.ofSeconds(5));
+        assertThat(jane.get().body()).contains("jane");
+        assertThat(john.get().body()).contains("john");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"Cookie, user=jane, 0", "Accept, text/html, 1"})
+    void aPeerCannotStoreAMembersSliceAfterSharingHasResumed(String name, String value, int fetches)
+            throws IOException {
+        resumeByMistake();
+        headers = CACHEABLE + "Accept-Ranges: bytes\r\nETag: \"1\"\r\n";
+        int before = origin.requests().size();
+        String[] peer = peerHeader();
+        Slice slice = new Slice("0".repeat(32), 0, 99);
+        edge.get("/", peer[0], peer[1] + ", " + slice.toPeer(), name, value);
+        assertThat(origin.requests()).hasSize(before + fetches);
     }
 
     @Test

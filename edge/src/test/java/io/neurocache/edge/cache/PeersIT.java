@@ -11,6 +11,7 @@ import io.neurocache.edge.http.address.HostMap;
 import io.neurocache.edge.http.glob.Glob;
 import io.neurocache.edge.model.coherence.Purge;
 import io.neurocache.edge.model.coherence.TagHashes;
+import io.neurocache.edge.model.config.Limit;
 import io.neurocache.edge.model.config.Limits;
 import io.neurocache.edge.model.config.Routes;
 import io.neurocache.edge.model.config.Rule;
@@ -64,6 +65,7 @@ class PeersIT {
     private final List<EdgeRig> rigs = new ArrayList<>();
     private final List<PeerSet.Peer> peers = new ArrayList<>();
     private final AtomicReference<String> page = new AtomicReference<>("v1");
+    private final AtomicReference<Runnable> beforeAnswer = new AtomicReference<>(() -> {});
     private final AtomicReference<String> tags = new AtomicReference<>("news");
 
     @SuppressWarnings("NullAway.Init") // Initialized by start().
@@ -112,6 +114,7 @@ class PeersIT {
             film.to(request, with);
             return;
         }
+        beforeAnswer.getAndSet(() -> {}).run();
         String body = page.get();
         with.send(
                 FakeOrigin.lines(
@@ -157,6 +160,30 @@ class PeersIT {
                 0,
                 edge(2).edge().counters().peerRequests.sum()
                         + edge(3).edge().counters().peerRequests.sum());
+    }
+
+    @Test
+    void anUnstorablePeerCopyIsNotRelayedOnceSharingHasStopped() throws Exception {
+        String url = "http://example.com/site/greeting";
+        int member = other(fetcher(url));
+        // This edge cannot store any page, so it would relay its peer's response.
+        EdgeRig small =
+                EdgeRig.start(
+                        Files.createDirectory(folder.resolve("small")),
+                        new Routes(List.of(route(origin))),
+                        new Limits(Map.of(Limit.MAX_BODY, 100_000L)),
+                        EdgeRig.SLAB_BYTES,
+                        edge -> new FakeCluster(edge::apply));
+        rigs.add(small);
+        small.edge().replacePeers(inCluster(member, peers));
+        page.set("x".repeat(120_000));
+
+        // Sharing stops while the peer is fetching the page for the whole cluster.
+        var notice = new Purge(Purge.Target.KEYS, List.of("neurocache/unshared/0/*/" + url), false);
+        beforeAnswer.set(() -> small.cluster().purge(notice, _ -> {}));
+        String response = small.ask("GET", "example.com", "/site/greeting");
+        assertThat(response.lines().takeWhile(line -> !line.isEmpty()))
+                .anyMatch(line -> line.contains("detail=personalized"));
     }
 
     @Test
@@ -728,7 +755,7 @@ class PeersIT {
     @Test
     void forgedPeerHeaderGrantsNothing() throws Exception {
         int fetcher = fetcher("site/a");
-        long origins = new Routes(List.of(route(origin))).all().getFirst().route().identity();
+        long origins = new Routes(List.of(route(origin))).all().getFirst().route().settingsHash();
         String question = "member=9, ordered=0, origins=" + origins;
         HttpResponse<String> answer =
                 edge(fetcher).get("/cache/site/a", "NeuroCache-Peer", question);

@@ -443,14 +443,14 @@ class RouteOptionsTest {
             String response = rig.ask("GET", "a", "/p");
             assertEquals(429, status(response));
             assertThat(response).contains("Retry-After: 1");
-            long routeIdentity = rig.edge().routes().all().getFirst().route().identity();
-            String forged = "NeuroCache-Peer: member=2, ordered=0, origins=" + routeIdentity;
+            long routeHash = rig.edge().routes().all().getFirst().route().settingsHash();
+            String forged = "NeuroCache-Peer: member=2, ordered=0, origins=" + routeHash;
             for (String key : List.of("", ", key=::", ", key=:a2V5:")) {
                 String rejected = rig.ask("GET", "a", "/p", forged + key);
                 assertEquals(429, status(rejected), key);
                 assertThat(rejected).doesNotContain("NeuroCache-Peer");
             }
-            assertEquals(200, status(rig.ask("GET", "a", "/p", rig.expectPeer(routeIdentity))));
+            assertEquals(200, status(rig.ask("GET", "a", "/p", rig.expectPeer(routeHash))));
         }
     }
 
@@ -464,7 +464,7 @@ class RouteOptionsTest {
                         VirtualEdge.start(
                                 folder,
                                 new Routes(List.of(route(origin).with(RouteKey.CACHE, false))))) {
-            long own = rig.edge().routes().all().getFirst().route().identity();
+            long own = rig.edge().routes().all().getFirst().route().settingsHash();
             for (long identity : List.of(own, own + 1)) {
                 assertEquals(404, status(rig.ask("GET", "a", "/p", rig.expectPeer(identity))));
             }

@@ -247,7 +247,8 @@ class SiteListenersIT {
 
     @Test
     void anotherEdgeGetsPagesFromTheNodesOwnListener() throws Exception {
-        String peer = rig.expectPeer(routes(false, List.of()).all().getFirst().route().identity());
+        String peer =
+                rig.expectPeer(routes(false, List.of()).all().getFirst().route().settingsHash());
         String page = rig.ask("GET", HOST, "/admin/", peer);
         assertEquals("shop", body(page));
         assertThat(page).contains("\r\nNeuroCache-Peer: ");

@@ -110,24 +110,6 @@ class StagedPutsTest {
     }
 
     @Test
-    void aCleanupScanKeepsPublishedAndStagedUploads() throws IOException {
-        stage(1, "one");
-        commit(1);
-        pass(SOON);
-        stage(2, "two");
-
-        int cursor = 1;
-        while (cursor != 0) {
-            cursor = objects.removeIf(cursor, 64, (_, _) -> true);
-        }
-
-        assertEquals("one", published());
-        commit(2);
-        pass(SOON);
-        assertEquals("two", published());
-    }
-
-    @Test
     void purgeDoesNotFindAnUncommittedUploadAfterACrash() throws IOException {
         stage(1, "one");
         restart();

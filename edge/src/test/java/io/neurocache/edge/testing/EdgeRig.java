@@ -274,13 +274,13 @@ public final class EdgeRig implements AutoCloseable {
      * Makes this edge accept requests from another edge, and returns the header line that the other
      * edge must send.
      *
-     * @param routeIdentity the identity of the other edge's route
+     * @param routeHash the identity of the other edge's route
      */
-    public String expectPeer(long routeIdentity) {
-        return expectPeer(edge, routeIdentity);
+    public String expectPeer(long routeHash) {
+        return expectPeer(edge, routeHash);
     }
 
-    static String expectPeer(EdgeCore edge, long routeIdentity) {
+    static String expectPeer(EdgeCore edge, long routeHash) {
         PeerKey key = CERTIFICATE.peerKey();
         edge.replacePeers(
                 new PeerSet(
@@ -293,7 +293,7 @@ public final class EdgeRig implements AutoCloseable {
                         PeerSet.Shields.NONE));
         return PeerRequestInfo.NAME
                 + ": "
-                + new PeerRequestInfo(2, 0, routeIdentity, true, false, 0, key.text()).fieldValue();
+                + new PeerRequestInfo(2, 0, routeHash, true, false, 0, key.text()).fieldValue();
     }
 
     public Edge edge() {

@@ -284,8 +284,8 @@ public final class VirtualEdge implements AutoCloseable {
     }
 
     /** See {@link EdgeRig#expectPeer}. */
-    public String expectPeer(long routeIdentity) {
-        return EdgeRig.expectPeer(edge, routeIdentity);
+    public String expectPeer(long routeHash) {
+        return EdgeRig.expectPeer(edge, routeHash);
     }
 
     public HttpResponse<String> get(String path, String... fields) throws IOException {

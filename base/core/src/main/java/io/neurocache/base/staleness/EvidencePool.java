@@ -73,8 +73,8 @@ final class EvidencePool {
         List<Bucket> full = new ArrayList<>();
         for (long client : result.clients()) {
             Bucket bucket = bucketOf(client);
-            // Whether a result is shared must not depend on its own cost, or the estimates would be
-            // biased.
+            // Test the bucket before charging it. Otherwise changes, which cost more, would be left
+            // out of the shared estimates more often, and the risk would be underestimated.
             if (bucket.level < BURST) {
                 charge(bucket, hasSeveralClients ? cost : 0);
             } else {

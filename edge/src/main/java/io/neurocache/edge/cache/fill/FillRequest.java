@@ -188,7 +188,8 @@ public record FillRequest(
                                     client.visitor().asStranger()));
         }
 
-        return new FetchRequest(key(), routeIdentity, path, toPeers, whole, origins, caller);
+        long routeHash = client.route() == null ? 0 : client.route().settingsHash();
+        return new FetchRequest(key(), routeHash, path, toPeers, whole, origins, caller);
     }
 
     /**

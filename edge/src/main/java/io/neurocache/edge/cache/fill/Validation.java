@@ -162,7 +162,7 @@ final class Validation implements AutoCloseable {
         RequestHead toPeers = fetch.toPeers();
         return new FetchRequest(
                 fetch.key(),
-                fetch.routeIdentity(),
+                fetch.routeHash(),
                 fetch.path(),
                 toPeers == null
                         ? null

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  * Everything that is needed to fetch an object from a peer or an origin.
  *
  * @param key the cache key
- * @param routeIdentity the identity of the route, which lets edges check that their routes agree
+ * @param routeHash the hash of the route's settings, which lets edges check that their routes agree
  * @param path the peers to try
  * @param toPeers the request to send to peers, or null if peers must not be used. This request has
  *     the client's site and path, but not its preconditions or ranges.
@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record FetchRequest(
         String key,
-        long routeIdentity,
+        long routeHash,
         FetchPath path,
         @Nullable RequestHead toPeers,
         RequestHead toOrigin,

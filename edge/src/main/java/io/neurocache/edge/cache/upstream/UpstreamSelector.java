@@ -373,7 +373,7 @@ public final class UpstreamSelector {
                         new PeerRequestInfo(
                                 self(),
                                 cluster.lastPurgeIndex(),
-                                fetch.routeIdentity(),
+                                fetch.routeHash(),
                                 CacheKey.isPage(fetch.key()),
                                 step.hop() == Hop.SHIELD,
                                 sitePortOf.applyAsInt(fetch.key()),

@@ -23,7 +23,6 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -61,6 +60,7 @@ public final class Route {
     private final Map<Integer, FieldChanges> responseFields = new ConcurrentHashMap<>();
     private final List<String> personalVariables;
     private final boolean isConditional;
+    private final long settingsHash;
     private final long identity;
 
     /**
@@ -92,13 +92,8 @@ public final class Route {
      * @param named the rule whose pattern identifies the route, or null to use the first rule that
      *     matches literally
      * @param hosts the site's hosts, or an empty list if the rules do not belong to a site
-     * @param numbers a function that maps a route name to the index of its traffic counters
      */
-    Route(
-            Combination rules,
-            @Nullable Rule named,
-            List<String> hosts,
-            ToIntFunction<String> numbers) {
+    Route(Combination rules, @Nullable Rule named, List<String> hosts, LocalState local) {
         values = RouteKey.all().stream().map(rules::find).toArray();
         this.hosts = hosts;
         site = hosts.isEmpty() ? HostMap.ANY : hosts.getFirst();
@@ -112,7 +107,7 @@ public final class Route {
         String host = hosts.isEmpty() ? (first == null ? "" : first.conditions().host()) : site;
         String slash = host.isEmpty() || pattern.toString().startsWith("/") ? "" : "/";
         name = Objects.requireNonNullElse(find(RouteKey.NAME), host + slash + pattern);
-        series = hasDestination() ? numbers.applyAsInt(name) : 0;
+        series = hasDestination() ? local.series().applyAsInt(name) : 0;
         requestFields = rules.requestFields();
         originGroup =
                 origins.isEmpty()
@@ -140,7 +135,8 @@ public final class Route {
                 requestFields.variables(_ -> true).filter(RequestValues::isPersonal).toList();
         List<String> distinctions = rules.distinctions();
         isConditional = !distinctions.isEmpty();
-        identity = newIdentity(distinctions, hosts);
+        settingsHash = hashSettings(distinctions, hosts);
+        identity = settingsHash + local.generations().getOrDefault(hosts, 0);
     }
 
     private OriginRules newOriginRules() {
@@ -206,7 +202,7 @@ public final class Route {
                 get(RouteKey.SHARING));
     }
 
-    private long newIdentity(List<String> distinctions, List<String> hosts) {
+    private long hashSettings(List<String> distinctions, List<String> hosts) {
         UrlChange rewrite = rewrite();
         List<Object> parts =
                 List.of(
@@ -577,6 +573,15 @@ public final class Route {
      * Returns a hash of the settings that can affect the origin's response for a URL, such as the
      * origins, the changes made to requests, and the conditions that the request matched. The hash
      * is a positive 48-bit number and is the same on every edge with the same configuration.
+     */
+    public long settingsHash() {
+        return settingsHash;
+    }
+
+    /**
+     * Returns the positive number that this edge stores with each response that the route fetches.
+     * A route serves only responses that have its identity. The identity changes when the {@link
+     * #settingsHash} changes, and when the site leaves observe mode on this edge.
      */
     public long identity() {
         return identity;

@@ -15,7 +15,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
-import java.util.function.ToIntFunction;
 import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -85,7 +84,7 @@ public final class Routes {
      * @throws IllegalArgumentException if there are more than {@link #MAX_ROUTES} rules in total
      */
     public Routes(HostMap<Site> sites, List<Rule> list, List<AddressRange> trustedProxies) {
-        this(sites, list, trustedProxies, false, _ -> 0);
+        this(sites, list, trustedProxies, false, LocalState.NONE);
     }
 
     private Routes(
@@ -93,7 +92,7 @@ public final class Routes {
             List<Rule> list,
             List<AddressRange> trustedProxies,
             boolean sitesHaveListeners,
-            ToIntFunction<String> series) {
+            LocalState local) {
         long configured =
                 sites.values().stream()
                         .flatMap(site -> site.rules().stream())
@@ -105,9 +104,9 @@ public final class Routes {
         }
         this.sites = sites;
         this.trustedProxies = List.copyOf(trustedProxies);
-        this.general = new RuleList(List.copyOf(list), List.of(), series);
+        this.general = new RuleList(List.copyOf(list), List.of(), local);
         List<Listed> listed = new ArrayList<>();
-        this.ofSites = sites.map(site -> new RuleList(site.rules(), site.hosts(), series));
+        this.ofSites = sites.map(site -> new RuleList(site.rules(), site.hosts(), local));
         ofSites.values().forEach(rules -> listed.addAll(rules.listed()));
         listed.addAll(general.listed());
         this.all = List.copyOf(listed);
@@ -211,13 +210,9 @@ public final class Routes {
         return all;
     }
 
-    /**
-     * Returns a copy of this table in which each route knows the index of its traffic counters.
-     *
-     * @param series a thread-safe function that maps a route name to that index
-     */
-    public Routes withSeries(ToIntFunction<String> series) {
-        return new Routes(sites, list(), trustedProxies, sitesHaveListeners, series);
+    /** Returns a copy of this table for use by the edge that has the given state. */
+    public Routes withLocalState(LocalState local) {
+        return new Routes(sites, list(), trustedProxies, sitesHaveListeners, local);
     }
 
     /**
@@ -225,7 +220,11 @@ public final class Routes {
      */
     public Routes withSites(UnaryOperator<Site> change) {
         return new Routes(
-                sites.map(change::apply), list(), trustedProxies, sitesHaveListeners, _ -> 0);
+                sites.map(change::apply),
+                list(),
+                trustedProxies,
+                sitesHaveListeners,
+                LocalState.NONE);
     }
 
     /** Returns a copy of this table in which every route with an origin has {@code observe: on}. */
@@ -237,7 +236,8 @@ public final class Routes {
                                 site.servesHttp(),
                                 site.needsClientCertificate(),
                                 observed(site.rules())));
-        return new Routes(observed, observed(list()), trustedProxies, sitesHaveListeners, _ -> 0);
+        return new Routes(
+                observed, observed(list()), trustedProxies, sitesHaveListeners, LocalState.NONE);
     }
 
     private static List<Rule> observed(List<Rule> rules) {

@@ -15,7 +15,6 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
-import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -65,7 +64,7 @@ final class RuleList {
      */
     private final List<String> identityFields;
 
-    private final ToIntFunction<String> series;
+    private final LocalState local;
     private volatile Node root = new Node(null, null);
 
     /** The number of nodes in the tree, guarded by {@code this}. */
@@ -91,11 +90,11 @@ final class RuleList {
      * Creates the rule list for a site. If the rules do not belong to a site, {@code hosts} is
      * empty.
      */
-    RuleList(List<Rule> rules, List<String> hosts, ToIntFunction<String> series) {
+    RuleList(List<Rule> rules, List<String> hosts, LocalState local) {
         this.rules = rules;
         this.hosts = hosts;
         this.namesHosts = rules.stream().anyMatch(rule -> !rule.conditions().host().isEmpty());
-        this.series = series;
+        this.local = local;
         this.identityFields =
                 rules.stream()
                         .map(rule -> rule.find(RouteKey.FORWARD_AUTH))
@@ -182,7 +181,7 @@ final class RuleList {
                 matched.add(each.last);
             }
             var combination = Combination.of(matched.reversed(), identityFields);
-            route = new Route(combination, null, hosts, series);
+            route = new Route(combination, null, hosts, local);
             node.route = route;
         }
         return route.hasDestination() ? route : null;
@@ -300,7 +299,7 @@ final class RuleList {
                         .toList();
         // Recognizing an application must not add route names to the metrics.
         Rule named = rule.source().isRecognized() ? null : rule;
-        Route route = new Route(Combination.of(matched, identityFields), named, hosts, series);
+        Route route = new Route(Combination.of(matched, identityFields), named, hosts, local);
         String names = hosts.isEmpty() ? rule.conditions().host() : String.join(", ", hosts);
         return new Routes.Listed(names, rule, route);
     }

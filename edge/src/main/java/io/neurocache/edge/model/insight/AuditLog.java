@@ -192,7 +192,7 @@ public final class AuditLog {
                 next.computeIfAbsent(route.site(), _ -> new ArrayList<>())
                         .add(
                                 new RouteSettings(
-                                        route.identity(),
+                                        route.settingsHash(),
                                         route.storePolicy(),
                                         route.find(RouteKey.STALE_WHILE_REVALIDATE)));
             } else if (route.servesFromCache()) {

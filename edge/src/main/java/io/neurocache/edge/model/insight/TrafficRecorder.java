@@ -4,7 +4,6 @@ import io.netty.util.concurrent.FastThreadLocal;
 import io.neurocache.base.Histogram;
 import io.neurocache.base.Tally;
 import io.neurocache.edge.model.config.Route;
-import io.neurocache.edge.model.config.Routes;
 import io.neurocache.edge.model.exchange.MissReason;
 import io.neurocache.edge.model.exchange.Outcome;
 import io.neurocache.edge.model.exchange.RequestRecord;
@@ -120,13 +119,10 @@ public final class TrafficRecorder implements ResponseListener {
     }
 
     /**
-     * Returns a copy of the routing table in which each route has been assigned its counter index.
+     * Returns the index of a route's counters, and assigns one if the name is new. Returns 0, the
+     * index of {@link #OTHER}, if there are too many routes.
      */
-    public Routes register(Routes routes) {
-        return routes.withSeries(this::series);
-    }
-
-    private synchronized int series(String name) {
+    public synchronized int series(String name) {
         if (names.size() <= MAX_ROUTES && !names.contains(name)) {
             names.add(name);
         }

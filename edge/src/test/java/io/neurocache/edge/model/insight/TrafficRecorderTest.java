@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.neurocache.base.Histogram;
 import io.neurocache.edge.http.address.OriginAddress;
 import io.neurocache.edge.http.glob.Glob;
+import io.neurocache.edge.model.config.LocalState;
 import io.neurocache.edge.model.config.Routes;
 import io.neurocache.edge.model.config.Rule;
 import io.neurocache.edge.model.exchange.MissReason;
@@ -15,6 +16,7 @@ import io.neurocache.edge.testing.Rules;
 import io.neurocache.edge.testing.Unobserved;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -69,11 +71,11 @@ class TrafficRecorderTest {
 
     @Test
     void perRouteCountersSurviveAReload() {
-        Routes first = recorder.register(new Routes(List.of(route("*.js"), route("**"))));
+        Routes first = register(new Routes(List.of(route("*.js"), route("**"))));
         first.all()
                 .forEach(each ->
                         recorder.responseEnded(EndedResponse.of(Outcome.HIT, 200, each.route())));
-        Routes second = recorder.register(new Routes(List.of(route("**"))));
+        Routes second = register(new Routes(List.of(route("**"))));
         recorder.responseEnded(
                 EndedResponse.of(Outcome.MISS, 200, second.all().getFirst().route()));
         List<String> numbers = new ArrayList<>();
@@ -90,7 +92,7 @@ class TrafficRecorderTest {
                 IntStream.range(0, TrafficRecorder.MAX_ROUTES + 5)
                         .mapToObj(i -> route("r" + i + "/**"))
                         .toList();
-        recorder.register(new Routes(many))
+        register(new Routes(many))
                 .all()
                 .forEach(each ->
                         recorder.responseEnded(EndedResponse.of(Outcome.HIT, 200, each.route())));
@@ -119,5 +121,9 @@ class TrafficRecorderTest {
         Histogram firstBytes = recorder.firstBytes(Outcome.HITS);
         assertEquals(4000, firstBytes.count());
         assertThat(firstBytes.quantileMillis(.5)).isGreaterThan(1.7).isLessThan(2.3);
+    }
+
+    private Routes register(Routes routes) {
+        return routes.withLocalState(new LocalState(recorder::series, Map.of()));
     }
 }
