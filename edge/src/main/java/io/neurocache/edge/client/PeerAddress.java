@@ -26,7 +26,7 @@ public record PeerAddress(String host, int port, Set<KeyFingerprint> accepted) {
 
     /** Returns the address as {@code host:port}, with brackets around an IPv6 address. */
     public String hostAndPort() {
-        return new HostPort(host, port).toString();
+        return HostPort.format(host, port);
     }
 
     @Override

@@ -101,6 +101,11 @@ public record HostPort(String host, int port) {
     /** Formats this endpoint as {@code host:port}, enclosing an IPv6 address in brackets. */
     @Override
     public String toString() {
+        return format(host, port);
+    }
+
+    /** Formats a host and port as {@link #toString} does, without validating them. */
+    public static String format(String host, int port) {
         return bracketed(host) + ":" + port;
     }
 

@@ -127,7 +127,7 @@ public record OriginAddress(boolean tls, String host, int port, String path, Str
      * address is enclosed in brackets.
      */
     public String hostAndPort() {
-        return isSocket() ? UNIX + socket : HostPort.bracketed(host) + ":" + port;
+        return isSocket() ? UNIX + socket : HostPort.format(host, port);
     }
 
     @Override
