@@ -406,6 +406,7 @@ public final class Daemon {
                     node.checkpoint();
                     observations.printNews();
                 }
+                heap.limitGarbage();
                 reloader.update();
                 if (request == Request.RELOAD || node.operators.reloads().take()) {
                     systemd.reloading();

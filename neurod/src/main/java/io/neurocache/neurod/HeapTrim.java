@@ -47,7 +47,8 @@ final class HeapTrim {
     private long idleLiveBytes;
 
     /**
-     * Runs a full collection if it would free enough memory. Call this method every few seconds.
+     * Runs a full collection if the node has been idle since the previous call and the collection
+     * would release enough memory.
      */
     void trim() {
         long collections = 0;
@@ -60,7 +61,16 @@ final class HeapTrim {
             collect();
             // The heap does not shrink below -Xms.
             idleLiveBytes = Math.max(liveBytes(), old(MemoryUsage::getInit) / 2);
-        } else if (isWorthwhileWhenBusy(
+        }
+    }
+
+    /**
+     * Runs a full collection if the old generation holds too much garbage, even if the node is
+     * busy. Call this method often, because an overloaded node promotes tens of megabytes per
+     * second.
+     */
+    void limitGarbage() {
+        if (isWorthwhileWhenBusy(
                 old(MemoryUsage::getUsed),
                 liveBytes(),
                 Duration.ofNanos(System.nanoTime() - collectedNanos))) {

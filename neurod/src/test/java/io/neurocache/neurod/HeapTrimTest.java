@@ -56,8 +56,7 @@ class HeapTrimTest {
         long tooLargeToBeYoung = Runtime.getRuntime().maxMemory() / 3;
         long bytes = Math.max(tooLargeToBeYoung, 2 * HeapTrim.liveBytes() + 80 * MIB);
         var garbage = new WeakReference<>(new byte[Math.toIntExact(bytes)]);
-        // The first call never counts as idle.
-        new HeapTrim().trim();
+        new HeapTrim().limitGarbage();
         assertTrue(garbage.refersTo(null), "there was no collection");
     }
 
