@@ -110,6 +110,8 @@ final class Http3Connection extends ChannelInboundHandlerAdapter {
                         .qpackMaxTableCapacity(0)
                         .qpackBlockedStreams(0);
         var frame = new DefaultHttp3SettingsFrame(settings);
+        // The last argument disables QPACK's dynamic table. It must stay disabled, because
+        // Http3RequestStream reuses encoded headers across connections.
         var codec =
                 new Http3ServerConnectionHandler(requests, new ControlFrames(), null, frame, true);
         channel.pipeline().addLast(this, codec, Handlers.onRead(this::watchForErrors));

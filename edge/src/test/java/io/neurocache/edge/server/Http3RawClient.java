@@ -16,11 +16,13 @@ import io.netty.channel.socket.DatagramPacket;
 import io.netty.channel.socket.nio.NioDatagramChannel;
 import io.netty.handler.codec.http3.DefaultHttp3DataFrame;
 import io.netty.handler.codec.http3.DefaultHttp3HeadersFrame;
+import io.netty.handler.codec.http3.DefaultHttp3SettingsFrame;
 import io.netty.handler.codec.http3.Http3;
 import io.netty.handler.codec.http3.Http3ClientConnectionHandler;
 import io.netty.handler.codec.http3.Http3DataFrame;
 import io.netty.handler.codec.http3.Http3HeadersFrame;
 import io.netty.handler.codec.http3.Http3RequestStreamInboundHandler;
+import io.netty.handler.codec.http3.Http3Settings;
 import io.netty.handler.codec.quic.BoringSSLContextOption;
 import io.netty.handler.codec.quic.DefaultQuicStreamFrame;
 import io.netty.handler.codec.quic.QuicChannel;
@@ -103,9 +105,23 @@ public final class Http3RawClient implements AutoCloseable {
      * @param groups the key exchange groups to offer
      */
     public static Http3RawClient connect(URI uri, String... groups) throws Exception {
+        return connectWith(new Http3ClientConnectionHandler(), uri, groups);
+    }
+
+    /** Connects and allows the server to use QPACK's dynamic table, as browsers do. */
+    static Http3RawClient connectWithDynamicTable(URI uri) throws Exception {
+        var settings =
+                new DefaultHttp3SettingsFrame(
+                        new Http3Settings().qpackMaxTableCapacity(4096).qpackBlockedStreams(10));
+        return connectWith(
+                new Http3ClientConnectionHandler(null, null, null, settings, false), uri, "X25519");
+    }
+
+    private static Http3RawClient connectWith(
+            Http3ClientConnectionHandler codec, URI uri, String... groups) throws Exception {
         Channel socket = socket(new PacketFilter(Integer.MAX_VALUE), groups);
         try {
-            return new Http3RawClient(socket, done(begin(socket, uri)), uri);
+            return new Http3RawClient(socket, done(begin(socket, uri, codec)), uri);
         } catch (Exception e) {
             end(socket);
             throw e;
@@ -128,7 +144,7 @@ public final class Http3RawClient implements AutoCloseable {
     private static AutoCloseable connectRejected(URI uri, PacketFilter filter, String keyExchange)
             throws Exception {
         Channel socket = socket(filter, keyExchange);
-        Future<QuicChannel> connecting = begin(socket, uri);
+        Future<QuicChannel> connecting = begin(socket, uri, new Http3ClientConnectionHandler());
         return () -> {
             connecting.cancel(true);
             end(socket);
@@ -163,9 +179,10 @@ public final class Http3RawClient implements AutoCloseable {
         return socket;
     }
 
-    private static Future<QuicChannel> begin(Channel socket, URI uri) {
+    private static Future<QuicChannel> begin(
+            Channel socket, URI uri, Http3ClientConnectionHandler codec) {
         return QuicChannel.newBootstrap(socket)
-                .handler(new Http3ClientConnectionHandler())
+                .handler(codec)
                 .remoteAddress(new InetSocketAddress(uri.getHost(), uri.getPort()))
                 .connect();
     }

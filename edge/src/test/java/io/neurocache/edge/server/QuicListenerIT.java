@@ -97,6 +97,20 @@ final class QuicListenerIT {
         assertEquals(1, threads.size());
     }
 
+    /** An event loop reuses encoded headers, so they must not depend on a connection's state. */
+    @Test
+    void headersEncodedForOneClientCanBeDecodedByAnother() throws Exception {
+        try (TestServer server = server(1);
+                Http3RawClient first = Http3RawClient.connectWithDynamicTable(server.secure("/"));
+                Http3RawClient second = Http3RawClient.connect(server.secure("/"), GROUP)) {
+            // This round trip gives the server time to apply the first client's settings.
+            first.get("/settings");
+
+            assertThat(first.get("/same")).endsWith("/same");
+            assertThat(second.get("/same")).endsWith("/same");
+        }
+    }
+
     /** Only Linux offers a second loopback address by default. */
     @Test
     @EnabledOnOs(OS.LINUX)
