@@ -140,6 +140,27 @@ class NettyQuicTest {
         assertThat(stream.client().isInputShutdown()).isEqualTo(arrives);
     }
 
+    @ParameterizedTest
+    @CsvSource({"false, true", "true, false"})
+    void aLossIsNotDetectedAfterThePortChanges(boolean changesPort, boolean arrives) {
+        QuicChannel client = pair.connect(pair.server());
+        Ends stream = pair.open(client, last("request"));
+        var _ = stream.server().writeAndFlush(last("response"));
+        pair.serverSocket.releaseOutbound();
+        if (changesPort) {
+            pair.visibleClient = new InetSocketAddress(QuicPair.CLIENT.getAddress(), 3);
+        }
+
+        for (int i = 0; i < 8; i++) {
+            Ends later = pair.open(client, last("request"));
+            var _ = later.server().writeAndFlush(last("response"));
+            pair.exchange();
+            assertThat(later.client().isInputShutdown()).isTrue();
+        }
+
+        assertThat(stream.client().isInputShutdown()).isEqualTo(arrives);
+    }
+
     @Test
     void eachWriteOutsideAReadIsSentImmediately() {
         Ends stream = pair.open(pair.connect(pair.server()), last("request"));

@@ -47,6 +47,9 @@ public final class QuicPair implements AutoCloseable {
     final EmbeddedChannel clientSocket = socket(CLIENT, SERVER);
     public final EmbeddedChannel serverSocket = socket(SERVER, CLIENT);
 
+    /** The client's address as the server sees it. A test can change it to imitate a NAT. */
+    InetSocketAddress visibleClient = CLIENT;
+
     /** The user events and exceptions of the server's connections and streams. */
     final List<Object> serverEvents = new ArrayList<>();
 
@@ -132,7 +135,7 @@ public final class QuicPair implements AutoCloseable {
     }
 
     void deliverToServer() {
-        deliver(clientSocket, CLIENT, serverSocket);
+        deliver(clientSocket, visibleClient, serverSocket);
     }
 
     void deliverToClient() {
@@ -143,7 +146,8 @@ public final class QuicPair implements AutoCloseable {
             EmbeddedChannel from, InetSocketAddress sender, EmbeddedChannel to) {
         from.runPendingTasks();
         for (DatagramPacket sent = from.readOutbound(); sent != null; sent = from.readOutbound()) {
-            to.writeInbound(new DatagramPacket(sent.content(), sent.recipient(), sender));
+            var recipient = (InetSocketAddress) to.localAddress();
+            to.writeInbound(new DatagramPacket(sent.content(), recipient, sender));
         }
     }
 
