@@ -133,7 +133,12 @@ final class SiteGenerations {
         List<String> deciding =
                 rules.stream()
                         .filter(rule -> rule.has(RouteKey.OBSERVE) || rule.lifts(RouteKey.OBSERVE))
-                        .map(rule -> rule + " " + rule.find(RouteKey.OBSERVE))
+                        .map(rule ->
+                                rule
+                                        + " "
+                                        + rule.conditions().withValues()
+                                        + " "
+                                        + rule.find(RouteKey.OBSERVE))
                         .toList();
         return HexFormat.of().formatHex(Sha256.of(deciding.toString()));
     }
@@ -143,7 +148,8 @@ final class SiteGenerations {
         byHost.forEach((host, state) ->
                 text.append(host + " " + state.generation + " " + state.observedRules + "\n"));
         try {
-            AtomicFiles.writePublic(file, text.toString().getBytes(UTF_8));
+            // A digest could be used to guess a secret in a rule's conditions.
+            AtomicFiles.writeSecret(file, text.toString().getBytes(UTF_8));
             saved = Map.copyOf(byHost);
         } catch (IOException e) {
             // Only log the failure, because a full disk must not prevent the node from serving.

@@ -11,7 +11,11 @@ import io.neurocache.edge.http.glob.Glob;
 import io.neurocache.edge.http.rules.Slice;
 import io.neurocache.edge.http.rules.Slices;
 import io.neurocache.edge.http.rules.StorePolicy;
+import io.neurocache.edge.http.rules.VariantName;
+import io.neurocache.edge.http.rules.VaryKey;
 import io.neurocache.edge.model.coherence.Purge;
+import io.neurocache.edge.model.config.Conditions;
+import io.neurocache.edge.model.config.NamedPattern;
 import io.neurocache.edge.model.config.RouteKey;
 import io.neurocache.edge.model.config.Routes;
 import io.neurocache.edge.model.config.Rule;
@@ -340,6 +344,41 @@ class AuditTest {
         visit(1);
         page = _ -> "Edited";
         assertThat(edge.get("/", peerHeader()).body()).contains("Welcome");
+    }
+
+    @Test
+    void aPeerThatNeverObservedCanPurgeOneOfThisNodesVariants() throws IOException {
+        observe();
+        Routes routes = routesWith(ruleForHeader("X-Beta=a").with(RouteKey.COMPRESS, false));
+        edge.edge().activate(routes);
+        edge.get("/", "X-Beta", "a");
+        page = _ -> "Edited";
+        assertThat(edge.get("/", "X-Beta", "a").body()).contains("Welcome");
+
+        String url = "http://127.0.0.1:" + edge.port() + "/";
+        CacheRequest ofPeer = CacheRequest.ofUrl(routes, url, Fields.of("X-Beta", "a"));
+        String name = VariantName.of(ofPeer.key(), ofPeer.routeIdentity(), VaryKey.ANY);
+        edge.cluster().purge(new Purge(Purge.Target.KEYS, List.of(name), false), _ -> {});
+        assertThat(edge.get("/", "X-Beta", "a").body()).contains("Edited");
+    }
+
+    @Test
+    void changingTheValueThatSelectsObservedRequestsEmptiesTheCache() throws IOException {
+        start(rule -> rule);
+        visit(1);
+        edge.edge().activate(routesWith(ruleForHeader("X-Beta=a").with(RouteKey.OBSERVE, true)));
+        page = _ -> "Edited";
+        edge.edge().activate(routesWith(ruleForHeader("X-Beta=b").with(RouteKey.OBSERVE, true)));
+        assertThat(edge.get("/", "X-Beta", "a").body()).contains("Edited");
+    }
+
+    private static Rule ruleForHeader(String pattern) {
+        return new Rule(
+                Glob.of("**"), Conditions.of(NamedPattern.Place.HEADER, pattern), Rule.Source.NONE);
+    }
+
+    private Routes routesWith(Rule first) {
+        return new Routes(List.of(first, Rules.of(Glob.of("**"), List.of(origin.address()))));
     }
 
     /** Returns the name and value of the header that identifies a peer with default settings. */

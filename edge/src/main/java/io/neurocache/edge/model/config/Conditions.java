@@ -127,7 +127,7 @@ public record Conditions(String host, List<Condition> list) {
      * Returns a description that includes the required values, so that different conditions produce
      * different strings. The result may contain secrets.
      */
-    String withValues() {
+    public String withValues() {
         return this
                 + list.stream()
                         .map(each -> each instanceof NamedPattern named ? " " + named.value() : "")

@@ -9,8 +9,8 @@ import java.util.function.ToIntFunction;
  * configuration.
  *
  * @param series a thread-safe function that maps a route name to the index of its traffic counters
- * @param generations the number that each site adds to the {@linkplain Route#identity identity} of
- *     its routes, keyed by the site's hosts. The number of a site that is not listed is 0.
+ * @param generations the number that each site includes in the {@linkplain Route#identity identity}
+ *     of its routes, keyed by the site's hosts. The number of a site that is not listed is 0.
  */
 public record LocalState(ToIntFunction<String> series, Map<List<String>, Integer> generations) {
     /** The state of routes that no edge has activated. */

@@ -11,6 +11,7 @@ import io.neurocache.edge.http.rules.CacheKey;
 import io.neurocache.edge.http.rules.CacheTag;
 import io.neurocache.edge.http.rules.Freshness;
 import io.neurocache.edge.http.rules.KeyFields;
+import io.neurocache.edge.http.rules.RouteIdentity;
 import io.neurocache.edge.http.rules.StaleIfError;
 import io.neurocache.edge.http.rules.StorePolicy;
 import io.neurocache.edge.http.rules.StorePolicy.Caching;
@@ -136,7 +137,7 @@ public final class Route {
         List<String> distinctions = rules.distinctions();
         isConditional = !distinctions.isEmpty();
         settingsHash = hashSettings(distinctions, hosts);
-        identity = settingsHash + local.generations().getOrDefault(hosts, 0);
+        identity = RouteIdentity.of(settingsHash, local.generations().getOrDefault(hosts, 0));
     }
 
     private OriginRules newOriginRules() {
@@ -234,7 +235,8 @@ public final class Route {
                         + (sharing == StorePolicy.Sharing.CHECKED ? "" : " " + sharing)
                         + (keyNormalizer.equals(KeyNormalizer.NONE) ? "" : " " + keyNormalizer)
                         + (keyNormalizer.host().isEmpty() ? "" : " " + new TreeSet<>(hosts));
-        return Math.max(1, ByteBuffer.wrap(Sha256.of(text)).getLong() >>> 16);
+        long hash = ByteBuffer.wrap(Sha256.of(text)).getLong();
+        return Math.max(1, hash >>> (Long.SIZE - RouteIdentity.HASH_BITS));
     }
 
     /**
