@@ -90,7 +90,7 @@ enum NodeBug implements SimulatedBug {
             2308,
             NodeBug::hasPartitions,
             "edge/cache/fill/ActiveFills.java",
-            "if ([mayJoin] ||",
+            "-> [mayJoin] ||",
             "true"),
     RESPONSE_IS_DATED_WHEN_IT_ARRIVES(
             696,

@@ -2,7 +2,6 @@ package io.neurocache.edge.cache.fill;
 
 import io.netty.channel.EventLoop;
 import io.neurocache.base.Check;
-import io.neurocache.edge.cache.upstream.FetchPath.Hop;
 import io.neurocache.edge.cache.upstream.RecordedResponse;
 import io.neurocache.edge.cache.upstream.UpstreamSelector;
 import io.neurocache.edge.http.Fields;
@@ -28,6 +27,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.ObjLongConsumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -41,7 +41,9 @@ import org.jspecify.annotations.Nullable;
  * purge can then be confirmed without this edge's knowledge. While the edge is not allowed to serve
  * from its cache, new requests are deferred until the running fill ends. The first deferred request
  * then starts another fill, whose response all the deferred requests can use (see {@link
- * #isFilledSince}). In both cases, the origin receives one request at a time.
+ * #isFilledSince}). If the body is long or its length is unknown, the next fill starts as soon as
+ * the headers have arrived. In all these cases, only one request at a time is waiting for the
+ * origin to respond.
  *
  * <p>Guests (clients without credentials) never share a fill with members (clients with
  * credentials), because the origin may respond differently to the two groups. Members also wait for
@@ -163,12 +165,16 @@ public final class ActiveFills {
         // has superseded the fill.
         long seenIndex = cluster.appliedIndex();
         boolean mayJoin = cluster.isLeased(seenIndex) || toFetch.mayReuse(cluster, seenIndex);
+        Predicate<Fill> mayShare =
+                running -> mayJoin || running.number() > request.fillsAtArrival();
+        // A client request waits for at most one prefetch.
+        boolean needsVisitor = request.hasWaitedForPrefetch();
         Joined joined =
                 joinOrCreate(
                         key,
-                        // A client request waits for at most one prefetch.
-                        request.hasWaitedForPrefetch(),
-                        toFetch.firstHop(),
+                        running ->
+                                running.isJoinable(needsVisitor, toFetch.firstHop())
+                                        && (mayShare.test(running) || running.isDeferring()),
                         () ->
                                 isStoredMeanwhile(request)
                                         ? null
@@ -189,7 +195,7 @@ public final class ActiveFills {
             return;
         }
         counters.collapsed.increment();
-        if (mayJoin || fill.number() > request.fillsAtArrival()) {
+        if (mayShare.test(fill)) {
             fill.join(request);
         } else {
             fill.defer(request);
@@ -316,12 +322,14 @@ public final class ActiveFills {
             Consumer<Fill> beforeStart,
             Consumer<FillState.Closed> whenClosed) {
         String key = sharedKey(request, variants.vary(request.key()));
+        Predicate<Fill> isSuitable =
+                running -> running.isJoinable(!request.isPrefetch(), request.firstHop());
         Supplier<@Nullable Fill> newFill =
                 () -> isNeeded.getAsBoolean() ? factory.create(key, request, loop, stale) : null;
         Joined joined =
                 key.equals(EXCLUSIVE)
                         ? new Joined(newFill.get(), true)
-                        : joinOrCreate(key, !request.isPrefetch(), request.firstHop(), newFill);
+                        : joinOrCreate(key, isSuitable, newFill);
         Fill fill = joined.fill();
         if (fill == null) {
             whenClosed.accept(NOTHING_SENT);
@@ -360,14 +368,14 @@ public final class ActiveFills {
      * Returns the running fill for a key, or creates a new fill if there is none that can be
      * joined.
      *
-     * @param needsVisitor whether a running prefetch must be replaced rather than joined
-     * @param firstHop the hop that a running fill must have reached for the request to join it
+     * @param isSuitable tests whether the caller can wait for a running fill. If not, that fill is
+     *     replaced.
      * @param newFill creates the fill, or returns null if a fetch is no longer needed
      */
     private Joined joinOrCreate(
-            String key, boolean needsVisitor, Hop firstHop, Supplier<@Nullable Fill> newFill) {
+            String key, Predicate<Fill> isSuitable, Supplier<@Nullable Fill> newFill) {
         @Nullable Fill found = joinable.get(key);
-        if (found != null && found.isJoinable(needsVisitor, firstHop)) {
+        if (found != null && isSuitable.test(found)) {
             return new Joined(found, false);
         }
         @Nullable Fill[] replaced = {null};
@@ -376,7 +384,7 @@ public final class ActiveFills {
                 joinable.compute(
                         key,
                         (_, other) -> {
-                            if (other != null && other.isJoinable(needsVisitor, firstHop)) {
+                            if (other != null && isSuitable.test(other)) {
                                 return other;
                             }
                             replaced[0] = other;

@@ -278,6 +278,9 @@ final class Fill implements OriginListener {
                         waiting,
                         purgeGuard,
                         stale == null ? CacheStatus.Reason.URI_MISS : CacheStatus.Reason.STALE,
+                        clock,
+                        number,
+                        startMillis,
                         clock.nanoTime());
         this.validation =
                 stale != null && fillStore.mayValidate(stale, request, purgeGuard)
@@ -352,6 +355,11 @@ final class Fill implements OriginListener {
         return purgeGuard.isCurrent()
                 && path.hasReached(firstHop)
                 && !(needsVisitor && request.isPrefetch());
+    }
+
+    /** Returns whether {@link #defer} would make a request wait. Any thread may call this. */
+    boolean isDeferring() {
+        return waiting.isDeferring();
     }
 
     /**

@@ -3,6 +3,7 @@ package io.neurocache.edge.cache.fill;
 import io.neurocache.edge.client.OriginFailure;
 import io.neurocache.edge.http.rules.CacheStatus;
 import io.neurocache.edge.model.coherence.ActivePurges.Verdict;
+import io.neurocache.edge.model.environment.SteadyClock;
 import io.neurocache.edge.model.exchange.Outcome;
 import io.neurocache.edge.store.PurgeGuard;
 import io.neurocache.edge.store.SelectedResponse;
@@ -15,12 +16,17 @@ import java.util.function.Consumer;
  * after the purge. They also retry if the response cannot be shared with them.
  *
  * @param reason the reason for the fetch, as reported in {@code Cache-Status}
- * @param startNanos when the fill started, according to the monotonic clock
+ * @param number the fill's sequence number
+ * @param startMillis when the fill started, according to {@link SteadyClock#millis}
+ * @param startNanos when the fill started, according to {@link SteadyClock#nanoTime}
  */
 record FillDelivery(
         WaitingRequests waiting,
         PurgeGuard purgeGuard,
         CacheStatus.Reason reason,
+        SteadyClock clock,
+        long number,
+        long startMillis,
         long startNanos) {
 
     /** Streams a response that is still being received to all waiting requests. */
@@ -36,12 +42,23 @@ record FillDelivery(
      */
     void share(WaitingRequest joined, FillResponse response, ResponseSource source) {
         if (response.body().isOverflowing()
-                || !response.isServableTo(joined.unkeyedFields())
+                || !response.isServableTo(joined.unkeyedFields(), freshnessTime(joined))
                 || !purgeGuard.isCurrent()) {
             joined.retry();
         } else {
             stream(joined, response, source, CacheStatus.Sharing.COLLAPSED);
         }
+    }
+
+    /**
+     * Returns the time at which the response must have been fresh for a joined request to share it.
+     * A request that arrived before the fill started would not have received a newer response from
+     * a fetch of its own, so the duration of the fetch does not count. Otherwise, request
+     * collapsing would stop whenever an overloaded origin took longer to respond than the
+     * response's lifetime.
+     */
+    private long freshnessTime(WaitingRequest joined) {
+        return number > joined.fillsAtArrival() ? startMillis : clock.millis();
     }
 
     private void stream(
@@ -74,7 +91,7 @@ record FillDelivery(
         waiting.takeAll(
                 initiator -> serve(initiator, validated, source, CacheStatus.Sharing.NONE),
                 joined -> {
-                    if (isCurrent && validated.isServableTo(joined)) {
+                    if (isCurrent && validated.isServableTo(joined, freshnessTime(joined))) {
                         serve(joined, validated, source, CacheStatus.Sharing.COLLAPSED);
                     } else {
                         joined.retry();

@@ -119,11 +119,11 @@ final class FillResponse {
 
     /**
      * Returns whether the response may be served without validation to a request with the given
-     * headers.
+     * headers, judging its freshness at the given time.
      */
-    boolean isServableTo(Fields request) {
+    boolean isServableTo(Fields request, long atMillis) {
         return Slice.isKey(placement.cacheKey())
-                || (head.isFor(request) && head.freshness().isServable(clock.millis()));
+                || (head.isFor(request) && head.freshness().wasServableAt(atMillis));
     }
 
     /**

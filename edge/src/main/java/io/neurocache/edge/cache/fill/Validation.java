@@ -352,13 +352,16 @@ final class Validation implements AutoCloseable {
         store.change(CacheKey.bytes(request.key()), task, loop, then);
     }
 
-    /** Returns whether the validated response may be served to a request that joined the fill. */
-    boolean isServableTo(WaitingRequest joined) {
+    /**
+     * Returns whether the validated response may be served to a request that joined the fill,
+     * judging its freshness at the given time.
+     */
+    boolean isServableTo(WaitingRequest joined, long atMillis) {
         StoredHead confirmed = StoredHead.of(meta);
         return selecting != null
                 && selecting.matches(joined.head().fields())
                 && confirmed.isFor(joined.unkeyedFields())
-                && confirmed.freshness().isServable(clock.millis());
+                && confirmed.freshness().wasServableAt(atMillis);
     }
 
     /**

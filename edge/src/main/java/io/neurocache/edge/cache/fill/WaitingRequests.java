@@ -20,7 +20,7 @@ final class WaitingRequests {
     private @Nullable WaitingRequest initiator;
     private final Set<WaitingRequest> joined = new LinkedHashSet<>();
     private final Set<WaitingRequest> deferred = new LinkedHashSet<>();
-    private boolean isDeferring = true;
+    private volatile boolean isDeferring = true;
 
     /**
      * Creates an empty set.
@@ -109,7 +109,7 @@ final class WaitingRequests {
         return !deferred.isEmpty();
     }
 
-    /** Returns whether requests can still be deferred. */
+    /** Returns whether requests can still be deferred. Any thread may call this. */
     boolean isDeferring() {
         return isDeferring;
     }

@@ -358,6 +358,15 @@ public record Freshness(
     }
 
     /**
+     * Like {@link #isServable}, but also accepts a time at which the response was still being
+     * fetched. The rest of the fetch then does not count toward the response's age.
+     */
+    public boolean wasServableAt(long millis) {
+        long ageMillis = Math.max(0, correctedInitialAgeMillis + (millis - responseTimeMillis));
+        return !alwaysValidate && freshnessLifetimeMillis > ageMillis;
+    }
+
+    /**
      * Returns whether a route setting may allow this response to be served stale. Such a setting
      * can override {@code s-maxage}, but not {@code no-cache} or {@code must-revalidate}.
      */
