@@ -37,11 +37,16 @@ final class StatusCodes {
     }
 
     /**
-     * Returns whether a status results from a precondition or range, so that the response is valid
-     * only for the request that produced it.
+     * Returns whether a status results from a precondition, a range, a request for a delta or a
+     * limit on the client, so that the response is valid only for the request that produced it.
      */
     static boolean answersOneRequest(int status) {
-        return status == NOT_MODIFIED || status == 412 || status == 416;
+        return switch (status) {
+            case 226, NOT_MODIFIED, 412, 416 -> true;
+            // RFC 6585 forbids caches to store these responses, whatever their headers say.
+            case 428, 429, 431, 511 -> true;
+            default -> false;
+        };
     }
 
     static boolean isSuccess(int status) {

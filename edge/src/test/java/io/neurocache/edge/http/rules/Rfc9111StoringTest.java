@@ -78,6 +78,13 @@ class Rfc9111StoringTest {
         refused(Reason.ONE_REQUEST, get(), response(416, FRESH));
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {226, 428, 429, 431, 511})
+    @DisplayName("RFC 6585, RFC 3229: a status that concerns one client is not stored")
+    void aStatusThatConcernsOneClientIsNotStored(int status) {
+        refused(Reason.ONE_REQUEST, get(), response(status, FRESH));
+    }
+
     @Test
     @DisplayName("§3: a 200 for a Range request is stored, other statuses are not")
     void rangeRequests() {
