@@ -63,8 +63,7 @@ public record Freshening(
         // Always drop the stored Date. If the 304 has no Date, keeping the previous value would
         // make the response look old.
         Fields.Builder fields = stored.fields().toBuilder().remove("Date").setAll(fresh);
-        ResponseHead merged =
-                stored.withFields(ImpliedVary.restore(fields.build(), stored.fields()));
+        ResponseHead merged = stored.withFields(withStoredVary(fields.build(), stored.fields()));
         RequestHead get = ImpliedVary.forRevalidation(request.withMethod("GET"));
         return switch (Storability.decide(get, merged, times, policy)) {
             case Storability.Store store -> new Freshening(store.head(), store.freshness(), null);
@@ -74,5 +73,17 @@ public record Freshening(
                             Freshness.of(merged, times, policy),
                             reason);
         };
+    }
+
+    /**
+     * Restores the names that a 304 has omitted from Vary. The stored body still depends on those
+     * headers, and peers and browsers rely on Vary to tell the variants apart.
+     */
+    private static Fields withStoredVary(Fields merged, Fields stored) {
+        Fields result = merged;
+        for (String name : Tokens.list(stored, "Vary")) {
+            result = CompressionRules.withVary(result, name);
+        }
+        return result;
     }
 }

@@ -3,7 +3,6 @@ package io.neurocache.edge.http.rules;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.ResponseHead;
-import io.neurocache.edge.http.Tokens;
 import io.neurocache.edge.http.UpstreamFields;
 import io.neurocache.edge.http.UrlText;
 import java.util.List;
@@ -80,21 +79,6 @@ final class ImpliedVary {
         RequestHead result = request;
         for (String name : ECHOED) {
             result = result.without(name);
-        }
-        return result;
-    }
-
-    /**
-     * Restores the implied names that a 304 has removed from Vary. The stored body has not changed,
-     * so it still needs them.
-     */
-    static Fields restore(Fields merged, Fields stored) {
-        Fields result = merged;
-        for (String name : Tokens.list(stored, "Vary")) {
-            if (name.equalsIgnoreCase(DESTINATION)
-                    || ECHOED.stream().anyMatch(name::equalsIgnoreCase)) {
-                result = CompressionRules.withVary(result, name);
-            }
         }
         return result;
     }

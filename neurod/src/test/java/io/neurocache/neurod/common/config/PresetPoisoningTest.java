@@ -275,6 +275,18 @@ class PresetPoisoningTest {
     }
 
     @Test
+    void revalidationKeepsTheNamesThatTheOriginListedInVary() throws Exception {
+        validator = FakeOrigin.lines("ETag: \"1\"", "Cache-Control: max-age=60", "Vary: X-Theme");
+        try (VirtualEdge edge = start("preset: none")) {
+            edge.ask("GET", HOST, "/a");
+            edge.pass(Duration.ofMinutes(2));
+
+            assertThat(edge.ask("GET", HOST, "/a")).contains("fwd-status=304", "X-Theme");
+            assertThat(edge.ask("GET", HOST, "/a")).contains("; hit", "X-Theme");
+        }
+    }
+
+    @Test
     void aResponseWithoutAContentTypeIsTreatedAsAPage() throws Exception {
         typeHeader = "X-Type";
         try (VirtualEdge edge = start("default-ttl: 1m")) {
