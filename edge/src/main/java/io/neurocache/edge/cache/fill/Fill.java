@@ -178,6 +178,11 @@ final class Fill implements OriginListener {
      */
     private boolean asksAsStranger;
 
+    /**
+     * Whether the client's referrer has been removed; see {@link FillRequest#shouldOmitReferer}.
+     */
+    private final boolean omitsReferer;
+
     private final FetchPath path;
     private final FetchCharge charge;
 
@@ -248,7 +253,7 @@ final class Fill implements OriginListener {
             WaitingRequests waiting,
             FetchCharge charge,
             boolean isShared,
-            FillRequest request,
+            FillRequest original,
             EventLoop loop,
             long number,
             @Nullable StaleResponse stale) {
@@ -265,7 +270,8 @@ final class Fill implements OriginListener {
         this.reports = reports;
         this.onDetached = onDetached;
         this.isShared = isShared;
-        this.request = request;
+        this.omitsReferer = stale != null && original.shouldOmitReferer(stale.head());
+        this.request = omitsReferer ? original.with(original.head().without("Referer")) : original;
         this.loop = loop;
         this.client = request.caller().client();
         this.charge = charge;
@@ -661,6 +667,10 @@ final class Fill implements OriginListener {
     public void head(ResponseHead sent, long bodyLength) {
         Received received = receive(sent, bodyLength);
         ResponseHead head = received.head();
+        if (omitsReferer && isRedirectOrClientError(head.status())) {
+            // The origin may require a referrer.
+            forwardInitiator();
+        }
         switch (ResponseRules.decide(request, received, new CurrentFacts())) {
             case Store(var response, var audience, var fallback) -> {
                 reportForwarded(true);
@@ -679,6 +689,21 @@ final class Fill implements OriginListener {
                 close(() -> delivery.serveStale(head.status()));
             }
             case Pass(var reason) -> pass(received, reason);
+        }
+    }
+
+    private static boolean isRedirectOrClientError(int status) {
+        return status >= 300 && status < 500 && status != 304;
+    }
+
+    /**
+     * Withholds the response from the initiator, and forwards its original request once the fill
+     * ends.
+     */
+    private void forwardInitiator() {
+        WaitingRequest initiator = waiting.takeInitiator();
+        if (initiator != null) {
+            whenClosed.add(_ -> initiator.forward());
         }
     }
 
@@ -738,12 +763,9 @@ final class Fill implements OriginListener {
     /** Passes through a response that {@link ResponseRules} has decided not to store. */
     private void pass(Received received, Reason reason) {
         stopAskingAsStranger();
-        if (asksAsStranger) {
+        if (asksAsStranger && call().peerInfo() == null) {
             // The origin may have a different response for the client's real address.
-            WaitingRequest initiator = call().peerInfo() == null ? waiting.takeInitiator() : null;
-            if (initiator != null) {
-                whenClosed.add(_ -> initiator.forward());
-            }
+            forwardInitiator();
         }
         GuestCheck guestCheck = null;
         boolean needsAddressCheck = reason == Reason.ADDRESS && !asksAsStranger;

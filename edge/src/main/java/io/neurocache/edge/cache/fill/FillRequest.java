@@ -13,14 +13,17 @@ import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.rules.CacheGroups;
 import io.neurocache.edge.http.rules.CacheKey;
+import io.neurocache.edge.http.rules.ImpliedVary;
 import io.neurocache.edge.http.rules.Slice;
 import io.neurocache.edge.http.rules.StaleIfError;
+import io.neurocache.edge.http.rules.Storability;
 import io.neurocache.edge.http.rules.StorePolicy;
 import io.neurocache.edge.model.coherence.Cluster;
 import io.neurocache.edge.model.coherence.TagHashes;
 import io.neurocache.edge.model.config.OriginGroup;
 import io.neurocache.edge.model.config.Route;
 import io.neurocache.edge.model.config.UrlMap;
+import io.neurocache.edge.store.StoredHead;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -162,6 +165,29 @@ public record FillRequest(
      */
     boolean hasUnkeyedReferer() {
         return unkeyedFields().contains("Referer");
+    }
+
+    /**
+     * Returns whether to refetch a stored page without the Referer header. With an external
+     * referrer, the new copy would be served only to visitors from that site, and everyone else
+     * would have no copy to fall back on during an outage.
+     *
+     * <p>The header is omitted only for guests and for pages with a lifetime, because the origin
+     * does not see the referrers of their cache hits either. It is kept on an observed route, where
+     * the origin has already answered the original request.
+     */
+    boolean shouldOmitReferer(StoredHead stored) {
+        Route route = client.route();
+        return route != null
+                && !route.isObserved()
+                && hasUnkeyedReferer()
+                && !Slice.isKey(key())
+                && stored.status() == 200
+                && Storability.isEverFresh(stored.freshness())
+                && Storability.mayCollapse(head())
+                && Credentials.find(unkeyedFields()) == null
+                && ImpliedVary.wouldRestrictByReferer(
+                        stored.response(), headForStoring(), stored.freshness(), storePolicy);
     }
 
     /**

@@ -3,6 +3,7 @@ package io.neurocache.edge.http.rules;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.ResponseHead;
+import io.neurocache.edge.http.Tokens;
 import io.neurocache.edge.http.UpstreamFields;
 import io.neurocache.edge.http.UrlText;
 import java.util.List;
@@ -18,7 +19,7 @@ import java.util.regex.Pattern;
  * could do harm when shown to someone else. The first request with harmless values then fetches a
  * copy that is served to everyone.
  */
-final class ImpliedVary {
+public final class ImpliedVary {
     private static final String REFERER = "Referer";
     private static final List<String> ECHOED = List.of(REFERER, "User-Agent", "Accept-Language");
     private static final String DESTINATION = "Sec-Fetch-Dest";
@@ -68,6 +69,20 @@ final class ImpliedVary {
             }
         }
         return response.withFields(fields);
+    }
+
+    /**
+     * Returns whether refetching a shared response for this request would replace it with a copy
+     * that is restricted because of the request's referrer.
+     *
+     * @param stored the stored response, whose replacement is assumed to have the same headers
+     */
+    public static boolean wouldRestrictByReferer(
+            ResponseHead stored, RequestHead request, Freshness freshness, StorePolicy policy) {
+        Fields with = addTo(stored, request, freshness, policy).fields();
+        Fields without = addTo(stored, request.without(REFERER), freshness, policy).fields();
+        return !Tokens.list(with, "Vary").equals(Tokens.list(without, "Vary"))
+                && !Tokens.has(stored.fields(), "Vary", REFERER);
     }
 
     /**

@@ -382,7 +382,8 @@ public final class Storability {
         return !freshness.source().isAssumed() && isEverFresh(freshness);
     }
 
-    private static boolean isEverFresh(Freshness freshness) {
+    /** Returns whether a response has a period in which it may be served without revalidation. */
+    public static boolean isEverFresh(Freshness freshness) {
         return freshness.freshnessLifetimeMillis() > 0 && !freshness.alwaysValidate();
     }
 

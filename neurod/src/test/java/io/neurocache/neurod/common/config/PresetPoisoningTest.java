@@ -33,6 +33,7 @@ class PresetPoisoningTest {
     private volatile String validator = "Server: example";
     private volatile String status = "200 OK";
     private volatile String typeHeader = "Content-Type";
+    private volatile Optional<String> directStatus = Optional.empty();
     private String hosts = HOST;
     private volatile String vary = "Cookie";
     private final FakeOrigin origin = FakeOrigin.inMemory(FakeOrigin.each(this::respond));
@@ -52,7 +53,10 @@ class PresetPoisoningTest {
         String body = "text ".repeat(100) + "back=" + Objects.toString(request.field(echoed), "");
         with.send(
                 FakeOrigin.lines(
-                        "HTTP/1.1 " + status,
+                        "HTTP/1.1 "
+                                + (request.field("Referer") == null
+                                        ? directStatus.orElse(status)
+                                        : status),
                         typeHeader + ": " + (wantsHtml ? "text/html" : otherType),
                         "Vary: " + vary,
                         validator,
@@ -283,6 +287,38 @@ class PresetPoisoningTest {
 
             assertThat(edge.ask("GET", HOST, "/a")).contains("fwd-status=304", "X-Theme");
             assertThat(edge.ask("GET", HOST, "/a")).contains("; hit", "X-Theme");
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "preset: django",
+        "preset: wordpress",
+        "ttl: 1m",
+        "'ttl: 1m, stale-while-revalidate: 1h'"
+    })
+    void aVisitorFromAnotherSiteDoesNotDisplaceTheCopyForOutages(String settings) throws Exception {
+        try (VirtualEdge edge = start(settings)) {
+            edge.ask("GET", HOST, "/a", BROWSER);
+            edge.pass(Duration.ofMinutes(10));
+            edge.ask("GET", HOST, "/a", BROWSER, "Referer: https://other.example.com/");
+            edge.pass(Duration.ofMinutes(10));
+            origin.close();
+
+            assertThat(edge.ask("GET", HOST, "/a", BROWSER)).endsWith("back=");
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"302 Found", "403 Forbidden", "404 Not Found"})
+    void anOriginThatRequiresAReferrerStillGetsIt(String refusal) throws Exception {
+        directStatus = Optional.of(refusal);
+        try (VirtualEdge edge = start("preset: django")) {
+            edge.ask("GET", HOST, "/a", BROWSER, "Referer: https://example.com/");
+            edge.pass(Duration.ofMinutes(10));
+
+            assertThat(edge.ask("GET", HOST, "/a", BROWSER, "Referer: https://other.example.com/"))
+                    .endsWith("back=https://other.example.com/");
         }
     }
 
