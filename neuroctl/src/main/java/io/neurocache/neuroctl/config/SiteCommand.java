@@ -108,7 +108,9 @@ public sealed interface SiteCommand extends Action.OnEdge {
                 index = "1..*",
                 arity = "1..*",
                 paramLabel = "SETTING",
-                description = "Use KEY=VALUE to set a value, or KEY+=VALUE to append to a list.")
+                description =
+                        "Use KEY=VALUE to replace a value or a whole list, or KEY+=VALUE to append"
+                                + " to a list.")
         List<String> settings = new ArrayList<>();
 
         @Option(

@@ -252,9 +252,9 @@ record ConfigApi(
         if (query.values().containsKey("site")) {
             String path = query.text("path");
             List<String> paths = path.isEmpty() ? List.of() : List.of(path.split(" ", -1));
-            for (String setting : query.text("set").split(" ", -1)) {
-                file = file.set(query.text("site"), paths, setting);
-            }
+            file =
+                    file.setAll(
+                            query.text("site"), paths, List.of(query.text("set").split(" ", -1)));
         } else if (query.values().containsKey("add")) {
             file = file.add(query.text("add"), query.text("origin"));
         } else {

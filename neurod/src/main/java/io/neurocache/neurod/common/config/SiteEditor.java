@@ -2,9 +2,11 @@ package io.neurocache.neurod.common.config;
 
 import io.neurocache.base.Check;
 import io.neurocache.edge.http.glob.Glob;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -104,6 +106,25 @@ public record SiteEditor(String text) {
         CollectionNode<?> sites = (CollectionNode<?>) value(root(), SITES).orElseThrow();
         Node first = sites instanceof SequenceNode ? site.getValueNode() : site.getKeyNode();
         return cut(sites, first, site.getValueNode());
+    }
+
+    /**
+     * Applies several settings in order, as described for {@link #set}.
+     *
+     * @throws IllegalArgumentException if a setting would discard an earlier one, as in {@code
+     *     deny=a deny=b}
+     */
+    public SiteEditor setAll(String host, List<String> paths, List<String> settings) {
+        Set<String> keys = new HashSet<>();
+        SiteEditor edited = this;
+        for (String setting : settings) {
+            edited = edited.set(host, paths, setting);
+            String key = setting.split("[+=]", 2)[0];
+            Check.argument(
+                    keys.add(key) || setting.startsWith(key + "+="),
+                    key + " is set twice; to add to a list, use " + key + "+=VALUE");
+        }
+        return edited;
     }
 
     /**

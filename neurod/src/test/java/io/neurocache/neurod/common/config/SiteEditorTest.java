@@ -243,6 +243,17 @@ class SiteEditorTest {
     }
 
     @Test
+    void aSettingCannotDiscardAnEarlierOneInTheSameCommand() {
+        SiteEditor file = new SiteEditor("sites: [{ hosts: a, origin: b }]");
+
+        assertThatThrownBy(() -> file.setAll("a", List.of(), List.of("deny=c", "deny=d")))
+                .hasMessageContaining("deny+=VALUE");
+        assertEquals(
+                "sites: [{ hosts: a, origin: b, deny: [c, d] }]",
+                file.setAll("a", List.of(), List.of("deny=c", "deny+=d")).text());
+    }
+
+    @Test
     void anIpv6AddressIsNotMistakenForAList() {
         assertEquals(
                 "sites: { a: { origin: \"[::1]:80\" } }",
