@@ -114,8 +114,7 @@ final class WriteGate {
                                 + " are not supported for writes to a cluster of several nodes.");
         }
         // Without a lease, this edge may not know its peers yet. A staged upload is not visible,
-        // but
-        // may already be the current version.
+        // but may already be the current version.
         if (!cluster.isLeased(cluster.appliedIndex()) || stagedPuts.isStaged(key)) {
             return () ->
                     responses.unavailable(
