@@ -378,7 +378,10 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
         builds.watch(next);
     }
 
-    /** Combines the configured routes with this edge's flags, counters and history. */
+    /**
+     * Applies {@code --observe} to the configured routes, and adds this edge's traffic counters,
+     * site generations and former cache key rules.
+     */
     private Routes forThisEdge(Routes configured) {
         Routes effective = observesAll ? configured.observed() : configured;
         var local = new LocalState(traffic::series, generations.update(effective));

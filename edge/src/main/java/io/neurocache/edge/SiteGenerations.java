@@ -44,7 +44,7 @@ final class SiteGenerations {
     private static final String GENERAL_RULES = "";
 
     /**
-     * The state of a host's site when the host was last configured.
+     * The state of a site, as of the most recent configuration that included a given host.
      *
      * @param observedRules a digest of the rules that decided which requests were observed, or an
      *     empty string if none were
@@ -104,7 +104,10 @@ final class SiteGenerations {
                 .forEach(site -> generations.put(site.hosts(), update(site.hosts(), site.rules())));
         while (byHost.size() > MAX_FORMER_HOSTS + next.sites().hosts().size()) {
             String host = byHost.pollFirstEntry().getKey();
-            LOG.warn("forgot that {} was observed; if you add it again, purge it", host);
+            LOG.warn(
+                    "too many hosts have been removed to remember that {} was in observe mode;"
+                            + " purge that host if you add it again",
+                    host);
         }
         if (!byHost.equals(saved)) {
             write();

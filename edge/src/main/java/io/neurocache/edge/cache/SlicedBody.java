@@ -147,7 +147,7 @@ final class SlicedBody implements BodyReader {
         /** Returns whether the client disconnected while this owner was the exchange's listener. */
         boolean isGone();
 
-        /** Returns whether the page is personalized, so that the client must not get its slices. */
+        /** Returns whether the client must bypass the cache because the page is personalized. */
         boolean mustBypass();
 
         /** Repeats the cache lookup. */

@@ -274,7 +274,7 @@ public final class EdgeRig implements AutoCloseable {
      * Makes this edge accept requests from another edge, and returns the header line that the other
      * edge must send.
      *
-     * @param routeHash the identity of the other edge's route
+     * @param routeHash the settings hash of the other edge's route
      */
     public String expectPeer(long routeHash) {
         return expectPeer(edge, routeHash);

@@ -73,8 +73,9 @@ final class EvidencePool {
         List<Bucket> full = new ArrayList<>();
         for (long client : result.clients()) {
             Bucket bucket = bucketOf(client);
-            // Test the bucket before charging it. Otherwise changes, which cost more, would be left
-            // out of the shared estimates more often, and the risk would be underestimated.
+            // Check the bucket's level before adding the cost. Revalidations that find a change
+            // cost more, so they would otherwise be left out of the shared estimates more often,
+            // and objects would appear to change less often than they do.
             if (bucket.level < BURST) {
                 charge(bucket, hasSeveralClients ? cost : 0);
             } else {

@@ -113,8 +113,8 @@ final class WriteGate {
                             "Nothing was changed: If-Match, If-None-Match and If-Unmodified-Since"
                                 + " are not supported for writes to a cluster of several nodes.");
         }
-        // Without a lease, this edge may not know its peers yet. A staged upload is not visible,
-        // but may already be the current version.
+        // Without a lease, this edge may not know its peers yet. Lookups do not find a staged
+        // upload, even though it may already have been committed as the current version.
         if (!cluster.isLeased(cluster.appliedIndex()) || stagedPuts.isStaged(key)) {
             return () ->
                     responses.unavailable(

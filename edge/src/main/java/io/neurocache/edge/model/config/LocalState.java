@@ -13,6 +13,6 @@ import java.util.function.ToIntFunction;
  *     of its routes, keyed by the site's hosts. The number of a site that is not listed is 0.
  */
 public record LocalState(ToIntFunction<String> series, Map<List<String>, Integer> generations) {
-    /** The state of routes that no edge has activated. */
+    /** The default for routes that have been parsed but are not yet in use on an edge. */
     static final LocalState NONE = new LocalState(_ -> 0, Map.of());
 }
