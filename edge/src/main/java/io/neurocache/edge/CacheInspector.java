@@ -1,6 +1,7 @@
 package io.neurocache.edge;
 
 import io.neurocache.edge.cache.CacheRequest;
+import io.neurocache.edge.cache.audit.PersonalizedPages;
 import io.neurocache.edge.cache.fill.ActiveFills;
 import io.neurocache.edge.cache.fill.ChangeTracker;
 import io.neurocache.edge.http.Fields;
@@ -46,6 +47,7 @@ public final class CacheInspector {
     private final ActiveFills fills;
     private final ChangeTracker changes;
     private final RequestHistory history;
+    private final PersonalizedPages personalizedPages;
     private final StoredObjects objects;
     private final ResponseStore store;
     private final EdgeContext context;
@@ -55,10 +57,12 @@ public final class CacheInspector {
             StoredObjects objects,
             ActiveFills fills,
             ChangeTracker changes,
-            RequestHistory history) {
+            RequestHistory history,
+            PersonalizedPages personalizedPages) {
         this.fills = fills;
         this.changes = changes;
         this.history = history;
+        this.personalizedPages = personalizedPages;
         this.objects = objects;
         this.store = objects.store();
         this.context = context;
@@ -258,7 +262,8 @@ public final class CacheInspector {
                 site,
                 request.route(),
                 (copy == null ? known : known.with(copy)).shiftedBy(toWall),
-                copy == null ? null : copy.shiftedBy(toWall));
+                copy == null ? null : copy.shiftedBy(toWall),
+                personalizedPages.differedRecently(key));
     }
 
     private @Nullable StoredCopy copy(String key, CacheRequest request) {

@@ -248,7 +248,8 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
                         addToHistory.andThen(observers.starts()),
                         observers.responses(),
                         counters.bytesToPeers);
-        inspector = new CacheInspector(context, objects, fills, changes, history);
+        inspector =
+                new CacheInspector(context, objects, fills, changes, history, personalizedPages);
 
         Path buildFile = Path.of(storage.slab().home() + ".builds");
         builds =

@@ -23,20 +23,20 @@ import java.util.stream.Stream;
  * The results of one node's checks of cached responses, which the other nodes fetch from {@code
  * /admin/checks}. This class also combines the results into the report that operators see.
  *
- * @param unshared the pages that the node no longer serves from its cache
+ * @param personalized the pages that the node knows to differ between visitors
  * @param observed the sites that the node is observing
  * @param cached the sites for which the node serves at least one route from its cache
  */
 record Audits(
         Map<String, AuditLog.Report> sites,
-        List<PersonalizedPage> unshared,
+        List<PersonalizedPage> personalized,
         Set<String> observed,
         Set<String> cached) {
     /** Returns the results of the local node. */
     static Audits of(EdgeCore edge) {
         return new Audits(
                 edge.counters().audit.reports(),
-                edge.personalizedPages().stream().filter(page -> !page.isShared()).toList(),
+                edge.personalizedPages(),
                 sitesWith(edge.routes(), Route::isObserved),
                 sitesWith(edge.routes(), Route::servesFromCache));
     }
@@ -66,10 +66,16 @@ record Audits(
                 nodes.stream()
                         .map(node -> node.sites.getOrDefault(site, AuditLog.Report.EMPTY))
                         .reduce(AuditLog.Report.EMPTY, AuditLog.Report::plus);
-        List<Set<String>> unshared = nodes.stream().map(node -> node.unsharedUrls(site)).toList();
+        List<Set<String>> unshared =
+                nodes.stream().map(node -> node.urls(site, page -> !page.isShared())).toList();
         boolean isObserving = nodes.stream().anyMatch(node -> node.observed.contains(site));
         boolean isCaching = nodes.stream().anyMatch(node -> node.cached.contains(site));
         boolean isHypothetical = isObserving && !isCaching;
+        // Leaving observe mode resets the counts, but must not hide the pages that can now leak.
+        Set<String> stillShared = new TreeSet<>();
+        if (isCaching) {
+            nodes.forEach(node -> stillShared.addAll(node.urls(site, PersonalizedPage::isShared)));
+        }
         AuditLog.Counts counts = sum.counts();
         List<String> summary = new ArrayList<>(isObserving ? savings(sum) : List.of());
         summary.add(checks(counts, isHypothetical));
@@ -105,12 +111,13 @@ record Audits(
                 load(sum.observed()),
                 load(sum.saved()),
                 summary,
-                groups(sum.pages(), unshared, isHypothetical));
+                groups(sum.pages(), unshared, stillShared, isHypothetical));
     }
 
-    private Set<String> unsharedUrls(String site) {
-        return unshared.stream()
+    private Set<String> urls(String site, Predicate<PersonalizedPage> condition) {
+        return personalized.stream()
                 .filter(page -> page.site().equals(site))
+                .filter(condition)
                 .map(PersonalizedPage::url)
                 .collect(Collectors.toSet());
     }
@@ -173,10 +180,10 @@ record Audits(
     private static List<AdminReply.AuditedGroup> groups(
             Map<String, AuditLog.Counts> checked,
             List<Set<String>> unsharedByNode,
+            Set<String> stillShared,
             boolean isHypothetical) {
         Map<String, AuditLog.Counts> pages = new TreeMap<>(checked);
-        unsharedByNode.stream()
-                .flatMap(Set::stream)
+        Stream.concat(unsharedByNode.stream().flatMap(Set::stream), stillShared.stream())
                 .forEach(url -> pages.putIfAbsent(url, AuditLog.Counts.NONE));
         List<AdminReply.AuditedPage> personalized = new ArrayList<>();
         List<AdminReply.AuditedPage> outdated = new ArrayList<>();
@@ -190,6 +197,9 @@ record Audits(
                 personalized.add(unsharedPage(url, wrong, mayBeShared));
             } else if (counts.personalized() > 0) {
                 personalized.add(page(url, wrong));
+            } else if (stillShared.contains(url)) {
+                personalized.add(
+                        new AdminReply.AuditedPage(url, wrong, true, "found within the last hour"));
             } else if (counts.outdated() > 0) {
                 outdated.add(page(url, counts.outdated()));
             } else if (counts.inconclusive() > 0) {
@@ -204,7 +214,11 @@ record Audits(
                                 isHypothetical
                                         ? "Pages that differ between visitors and would have leaked"
                                         : "Pages that differ between visitors",
-                                PersonalizedPage.ADVICE,
+                                isHypothetical
+                                        ? "Fix these pages before you turn off observe mode, or"
+                                                + " they may be served to the wrong visitors. "
+                                                + PersonalizedPage.ADVICE
+                                        : PersonalizedPage.ADVICE,
                                 personalized),
                         group(
                                 AuditLog.Result.OUTDATED,

@@ -16,6 +16,7 @@ import io.neurocache.edge.model.config.Units;
 import io.neurocache.edge.model.exchange.Outcome;
 import io.neurocache.edge.model.insight.OriginError;
 import io.neurocache.edge.model.insight.OriginResponse;
+import io.neurocache.edge.model.insight.PersonalizedPage;
 import io.neurocache.edge.model.insight.StoredCopy;
 import io.neurocache.edge.model.insight.UrlReport;
 import io.neurocache.neurod.common.config.Preset;
@@ -177,10 +178,32 @@ record Diagnosis(
         if (route != null && !route.isCached()) {
             return NotStored.explain(Storability.Reason.CACHE_OFF, report);
         }
-        if (route != null && route.isObserved()) {
-            return ofObserved(report, now);
-        }
-        return ofResponse(report, now);
+        Diagnosis diagnosis =
+                route != null && route.isObserved()
+                        ? ofObserved(report, now)
+                        : ofResponse(report, now);
+        return mayLeak(report) && diagnosis.verdict != Verdict.FAILING
+                ? diagnosis.withPersonalizationWarning()
+                : diagnosis;
+    }
+
+    private static boolean mayLeak(UrlReport report) {
+        Route route = report.route();
+        boolean isSharedOnPurpose = route != null && !route.get(RouteKey.CHECK_HITS);
+        return report.isPersonalized() && report.copy() != null && !isSharedOnPurpose;
+    }
+
+    private Diagnosis withPersonalizationWarning() {
+        String warning =
+                " Within the last hour, a check found that this page differs between visitors.";
+        return new Diagnosis(
+                verdict,
+                code,
+                decider,
+                field,
+                title,
+                text + warning,
+                Change.of(PersonalizedPage.ADVICE));
     }
 
     /**

@@ -672,7 +672,8 @@ public final class OperatorHandler implements ExchangeHandler {
                 report.site(),
                 route,
                 report.history().withoutError(),
-                report.copy());
+                report.copy(),
+                report.isPersonalized());
     }
 
     private AdminReply.Logs logs(Query query) throws RequestException {

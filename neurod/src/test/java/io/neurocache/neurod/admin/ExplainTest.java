@@ -771,6 +771,40 @@ class ExplainTest {
     }
 
     @Test
+    void aPersonalizedPageThatIsStillSharedIsReportedAfterObserveModeEnds() throws Exception {
+        FakeOrigin.Script script =
+                FakeOrigin.each((request, with) -> {
+                    String name = request.field("Cookie") == null ? "guest" : "alice";
+                    with.send(
+                            FakeOrigin.lines(
+                                    "HTTP/1.1 200 OK",
+                                    "Cache-Control: public, max-age=86400",
+                                    "Content-Length: 5",
+                                    "",
+                                    name));
+                });
+        try (FakeOrigin origin = FakeOrigin.inMemory(script)) {
+            Origins origins = origins(origin);
+            try (VirtualEdge rig = VirtualEdge.start(folder, origins.routes().observed())) {
+                rig.get("/page");
+                rig.get("/page", "Cookie", "user=alice");
+                rig.pass(Duration.ofSeconds(10));
+
+                rig.edge().activate(origins.routes());
+                rig.get("/page");
+                assertThat(explain(rig, origins, "/page"))
+                        .contains("Served from cache", "differs between visitors")
+                        .doesNotContain("No change is needed");
+                assertThat(Audits.report("*", List.of(Audits.of(rig.edge()))).lines(10))
+                        .anyMatch(line -> line.endsWith("/page (found within the last hour)"));
+
+                rig.pass(Duration.ofMinutes(61));
+                assertThat(explain(rig, origins, "/page")).contains("No change is needed");
+            }
+        }
+    }
+
+    @Test
     void explainsWhyAnObservedPageWouldNotBeCached() throws Exception {
         String response =
                 FakeOrigin.lines(

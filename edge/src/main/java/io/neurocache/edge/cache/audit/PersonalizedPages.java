@@ -183,6 +183,12 @@ public final class PersonalizedPages {
         return isUnshared(key) || (!pages.isEmpty() && find(key) != null);
     }
 
+    /** Returns whether a page was found to differ between visitors within the last hour. */
+    public synchronized boolean differedRecently(String key) {
+        Evidence evidence = find(key);
+        return evidence != null && evidence.isRecent(clock.nanoTime());
+    }
+
     private boolean isUnshared(String key) {
         return !notices.isEmpty() && activeNotice(CacheKey.unconditional(key)) != null;
     }

@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param site the site that the URL belongs to, or null if it does not belong to a site
  * @param route the route for the sample request, or null if no route matches
  * @param copy the cached response, or null if this edge has not stored it
+ * @param isPersonalized whether the page was found to differ between visitors within the last hour
  */
 public record UrlReport(
         RequestHead request,
@@ -21,4 +22,5 @@ public record UrlReport(
         @Nullable Site site,
         @Nullable Route route,
         KeyHistory history,
-        @Nullable StoredCopy copy) {}
+        @Nullable StoredCopy copy,
+        boolean isPersonalized) {}
