@@ -5,8 +5,8 @@ import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryPoolMXBean;
 import java.lang.management.MemoryUsage;
 import java.time.Duration;
+import java.util.List;
 import java.util.function.ToLongFunction;
-import java.util.stream.Stream;
 
 /**
  * Returns unused heap to the operating system.
@@ -41,6 +41,12 @@ final class HeapTrim {
     private static final long MIN_BUSY_BYTES = 64L << 20;
 
     private static final Duration BUSY_INTERVAL = Duration.ofMinutes(5);
+
+    /** The serial collector's old generation, or an empty list if another collector is in use. */
+    private static final List<MemoryPoolMXBean> OLD_GENERATION =
+            ManagementFactory.getMemoryPoolMXBeans().stream()
+                    .filter(pool -> pool.getName().startsWith("Tenured"))
+                    .toList();
 
     private long collectedNanos = System.nanoTime();
     private long lastCollections = Long.MAX_VALUE;
@@ -112,15 +118,10 @@ final class HeapTrim {
     }
 
     static long liveBytes() {
-        return oldGeneration().mapToLong(pool -> pool.getCollectionUsage().getUsed()).sum();
+        return OLD_GENERATION.stream().mapToLong(pool -> pool.getCollectionUsage().getUsed()).sum();
     }
 
     private static long old(ToLongFunction<MemoryUsage> bytes) {
-        return oldGeneration().map(MemoryPoolMXBean::getUsage).mapToLong(bytes).sum();
-    }
-
-    private static Stream<MemoryPoolMXBean> oldGeneration() {
-        return ManagementFactory.getMemoryPoolMXBeans().stream()
-                .filter(pool -> pool.getName().startsWith("Tenured"));
+        return OLD_GENERATION.stream().map(MemoryPoolMXBean::getUsage).mapToLong(bytes).sum();
     }
 }
