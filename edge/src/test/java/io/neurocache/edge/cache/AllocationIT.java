@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.sun.management.ThreadMXBean;
 import io.netty.util.ResourceLeakDetector;
+import io.neurocache.edge.server.Http3RawClient;
 import io.neurocache.edge.testing.EdgeRig;
 import io.neurocache.edge.testing.FakeOrigin;
 import io.neurocache.testing.TestTimeouts;
@@ -19,6 +20,7 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.ThrowingConsumer;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
@@ -86,6 +88,26 @@ class AllocationIT {
             assertTrue(
                     bytes <= maxBytes,
                     () -> protocol + ": " + bytes + " bytes a hit, ceiling " + maxBytes);
+        }
+    }
+
+    @Test
+    void anHttp3HitAllocatesLessThanTheLimit() throws Throwable {
+        String[] request = {
+            ":method", "GET", ":scheme", "https", ":authority", "localhost", ":path", "/1k"
+        };
+        try (FakeOrigin origin = FakeOrigin.start(responses("max-age=600"));
+                EdgeRig rig = EdgeRig.start(folder, EdgeRig.routes(origin.address()));
+                Http3RawClient client =
+                        Http3RawClient.connect(
+                                URI.create("https://127.0.0.1:" + rig.port()), "X25519")) {
+            long bytes =
+                    medianAllocation(_ ->
+                            assertThat(client.send(request, "", new String[0], _ -> {}))
+                                    .hasSize(BODY_BYTES));
+            assertThat(origin.requests()).hasSize(1);
+            // This limit has a wider margin, because the number of QUIC acknowledgments varies.
+            assertThat(bytes).isLessThanOrEqualTo(13_000);
         }
     }
 
