@@ -151,7 +151,8 @@ final class SiteGenerations {
         byHost.forEach((host, state) ->
                 text.append(host + " " + state.generation + " " + state.observedRules + "\n"));
         try {
-            // A digest could be used to guess a secret in a rule's conditions.
+            // Keep the file private, because its digests could be used to guess a secret in a
+            // rule's conditions.
             AtomicFiles.writeSecret(file, text.toString().getBytes(UTF_8));
             saved = Map.copyOf(byHost);
         } catch (IOException e) {
