@@ -667,10 +667,6 @@ final class Fill implements OriginListener {
     public void head(ResponseHead sent, long bodyLength) {
         Received received = receive(sent, bodyLength);
         ResponseHead head = received.head();
-        if (omitsReferer && isRedirectOrClientError(head.status())) {
-            // The origin may require a referrer.
-            forwardInitiator();
-        }
         switch (ResponseRules.decide(request, received, new CurrentFacts())) {
             case Store(var response, var audience, var fallback) -> {
                 reportForwarded(true);
@@ -690,10 +686,6 @@ final class Fill implements OriginListener {
             }
             case Pass(var reason) -> pass(received, reason);
         }
-    }
-
-    private static boolean isRedirectOrClientError(int status) {
-        return status >= 300 && status < 500 && status != 304;
     }
 
     /**
@@ -765,6 +757,8 @@ final class Fill implements OriginListener {
         stopAskingAsStranger();
         if (asksAsStranger && call().peerInfo() == null) {
             // The origin may have a different response for the client's real address.
+            forwardInitiator();
+        } else if (omitsReferer && ResponseRules.mayDependOnReferer(received.head())) {
             forwardInitiator();
         }
         GuestCheck guestCheck = null;
@@ -1298,6 +1292,11 @@ final class Fill implements OriginListener {
         @Override
         public boolean isForStranger() {
             return asksAsStranger && call().peerInfo() == null;
+        }
+
+        @Override
+        public boolean omitsReferer() {
+            return omitsReferer;
         }
 
         @Override

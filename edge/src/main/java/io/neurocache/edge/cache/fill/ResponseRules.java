@@ -75,6 +75,9 @@ final class ResponseRules {
          * address.
          */
         boolean isForStranger();
+
+        /** Returns whether the client's referrer was removed to keep a refetched page shared. */
+        boolean omitsReferer();
     }
 
     /**
@@ -96,8 +99,16 @@ final class ResponseRules {
         if (facts.mayServeStale(head.status())) {
             return new ServeStale();
         }
+        return storeOrPass(request, received, facts);
+    }
+
+    private static ResponsePlan storeOrPass(FillRequest request, Received received, Facts facts) {
+        ResponseHead head = received.head();
         if (facts.isForStranger() && (head.status() != 200 || needsReferer(request, head))) {
             return new Pass(Reason.ADDRESS);
+        }
+        if (facts.omitsReferer() && mayDependOnReferer(head)) {
+            return new Pass(Reason.ONE_REQUEST);
         }
         Route route = request.client().route();
         if (route != null && route.isForOneClient(head.fields())) {
@@ -119,6 +130,17 @@ final class ResponseRules {
      */
     private static boolean needsReferer(FillRequest request, ResponseHead response) {
         return request.hasUnkeyedReferer() && Tokens.has(response.fields(), "Vary", "Referer");
+    }
+
+    /**
+     * Returns whether the origin might have responded differently if the request had included a
+     * referrer. Status 429 does not count, because repeating the request would only add to the
+     * load.
+     */
+    static boolean mayDependOnReferer(ResponseHead response) {
+        int status = response.status();
+        boolean isRefusal = status >= 300 && status < 500 && status != 429;
+        return isRefusal || Tokens.has(response.fields(), "Vary", "Referer");
     }
 
     private static ResponsePlan howToStore(

@@ -187,5 +187,10 @@ class ResponseRulesTest {
         public boolean isForStranger() {
             return given.contains(Given.STRANGER);
         }
+
+        @Override
+        public boolean omitsReferer() {
+            return false;
+        }
     }
 }

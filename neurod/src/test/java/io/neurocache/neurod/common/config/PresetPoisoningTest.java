@@ -322,6 +322,47 @@ class PresetPoisoningTest {
         }
     }
 
+    @ParameterizedTest
+    @CsvSource({"301 Moved Permanently", "403 Forbidden", "404 Not Found"})
+    void aRefusalCausedByOmittingTheReferrerIsNotCached(String refusal) throws Exception {
+        directStatus = Optional.of(refusal);
+        try (VirtualEdge edge = start("ttl: 1m")) {
+            edge.ask("GET", HOST, "/a", BROWSER, "Referer: https://example.com/");
+            edge.pass(Duration.ofMinutes(10));
+            edge.ask("GET", HOST, "/a", BROWSER, "Referer: https://other.example.com/");
+
+            assertThat(edge.ask("GET", HOST, "/a", BROWSER, "Referer: https://example.com/"))
+                    .startsWith("HTTP/1.1 200");
+        }
+    }
+
+    @Test
+    void aPageThatStartsToVaryByReferrerIsFetchedWithTheReferrer() throws Exception {
+        try (VirtualEdge edge = start("ttl: 1m")) {
+            edge.ask("GET", HOST, "/a", BROWSER);
+            edge.pass(Duration.ofMinutes(10));
+            vary = "Referer";
+
+            String response =
+                    edge.ask("GET", HOST, "/a", BROWSER, "Referer: https://other.example.com/");
+
+            assertThat(origin.requests().size()).isEqualTo(1 + 2);
+            assertThat(response).endsWith("back=https://other.example.com/");
+        }
+    }
+
+    @Test
+    void aRateLimitedRefetchIsNotRepeatedWithTheReferrer() throws Exception {
+        try (VirtualEdge edge = start("ttl: 1m")) {
+            edge.ask("GET", HOST, "/a", BROWSER);
+            edge.pass(Duration.ofMinutes(10));
+            status = "429 Too Many Requests";
+            edge.ask("GET", HOST, "/a", BROWSER, "Referer: https://other.example.com/");
+
+            assertThat(origin.requests()).hasSize(1 + 1);
+        }
+    }
+
     @Test
     void aResponseWithoutAContentTypeIsTreatedAsAPage() throws Exception {
         typeHeader = "X-Type";
