@@ -60,7 +60,7 @@ public final class ActiveFills {
      * The number of fills that a request may wait for, without getting a usable response, before it
      * is given a dedicated fill.
      */
-    private static final int MAX_ATTEMPTS = 3;
+    static final int MAX_ATTEMPTS = 3;
 
     /** The key of a fill that other requests cannot join. */
     private static final String EXCLUSIVE = "";

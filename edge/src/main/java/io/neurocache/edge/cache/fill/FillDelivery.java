@@ -67,7 +67,12 @@ record FillDelivery(
             ResponseSource source,
             CacheStatus.Sharing sharing) {
         if (!response.placement().matches(receiver.head().fields())) {
-            receiver.retry(response.placement().vary());
+            if (receiver.attempts() < ActiveFills.MAX_ATTEMPTS) {
+                receiver.retry(response.placement().vary());
+            } else {
+                // Even a dedicated fill fetched another variant, so more fills would not help.
+                receiver.forward();
+            }
             return;
         }
         CacheStatus status =
