@@ -80,9 +80,8 @@ final class TrafficCheck {
                 Collections.min(pages, Comparator.comparing(PersonalizedPage::isShared));
         String consequence =
                 example.isShared()
-                        ? "The visitors who got a different version now bypass the cache, but"
-                              + " others may still get a cached copy unless the page is in observe"
-                              + " mode."
+                        ? "Unless the page is in observe mode, visitors may still get someone"
+                                + " else's version from the cache."
                         : "This node no longer shares it.";
         String others = pages.size() > 1 ? " Other pages are affected too." : "";
         return Kind.PAGE_PERSONALIZED.about(
