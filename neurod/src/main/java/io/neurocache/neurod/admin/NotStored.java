@@ -195,7 +195,7 @@ final class NotStored {
                     "The origin's Vary header prevents the response from being reused for other"
                             + " requests.";
             case STATUS ->
-                    status >= FIRST_SERVER_ERROR
+                    status >= Diagnosis.FIRST_ERROR
                             ? "The origin responded with error " + status + "."
                             : "The origin responded with "
                                     + status
@@ -269,7 +269,7 @@ final class NotStored {
                                     + " page, have the origin send this header:");
             case NOT_REUSABLE -> withLifetime(report, status);
             case STATUS ->
-                    status >= FIRST_SERVER_ERROR
+                    status >= Diagnosis.FIRST_ERROR
                             ? Change.of("Check the origin's log.")
                             : Diagnosis.lifetime(
                                     report,

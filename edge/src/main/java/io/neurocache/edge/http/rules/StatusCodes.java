@@ -49,6 +49,15 @@ final class StatusCodes {
         };
     }
 
+    /**
+     * Returns whether a status is an error that may result from a client's headers or address
+     * rather than from the URL. Examples are 400 for an oversized header, 403 for a blocked crawler
+     * and 503 for a rate limit.
+     */
+    static boolean mayBeCausedByClient(int status) {
+        return status >= FIRST_ERROR && !isHeuristicallyCacheable(status);
+    }
+
     static boolean isSuccess(int status) {
         return status >= 200 && status < 300;
     }

@@ -112,7 +112,8 @@ public final class Storability {
          */
         TAGS("tags", ""),
         /**
-         * The response has no explicit lifetime, and its status code is not cacheable by default.
+         * The status code is not cacheable by default, and the response has no explicit lifetime.
+         * For an error, only the route's {@code ttl} counts as such a lifetime.
          */
         STATUS("status", ""),
         /** The response sets a cookie, which is meant for a single user. */
@@ -235,7 +236,7 @@ public final class Storability {
         CacheControl.Response directives = CacheControl.ofResponse(response.fields());
         Freshness freshness = Freshness.of(response, directives, responseTimes, policy);
         response = ImpliedVary.addTo(response, request, freshness, policy);
-        Reason reason = forbiddenByMessages(request, response, directives, freshness);
+        Reason reason = forbiddenByMessages(request, response, directives, freshness, policy);
         Fields unkeyed = policy.keyFields().removeFrom(request.fields());
         reason = reason != null ? reason : forbiddenByCredentials(unkeyed, directives, freshness);
         if (reason != null) {
@@ -293,7 +294,8 @@ public final class Storability {
             RequestHead request,
             ResponseHead response,
             CacheControl.Response directives,
-            Freshness freshness) {
+            Freshness freshness,
+            StorePolicy policy) {
         int status = response.status();
         Reason reason = forbiddenByRequestOrStatus(request, status);
         if (reason != null) {
@@ -321,6 +323,11 @@ public final class Storability {
         }
         if (hasUnusableTags(response.fields())) {
             return Reason.TAGS;
+        }
+        // Some origins add the same Cache-Control header to every response, so a lifetime does not
+        // show that an error applies to other clients too.
+        if (StatusCodes.mayBeCausedByClient(status) && policy.ttlSeconds(status) == null) {
+            return Reason.STATUS;
         }
         return forbiddenByLifetime(response, directives, freshness);
     }

@@ -80,6 +80,28 @@ class PresetPoisoningTest {
 
     @ParameterizedTest
     @CsvSource({
+        "preset: none, 400, 200",
+        "preset: none, 403, 200",
+        "preset: wordpress, 406, 200",
+        "ttl: 1h, 503, 200",
+        "ttl: { 403: 1m }, 403, 403",
+        "ttl: { 5xx: 1m }, 503, 503"
+    })
+    void oneClientsErrorIsSharedOnlyIfTheRouteListsItsStatus(
+            String settings, int error, int expected) throws Exception {
+        validator = "Cache-Control: public, max-age=86400";
+        try (VirtualEdge edge = start(settings)) {
+            status = error + " Refused";
+            assertThat(edge.ask("GET", HOST, "/a", "User-Agent: BadBot"))
+                    .startsWith("HTTP/1.1 " + error);
+            status = "200 OK";
+
+            assertThat(edge.ask("GET", HOST, "/a")).startsWith("HTTP/1.1 " + expected);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
         "preset: django, application/*, application/json",
         "preset: wordpress, */*, application/activity+json",
         "'', text/*, text/markdown"

@@ -318,7 +318,7 @@ class PrivatePagesTest {
                         with.send(refusal);
                     }
                 };
-        start("");
+        start(status == 401 || status == 403 ? "ttl: { 4xx: 1m }" : "");
         assertEquals("no", get());
         assertEquals("no", get("Cookie", "id=expired"));
         assertEquals("page", get("Cookie", "id=alice"));
