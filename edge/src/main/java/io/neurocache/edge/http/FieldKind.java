@@ -31,7 +31,7 @@ public enum FieldKind {
             Client-IP Forwarded Front-End-Https Proxy Proxy-Client-IP Remote-User
             Surrogate-Capability True-Client-IP WL-Proxy-Client-IP X-Client-IP
             X-Cluster-Client-IP X-Host X-Originating-IP X-ProxyUser-IP X-Real-IP
-            X-Remote-Addr X-Remote-IP X-Remote-User X-Scheme X-Url-Scheme
+            X-Remote-Addr X-Remote-IP X-Remote-User X-Scheme X-Sendfile-Type X-Url-Scheme
             CF-* CloudFront-* Fastly-* SSL-Client-* X-Client-Cert* X-Forwarded* X-HTTP-Host-*
             X-Original-* X-Override-* X-Rewrite-* X-SSL-*
             """),

@@ -134,7 +134,8 @@ class SitesTest {
                 "X-Forwarded-Prefix: /evil",
                 "X-Real-IP: 192.0.2.1",
                 "X-Original-URL: /admin",
-                "X-Rewrite-URL: /admin"
+                "X-Rewrite-URL: /admin",
+                "X-Sendfile-Type: X-Sendfile"
             };
             rig.ask("GET", "Shop.Example.:80", "/", lies);
             rig.ask("POST", "shop.example", "/", lies);
@@ -148,6 +149,7 @@ class SitesTest {
                 assertNull(asked.field("X-Real-IP"));
                 assertNull(asked.field("X-Original-URL"));
                 assertNull(asked.field("X-Rewrite-URL"));
+                assertNull(asked.field("X-Sendfile-Type"));
             }
             assertEquals(2, origin.requests().size());
         }
