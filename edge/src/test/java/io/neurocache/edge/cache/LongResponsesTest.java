@@ -56,6 +56,24 @@ class LongResponsesTest {
     }
 
     @Test
+    void onlyARequestThatStartedAFetchWaitsTenMinutes() throws Exception {
+        try (FakeOrigin origin =
+                        FakeOrigin.inMemory(FakeOrigin.each((_, with) -> with.awaitEnd()));
+                VirtualEdge rig = rig(routeTo(origin))) {
+            var start = rig.now();
+            Call first = rig.begin("/report");
+            Call second = rig.begin("/report");
+            Call third = rig.begin("/report");
+
+            assertEquals(504, third.get().statusCode());
+            assertEquals(1, Duration.between(start, rig.now()).toMinutes());
+            assertEquals(504, first.get().statusCode());
+            assertEquals(10, Duration.between(start, rig.now()).toMinutes());
+            assertEquals(504, second.get().statusCode());
+        }
+    }
+
+    @Test
     void slowFetchBecomesPrivateToItsFirstClient() throws Exception {
         CountDownLatch finish = new CountDownLatch(1);
         AtomicInteger runs = new AtomicInteger();
