@@ -29,6 +29,7 @@ record CurrentProblems(Health health) {
                     "left-behind",
                     "only-member",
                     "origin-clock",
+                    "page-personalized",
                     "disk-failed",
                     "disk-full",
                     "disk-read-only");

@@ -159,7 +159,7 @@ public final class DoctorCommand implements Action {
     }
 
     private void cluster(Health health) {
-        add("cluster", Topic.MEMBERS, health.areMembersHealthy(), health.summary());
+        add("cluster", Topic.MEMBERS, health.areMembersHealthy(), health.membersSummary());
         for (EdgeMetrics.Problem problem : health.problems()) {
             Result severity = problem.isError() ? Result.FAIL : Result.WARN;
             add("cluster", "problem", severity, problem.message(), problem.hint());

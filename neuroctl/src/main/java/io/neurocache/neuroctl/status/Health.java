@@ -347,16 +347,26 @@ record Health(List<Node> nodes, List<String> behind, List<Reply.Member> members)
         return new CurrentProblems(this).all();
     }
 
+    /** Describes the cluster's health, taking into account the problems that the nodes report. */
     String summary() {
+        return withDrainedMembers(state(isHealthy()));
+    }
+
+    /** Describes the health of the members alone, ignoring problems such as a failing origin. */
+    String membersSummary() {
+        return withDrainedMembers(state(areMembersHealthy()));
+    }
+
+    private String withDrainedMembers(String state) {
         String drained =
                 members.stream()
                         .filter(Reply.Member::isDrained)
                         .map(member -> "n" + member.id())
                         .collect(Collectors.joining(", "));
-        return drained.isEmpty() ? state() : state() + "; " + drained + " drained";
+        return drained.isEmpty() ? state : state + "; " + drained + " drained";
     }
 
-    private String state() {
+    private String state(boolean isHealthy) {
         Optional<NodeStatus> current = leader();
         if (reachable() == 0) {
             return "No nodes are responding";
@@ -371,11 +381,11 @@ record Health(List<Node> nodes, List<String> behind, List<Reply.Member> members)
             return "No leader: writes are rejected, cached objects are still served";
         }
         if (nodes.size() == 1) {
-            return isHealthy() ? "Single node" : "Unhealthy: the node reports a problem";
+            return isHealthy ? "Single node" : "Unhealthy: the node reports a problem";
         }
         NodeStatus leader = current.get();
         if (areMembersHealthy()) {
-            return (isHealthy() ? "Healthy" : "Unhealthy")
+            return (isHealthy ? "Healthy" : "Unhealthy")
                     + ": %d of %<d nodes, leader n%d (term %d)"
                             .formatted(nodes.size(), leader.node(), leader.term());
         }

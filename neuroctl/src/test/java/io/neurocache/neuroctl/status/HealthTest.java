@@ -80,11 +80,36 @@ public class HealthTest {
         assertFalse(failing.isHealthy());
         assertTrue(failing.areMembersHealthy());
         assertEquals("Unhealthy: 2 of 2 nodes, leader n1 (term 7)", failing.summary());
+        assertEquals("Healthy: 2 of 2 nodes, leader n1 (term 7)", failing.membersSummary());
         assertEquals(
                 List.of(new EdgeMetrics.Problem("origin:a", "error", "M.", "H.")),
                 failing.problems());
         Health warned = withMetrics(EdgeMetrics.of(Json.parse(problem.formatted("warning"))));
         assertEquals("Healthy: 2 of 2 nodes, leader n1 (term 7)", warned.summary());
+    }
+
+    @Test
+    void oneNodesPersonalizedPageDoesNotHideAnothers() throws Exception {
+        Health health =
+                new Health(
+                        List.of(
+                                withPersonalizedPage(1, "leader", "/a is not shared."),
+                                withPersonalizedPage(2, "follower", "/b is shared.")));
+        assertEquals(
+                List.of("n1: /a is not shared.", "n2: /b is shared."),
+                health.problems().stream().map(EdgeMetrics.Problem::message).toList());
+    }
+
+    private static Health.Node withPersonalizedPage(int id, String role, String message)
+            throws Exception {
+        String json =
+                """
+                {"problems": [{"id": "page-personalized:*", "severity": "warning",
+                               "message": "%s", "hint": "H."}]}
+                """
+                        .formatted(message);
+        EdgeMetrics edge = EdgeMetrics.of(Json.parse(json));
+        return new Health.Node("n" + id, "h:" + id, true, Optional.of(status(id, role)), edge, "");
     }
 
     /** Creates a report of two nodes whose edges send the same metrics. */
