@@ -47,7 +47,7 @@ public final class AuditCommand implements Action.OnEdge {
                                             each.outdated(),
                                             each.personalized()));
             for (AdminReply.SiteAudit each : audit.sites()) {
-                if (each.observing() || !each.groups().isEmpty()) {
+                if (each.observing() || each.checked() > 0 || !each.groups().isEmpty()) {
                     io.out().lines(List.of("", each.site()));
                     io.out()
                             .lines(

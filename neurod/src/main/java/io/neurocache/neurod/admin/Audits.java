@@ -51,23 +51,25 @@ record Audits(
 
     /** Combines the replies of a cluster's nodes into a report for each of the given sites. */
     static AdminReply.Audit combine(Set<String> sites, NodeReplies<Audits> replies) {
-        List<Audits> nodes = new ArrayList<>(replies.values());
-        // A node that did not reply may still be serving visitors, so it counts as a node that
-        // shares every page.
-        replies.missingNodes()
-                .forEach(_ -> nodes.add(new Audits(Map.of(), List.of(), Set.of(), Set.of())));
+        boolean isComplete = replies.missingNodes().isEmpty();
         return new AdminReply.Audit(
-                sites.stream().map(site -> report(site, nodes)).toList(), replies.missingNodes());
+                sites.stream().map(site -> report(site, replies.values(), isComplete)).toList(),
+                replies.missingNodes());
     }
 
     /** Combines the results of several nodes for one site. */
     static AdminReply.SiteAudit report(String site, List<Audits> nodes) {
+        return report(site, nodes, /* isComplete= */ true);
+    }
+
+    private static AdminReply.SiteAudit report(
+            String site, List<Audits> nodes, boolean isComplete) {
         AuditLog.Report sum =
                 nodes.stream()
                         .map(node -> node.sites.getOrDefault(site, AuditLog.Report.EMPTY))
                         .reduce(AuditLog.Report.EMPTY, AuditLog.Report::plus);
-        List<Set<String>> unshared =
-                nodes.stream().map(node -> node.urls(site, page -> !page.isShared())).toList();
+        List<Set<String>> unshared = new ArrayList<>();
+        nodes.forEach(node -> unshared.add(node.urls(site, page -> !page.isShared())));
         boolean isObserving = nodes.stream().anyMatch(node -> node.observed.contains(site));
         boolean isCaching = nodes.stream().anyMatch(node -> node.cached.contains(site));
         boolean isHypothetical = isObserving && !isCaching;
@@ -79,6 +81,18 @@ record Audits(
         AuditLog.Counts counts = sum.counts();
         List<String> summary = new ArrayList<>(isObserving ? savings(sum) : List.of());
         summary.add(checks(counts, isHypothetical));
+        if (!isComplete) {
+            summary.add("The report is incomplete, because some nodes did not reply.");
+            // A node that did not reply may still be serving visitors, so it counts as a node that
+            // shares every page.
+            unshared.add(Set.of());
+        }
+        if (isCaching && counts.checked() > 0 && counts.personalized() == 0) {
+            summary.add(
+                    "These results do not rule out personalized pages. The checks cover only a"
+                        + " sample, and the count may include revalidations, which cannot detect"
+                        + " such pages.");
+        }
         if (isObserving && isCaching) {
             summary.add(
                     "Some routes or nodes are not in observe mode, so the results may include"
@@ -226,7 +240,9 @@ record Audits(
                                         ? "Pages that would have been outdated"
                                         : "Pages that were outdated",
                                 "Purge these pages when they change, or give them a shorter"
-                                        + " lifetime.",
+                                    + " lifetime. If a page has not changed, check whether it is"
+                                    + " personalized, because a cached personal version can also"
+                                    + " look outdated.",
                                 outdated),
                         group(
                                 AuditLog.Result.INCONCLUSIVE,
@@ -239,9 +255,11 @@ record Audits(
                                 AuditLog.Result.VOLATILE,
                                 "Pages that differ every time",
                                 "These pages contain a timestamp, a nonce or random content. They"
-                                    + " are safe to cache unless each visitor needs a unique value."
-                                    + " Do not cache a form that contains a CSRF token, such as a"
-                                    + " login form, because visitors could no longer submit it.",
+                                    + " can be cached unless the changing parts contain personal"
+                                    + " data, which the checks cannot detect, or each visitor needs"
+                                    + " a unique value. Do not cache a form that contains a CSRF"
+                                    + " token, such as a login form, because visitors could no"
+                                    + " longer submit it.",
                                 volatiles))
                 .filter(group -> !group.pages().isEmpty())
                 .toList();

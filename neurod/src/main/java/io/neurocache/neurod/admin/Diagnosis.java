@@ -230,7 +230,7 @@ record Diagnosis(
         }
         return otherwise.verdict == Verdict.NOT_CACHED && !otherwise.code.equals(observed.code)
                 ? otherwise.followedBy(
-                        " The site is being observed, but this also applies outside observe mode.")
+                        " The URL is being observed, but this also applies outside observe mode.")
                 : otherwise;
     }
 

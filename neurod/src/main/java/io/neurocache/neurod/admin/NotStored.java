@@ -136,7 +136,9 @@ final class NotStored {
             Storability.Reason reason, int status, String field, UrlReport report) {
         return switch (reason) {
             case CACHE_OFF -> "A matching rule has \"cache: off\".";
-            case OBSERVED -> "The site is being observed, so nothing is served from the cache.";
+            case OBSERVED ->
+                    "This URL is in observe mode on this node, so the node does not serve it from"
+                            + " the cache.";
             case CHECKED -> "The last request was sent to the origin to check the cached response.";
             case PERSONALIZED ->
                     "Checks against the origin have shown that the page differs between visitors.";

@@ -102,7 +102,17 @@ class AuditsTest {
         var node = new Audits(Map.of(), List.of(page), Set.of(), Set.of());
         var audit = Audits.combine(Set.of("*"), new NodeReplies<>(List.of(node), List.of(2)));
         assertThat(audit.sites().getFirst().lines(10))
-                .contains("  https://example.com/offers (may still be shared)");
+                .contains("  https://example.com/offers (may still be shared)")
+                .contains("The report is incomplete, because some nodes did not reply.");
+    }
+
+    @Test
+    void aCleanSampleIsNotPresentedAsProof() {
+        var log = new AuditLog();
+        log.checked("*", "https://example.com/", AuditLog.Result.SAME, 500);
+        var node = new Audits(log.reports(), List.of(), Set.of(), Set.of("*"));
+        assertThat(Audits.report("*", List.of(node)).summary())
+                .anyMatch(line -> line.contains("do not rule out personalized pages"));
     }
 
     @ParameterizedTest
@@ -139,6 +149,6 @@ class AuditsTest {
                         "The report may be incomplete, because 2 responses could not be checked.",
                         "Pages with inconclusive checks:",
                         "  https://example.com/ (2 responses)")
-                .noneMatch(line -> line.contains("safe"));
+                .noneMatch(line -> line.contains("can be cached"));
     }
 }

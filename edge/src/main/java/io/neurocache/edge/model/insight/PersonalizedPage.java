@@ -13,5 +13,6 @@ public record PersonalizedPage(String site, String url, boolean isShared, boolea
     public static final String ADVICE =
             "Have the origin mark personalized pages as private, or set \"cache: off\" for them. If"
                 + " a page has only a few versions, list the cookies or headers that select them in"
-                + " key-cookies or key-headers.";
+                + " key-cookies or key-headers. Then purge the pages to remove the copies that are"
+                + " already cached.";
 }

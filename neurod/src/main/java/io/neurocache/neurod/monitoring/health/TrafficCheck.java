@@ -75,19 +75,22 @@ final class TrafficCheck {
         }
     }
 
-    private static Finding personalized(String site, List<PersonalizedPage> pages) {
+    /** Describes a site's personalized pages, naming one that is still shared if there is any. */
+    static Finding personalized(String site, List<PersonalizedPage> pages) {
         PersonalizedPage example =
-                Collections.min(pages, Comparator.comparing(PersonalizedPage::isShared));
+                Collections.max(pages, Comparator.comparing(PersonalizedPage::isShared));
         String consequence =
                 example.isShared()
-                        ? "Unless the page is in observe mode, visitors may still get someone"
-                                + " else's version from the cache."
-                        : "This node no longer shares it.";
+                        ? "Unless the page is in observe mode on all nodes, visitors may still get"
+                                + " someone else's version from the cache."
+                        : "This node no longer shares it, but similar pages may still be served to"
+                                + " the wrong visitors.";
         String others = pages.size() > 1 ? " Other pages are affected too." : "";
         return Kind.PAGE_PERSONALIZED.about(
                 site,
                 example.url() + " differs between visitors. " + consequence + others,
-                "Run neuroctl audit for details. " + PersonalizedPage.ADVICE);
+                "Run neuroctl audit to list the pages found on any node. "
+                        + PersonalizedPage.ADVICE);
     }
 
     private void visitors(List<Finding> findings) {

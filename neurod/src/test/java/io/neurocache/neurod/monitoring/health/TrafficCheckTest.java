@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.neurocache.edge.model.coherence.Purge;
 import io.neurocache.edge.model.config.Routes;
+import io.neurocache.edge.model.insight.PersonalizedPage;
 import io.neurocache.edge.testing.EdgeRig;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -33,5 +34,17 @@ class TrafficCheckTest {
         assertThat(findings.getFirst().message())
                 .contains("https://example.com/account", "no longer shares it", "Other pages")
                 .doesNotContain("hunter2");
+    }
+
+    @Test
+    void aPageThatCanStillLeakIsNamedWithoutPromisingABypass() {
+        var unshared = new PersonalizedPage("*", "https://example.com/account", false, true);
+        var shared = new PersonalizedPage("*", "https://example.com/cart", true, true);
+        Finding finding = TrafficCheck.personalized("*", List.of(unshared, shared));
+        assertThat(finding.message())
+                .startsWith(shared.url())
+                .contains("visitors may still get someone else's version from the cache")
+                .doesNotContain("bypass", "no longer");
+        assertThat(finding.hint()).contains("purge the pages");
     }
 }
