@@ -1,5 +1,5 @@
 import { duration, timeBefore } from "../domain/format";
-import { kindOf } from "../domain/problems";
+import { keyOf, kindOf } from "../domain/problems";
 import { explainQuery } from "../screens/screens";
 import type { FoundFindings } from "../store/findings";
 import { useDisplayedTime } from "../store/hooks";
@@ -39,7 +39,7 @@ export function Problems({ problems, failing, found, lastEndedAt }: ProblemsProp
         );
     }
     return problems.map((problem) => (
-        <article key={problem.id} className="problem">
+        <article key={keyOf(problem)} className="problem">
             <h3 className={problem.severity === "error" ? "bad" : "warn"}>
                 {problem.message.replace(/\.$/, "").replace(/^https?:\/\//, "")}
                 <time dateTime={new Date(problem.since).toISOString()}>

@@ -32,6 +32,15 @@ export function kindOf({ id }: Problem): string {
     return id.split(":")[0] ?? id;
 }
 
+/**
+ * Returns a key that is the same for duplicates of a problem. Each node finds personalized pages on
+ * its own, so those problems are duplicates only if their messages match too.
+ */
+export function keyOf(problem: Problem): string {
+    const { id, message } = problem;
+    return kindOf(problem) === "page-personalized" ? `${id} ${message}` : id;
+}
+
 function problemsOf(metrics: Metrics | null): Problem[] {
     const rows = Array.isArray(metrics?.problems) ? metrics.problems.filter(isObject) : [];
     return rows.map((row) => ({
@@ -53,9 +62,9 @@ export function problemsAt(state: ClusterState): readonly Problem[] {
     const all = new Map<string, Problem>();
     const up = state.nodes.filter((node) => node.up !== false);
     for (const problem of up.flatMap((node) => problemsOf(node.metrics))) {
-        const known = all.get(problem.id);
+        const known = all.get(keyOf(problem));
         const since = Math.min(problem.since, known?.since ?? problem.since);
-        all.set(problem.id, { ...problem, since, count: problem.count + (known?.count ?? 0) });
+        all.set(keyOf(problem), { ...problem, since, count: problem.count + (known?.count ?? 0) });
     }
     const list = [...all.values()].sort((a, b) => rank(a) - rank(b) || a.since - b.since);
     // Omit the general problem about visitor errors if a failing origin already explains them.

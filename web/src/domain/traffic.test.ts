@@ -128,6 +128,17 @@ test("problems are those that the nodes report, with what visitors got", () => {
     expect(problemsAt(EMPTY_STATE)).toEqual([]);
 });
 
+test("one node's personalized page does not hide another node's", () => {
+    const [node] = OUTAGE.nodes;
+    if (node === undefined) throw new Error("no nodes");
+    const nodes = ["/cart differs.", "/account differs.", "/account differs."].map((message) => ({
+        ...node,
+        metrics: { problems: [{ id: "page-personalized:example.com", message }] },
+    }));
+    const messages = problemsAt({ ...OUTAGE, nodes }).map(({ message }) => message);
+    expect(messages).toEqual(["/cart differs.", "/account differs."]);
+});
+
 test("the history fills the time before the loaded events", () => {
     const history = readHistory({
         step: 10,
