@@ -113,8 +113,14 @@ final class WriteGate {
                             "Nothing was changed: If-Match, If-None-Match and If-Unmodified-Since"
                                 + " are not supported for writes to a cluster of several nodes.");
         }
-        // Without a lease, this edge may not know its peers yet. Lookups do not find a staged
-        // upload, even though it may already have been committed as the current version.
+        // Ask the client to retry in two cases where the precondition might be checked against an
+        // outdated version of the object:
+        // 1. This node has no lease (the Raft leader's time-limited permission to serve from the
+        //    cache), for example just after a restart. A node gets a lease only once it has caught
+        //    up with the Raft log, which records the cluster's nodes. Until then, the check above
+        //    can mistake a member of a cluster for a standalone node.
+        // 2. An earlier upload to this key is staged (stored, but not yet visible to lookups). That
+        //    upload may already have been committed, which would make it the current version.
         if (!cluster.isLeased(cluster.appliedIndex()) || stagedPuts.isStaged(key)) {
             return () ->
                     responses.unavailable(
