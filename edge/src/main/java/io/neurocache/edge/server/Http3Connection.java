@@ -56,6 +56,9 @@ final class Http3Connection extends ChannelInboundHandlerAdapter {
      */
     private static final int REQUESTS_PER_STREAM = 1_000;
 
+    /** The estimated memory use of a unidirectional stream, including its input buffer. */
+    private static final int UNIDIRECTIONAL_STREAM_BYTES = 4 << 10;
+
     private final ServerContext serverContext;
     private final QuicChannel channel;
     private final DeadlineCheck deadlineCheck = DeadlineCheck.of(this::sweep);
@@ -203,7 +206,8 @@ final class Http3Connection extends ChannelInboundHandlerAdapter {
 
     /**
      * Counts each new unidirectional stream toward the flood limit, because such streams carry no
-     * requests.
+     * requests. The stream is also charged to the memory budget until the connection closes,
+     * because Netty retains the stream even after the client has ended or reset it.
      */
     @Override
     public void channelRead(ChannelHandlerContext ctx, Object msg) {
@@ -211,6 +215,7 @@ final class Http3Connection extends ChannelInboundHandlerAdapter {
         if (msg instanceof QuicStreamChannel stream
                 && stream.type() == QuicStreamType.UNIDIRECTIONAL) {
             floodLimit.count();
+            client.share().charge(UNIDIRECTIONAL_STREAM_BYTES);
         }
     }
 

@@ -327,6 +327,21 @@ final class Http3LimitsIT {
         }
     }
 
+    @Test
+    void endedUnidirectionalStreamsCountAgainstTheMemoryBudget() throws Exception {
+        int streams = FrequencyLimit.BURST / 2;
+        try (TestServer server = server();
+                Http3RawClient client = Http3RawClient.connect(server.secure("/"), GROUP)) {
+            for (int i = 0; i < streams; i++) {
+                client.openAndEndUnidirectional();
+            }
+
+            // The server allows only a few streams at a time, so it has seen nearly all of them.
+            assertThat(server.server.memory().usedBytes()).isGreaterThan(streams * (3L << 10));
+            assertThat(client.get("/still")).endsWith("/still");
+        }
+    }
+
     /** Repeats an action until the server closes the connection. */
     private interface Action {
         void run() throws Exception;

@@ -20,6 +20,7 @@ import io.netty.handler.codec.quic.QuicChannel;
 import io.netty.handler.codec.quic.QuicCodecDispatcher;
 import io.netty.handler.codec.quic.QuicConnectionIdGenerator;
 import io.netty.handler.codec.quic.QuicException;
+import io.netty.handler.codec.quic.QuicStreamChannel;
 import io.netty.handler.codec.quic.QuicStreamFrame;
 import io.netty.handler.codec.quic.QuicStreamType;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
@@ -194,6 +195,25 @@ class NettyQuicTest {
         Field streams = client.getClass().getDeclaredField("streams");
         streams.setAccessible(true);
         assertThat((Map<?, ?>) streams.get(client)).hasSize(1);
+    }
+
+    @Test
+    void aUnidirectionalStreamStaysOpenAfterItsFin() {
+        List<QuicStreamChannel> accepted = new ArrayList<>();
+        QuicChannel client =
+                pair.connect(
+                        pair.server()
+                                .initialMaxStreamsUnidirectional(1)
+                                .initialMaxStreamDataUnidirectional(100)
+                                .streamHandler(Handlers.<QuicStreamChannel>onInit(accepted::add)));
+        var _ =
+                client.createStream(QuicStreamType.UNIDIRECTIONAL, null)
+                        .resultNow()
+                        .writeAndFlush(last("all"));
+        pair.exchange();
+
+        assertThat(accepted.getFirst().isInputShutdown()).isTrue();
+        assertThat(accepted.getFirst().isOpen()).isTrue();
     }
 
     @Test
