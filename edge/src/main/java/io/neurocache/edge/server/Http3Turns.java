@@ -23,9 +23,6 @@ final class Http3Turns implements Runnable {
     private static final AttributeKey<byte[]> CONNECTION_ID =
             AttributeKey.valueOf(Http3Turns.class, "connectionId");
 
-    /** The first byte of a packet with a short header (RFC 9000 §17.3). */
-    private static final int SHORT_HEADER = 0x40;
-
     private final Turns turns;
     private final Object client;
     private final QuicChannel connection;
@@ -72,7 +69,7 @@ final class Http3Turns implements Runnable {
         }
         socket.fireChannelRead(
                 new DatagramPacket(
-                        socket.alloc().directBuffer().writeByte(SHORT_HEADER).writeBytes(id),
+                        QuicAddressGuard.emptyPacket(socket, id),
                         (InetSocketAddress) connection.localSocketAddress(),
                         (InetSocketAddress) connection.remoteSocketAddress()));
         try {

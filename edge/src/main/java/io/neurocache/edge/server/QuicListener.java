@@ -141,7 +141,7 @@ record QuicListener(
                 .addLast(
                         socket,
                         new QuicTurns(serverContext.turns(channel.eventLoop())),
-                        new QuicAddressGuard(codec),
+                        new QuicAddressGuard(codec, System::nanoTime),
                         unproven,
                         traffic,
                         codec)

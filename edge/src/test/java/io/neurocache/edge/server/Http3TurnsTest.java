@@ -36,7 +36,7 @@ class Http3TurnsTest {
         try (var pair = new QuicPair()) {
             QuicChannel client = pair.connect(pair.server());
             ChannelPipeline socket = pair.serverSocket.pipeline();
-            socket.addFirst(new QuicAddressGuard(socket.last()));
+            socket.addFirst(new QuicAddressGuard(socket.last(), () -> nanos));
             List<Ends> streams =
                     Stream.generate(() -> pair.open(client, message())).limit(10).toList();
             socket.addFirst(new FlushCounter());

@@ -44,11 +44,11 @@ public final class QuicPair implements AutoCloseable {
     /** The two ends of one stream. */
     public record Ends(QuicStreamChannel client, QuicStreamChannel server) {}
 
-    final EmbeddedChannel clientSocket = socket(CLIENT, SERVER);
+    public final EmbeddedChannel clientSocket = socket(CLIENT, SERVER);
     public final EmbeddedChannel serverSocket = socket(SERVER, CLIENT);
 
     /** The client's address as the server sees it. A test can change it to imitate a NAT. */
-    InetSocketAddress visibleClient = CLIENT;
+    public InetSocketAddress visibleClient = CLIENT;
 
     /** The user events and exceptions of the server's connections and streams. */
     final List<Object> serverEvents = new ArrayList<>();
@@ -134,7 +134,7 @@ public final class QuicPair implements AutoCloseable {
         } while (!clientSocket.outboundMessages().isEmpty());
     }
 
-    void deliverToServer() {
+    public void deliverToServer() {
         deliver(clientSocket, visibleClient, serverSocket);
     }
 
