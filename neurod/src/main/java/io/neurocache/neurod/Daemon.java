@@ -30,6 +30,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -94,6 +95,7 @@ public final class Daemon {
 
     private final Starter starter;
     private final Clock clock;
+    private final Supplier<HeapTrim> newHeapTrim;
     private final Systemd systemd = Systemd.ofEnvironment();
 
     /**
@@ -146,9 +148,14 @@ public final class Daemon {
     }
 
     Daemon(Settings settings, Starter starter, Clock clock) {
+        this(settings, starter, clock, HeapTrim::new);
+    }
+
+    Daemon(Settings settings, Starter starter, Clock clock, Supplier<HeapTrim> newHeapTrim) {
         this.settings = settings;
         this.starter = starter;
         this.clock = clock;
+        this.newHeapTrim = newHeapTrim;
     }
 
     public void requestReload() {
@@ -379,7 +386,7 @@ public final class Daemon {
         Heartbeat heartbeat =
                 new Heartbeat("main", Heartbeat.Role.BACKGROUND, /* timeoutSeconds= */ 45);
         node.health.watch(() -> List.of(heartbeat));
-        HeapTrim heap = new HeapTrim();
+        HeapTrim heap = newHeapTrim.get();
         var observations =
                 new ObservationPrinter(
                         node.edge,

@@ -24,7 +24,7 @@ import java.util.function.ToLongFunction;
  *
  * <p>This class is not thread-safe.
  */
-final class HeapTrim {
+class HeapTrim {
     /** The minimum amount of reclaimable memory that justifies a collection pause. */
     static final long MIN_BYTES = 8L << 20;
 
