@@ -3,6 +3,7 @@ package io.neurocache.neurod;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.neurocache.base.AtomicFiles;
+import io.neurocache.base.Plural;
 import io.neurocache.edge.model.config.Listener;
 import io.neurocache.edge.model.config.Routes;
 import io.neurocache.edge.model.tls.ServerCertificates;
@@ -509,8 +510,8 @@ final class Reloader {
                 .forEach(change -> LOG.warn("{}", change));
         node.operators.reloads().succeeded(unapplied);
         LOG.info(
-                "active configuration: {} routes{}",
-                routes.all().size(),
+                "active configuration: {}{}",
+                Plural.of(routes.all().size(), "route"),
                 next.file().isEmpty() ? "" : " from " + next.file());
     }
 

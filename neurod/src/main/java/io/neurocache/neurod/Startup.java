@@ -1,5 +1,6 @@
 package io.neurocache.neurod;
 
+import io.neurocache.base.Plural;
 import io.neurocache.base.Version;
 import io.neurocache.cluster.server.CacheListener;
 import io.neurocache.cluster.server.ClusterServer;
@@ -219,13 +220,13 @@ final class Startup {
             case RECREATED -> LOG.warn("starting with an empty slab: {}", found.detail());
             case RECOVERED ->
                     LOG.info(
-                            "recovered {} objects from the slab in {} ms; dropped {} torn, {}"
-                                    + " superseded and {} overlapping records",
-                            found.objects(),
+                            "recovered {} from the slab in {} ms; dropped {} torn, {}"
+                                    + " superseded and {}",
+                            Plural.of(found.objects(), "object"),
                             found.duration().toMillis(),
                             found.torn(),
                             found.superseded(),
-                            found.overlapping());
+                            Plural.of(found.overlapping(), "overlapping record"));
         }
     }
 

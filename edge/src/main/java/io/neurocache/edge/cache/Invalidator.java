@@ -2,6 +2,7 @@ package io.neurocache.edge.cache;
 
 import io.netty.channel.EventLoop;
 import io.neurocache.base.Budget;
+import io.neurocache.base.Plural;
 import io.neurocache.edge.cache.upstream.UpstreamSelector;
 import io.neurocache.edge.http.rules.CacheKey;
 import io.neurocache.edge.http.rules.VariantName;
@@ -380,8 +381,8 @@ public final class Invalidator {
             }
             case Cluster.Outcome.Unknown rejected -> {
                 LOG.warn(
-                        "cannot invalidate {} keys on other nodes: {}",
-                        batch.size(),
+                        "cannot invalidate {} on other nodes: {}",
+                        Plural.of(batch.size(), "key"),
                         rejected.message());
                 batch.forEach(each -> complete(each, PurgeTicket.State.FAILED));
             }

@@ -178,7 +178,8 @@ class SignalIT {
             Path file = NeurodProcess.origins(folder, two.address());
             node.signal("HUP");
             node.await(
-                    () -> count(node, "active configuration: 1 routes") >= 1, "the file is active");
+                    () -> count(node, "active configuration: 1 route from") >= 1,
+                    "the file is active");
             assertEquals("two", text(node, "/b"));
             assertEquals("two", text(node, "/a"), "the new origin is asked");
 
@@ -191,11 +192,11 @@ class SignalIT {
             node.complaints().forEach(System.out::println);
             assertEquals("two", text(node, "/c"));
 
-            long reloads = count(node, "active configuration: 1 routes");
+            long reloads = count(node, "active configuration: 1 route from");
             NeurodProcess.origins(folder, one.address());
             node.signal("HUP");
             node.await(
-                    () -> count(node, "active configuration: 1 routes") > reloads,
+                    () -> count(node, "active configuration: 1 route from") > reloads,
                     "a valid file again");
             assertEquals("one", text(node, "/d"));
 
