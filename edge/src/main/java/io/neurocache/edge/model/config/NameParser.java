@@ -36,6 +36,12 @@ import java.util.stream.Stream;
 public record NameParser(Routes routes, List<Integer> ports, boolean areSitePorts) {
     private static final String OBJECTS = "/cache/";
 
+    /**
+     * The maximum length of a host name with a port. Much longer text would make {@link IDN} throw
+     * an undocumented exception.
+     */
+    private static final int MAX_AUTHORITY_CHARS = 260;
+
     private static final Pattern ESCAPE = Pattern.compile("%[89A-F][0-9A-F]");
 
     /** Matches text that looks like a host rather than a directory name such as {@code v1.2}. */
@@ -261,7 +267,9 @@ public record NameParser(Routes routes, List<Integer> ports, boolean areSitePort
 
     private static String authority(String text) {
         try {
-            return Authority.canonical(IDN.toASCII(text));
+            return text.length() > MAX_AUTHORITY_CHARS
+                    ? ""
+                    : Authority.canonical(IDN.toASCII(text));
         } catch (IllegalArgumentException notAHost) {
             // The text is not a valid host, but it may still be the beginning of an object key.
             return "";

@@ -104,6 +104,12 @@ class NameParserTest {
     }
 
     @Test
+    void rejectsAVeryLongInternationalHost() {
+        String url = "https://" + "ü".repeat(2_000) + "/";
+        assertThrows(IllegalArgumentException.class, () -> parser("any").parse(url));
+    }
+
+    @Test
     void bareHostBecomesAPrefix() {
         assertThat(parser("any").parsePrefix("example.com")).contains("https://example.com/");
     }
