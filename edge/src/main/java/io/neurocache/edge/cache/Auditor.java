@@ -84,7 +84,6 @@ final class Auditor {
             "Mozilla/5.0 (Windows NT 10.0; Win64; x64) AppleWebKit/537.36 (KHTML, like Gecko)"
                     + " Chrome/140.0.0.0 Safari/537.36 NeuroCache";
 
-    private static final int MAX_KEY_CHARS = 700;
     private static final int MAX_QUEUED_BYTES = 8 << 20;
 
     /**
@@ -316,7 +315,7 @@ final class Auditor {
      */
     private static boolean isComparable(Exchange exchange, CacheRequest request) {
         return CacheKey.isPage(request.key())
-                && request.key().length() <= MAX_KEY_CHARS
+                && request.key().length() <= PersonalizedPages.MAX_URL_CHARS
                 && !request.differsFromKey()
                 && request.head().method().equals("GET")
                 && !Signatures.isSigned(request.head())

@@ -132,6 +132,33 @@ class CheckLimitsTest {
         assertThat(restarted.contains(url)).isEqualTo(isApplied);
     }
 
+    @ParameterizedTest
+    @CsvSource({"a, 253, 700, true", "a, 8000, 30, false", "a, 9, 8000, false", "€, 9, 30, false"})
+    void ignoresNoticesThatNoNodeCouldHaveSent(
+            String letter, int siteChars, int urlChars, boolean isApplied, @TempDir Path folder) {
+        String url = ("http://example.com/" + "a".repeat(urlChars)).substring(0, urlChars);
+        String site = letter.repeat(siteChars);
+        PersonalizedPages pages = pagesIn(folder);
+
+        pages.apply(1, List.of("neurocache/unshared/1/" + site + "/" + url), false);
+
+        assertThat(pages.contains(url)).isEqualTo(isApplied);
+    }
+
+    @Test
+    void siteNamesCountTowardTheMemoryLimit(@TempDir Path folder) {
+        PersonalizedPages pages = pagesIn(folder);
+        String site = "a".repeat(1 << 20);
+        for (int page = 0; page < 25; page++) {
+            for (int network = 0; network < 3; network++) {
+                var _ = pages.differed(site, "https://example.com/" + page, member(network), SIZE);
+            }
+        }
+
+        assertThat(pages.contains("https://example.com/0")).isFalse();
+        assertThat(pages.contains("https://example.com/2")).isTrue();
+    }
+
     private static Witness member(int network) {
         return new Witness(new Network(network, false), 0, 1);
     }

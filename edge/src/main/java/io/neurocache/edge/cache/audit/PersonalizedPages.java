@@ -2,6 +2,7 @@ package io.neurocache.edge.cache.audit;
 
 import io.neurocache.base.AtomicFiles;
 import io.neurocache.base.LruTable;
+import io.neurocache.edge.http.Tokens;
 import io.neurocache.edge.http.rules.CacheKey;
 import io.neurocache.edge.model.coherence.Purge;
 import io.neurocache.edge.model.environment.SteadyClock;
@@ -53,6 +54,12 @@ import org.slf4j.LoggerFactory;
  * <p>This class is thread-safe.
  */
 public final class PersonalizedPages {
+    /** The maximum URL length of a page that is checked for personalization. */
+    public static final int MAX_URL_CHARS = 700;
+
+    /** The maximum length of a notice, which leaves room for its witnesses and a host name. */
+    private static final int MAX_NOTICE_CHARS = MAX_URL_CHARS + 400;
+
     private static final Logger LOG = LoggerFactory.getLogger(PersonalizedPages.class);
     private static final Pattern NOTICE =
             Pattern.compile(
@@ -64,7 +71,7 @@ public final class PersonalizedPages {
     private static final int MAX_PAGES = 1_024;
     private static final int MAX_NOTICE_BYTES = 24 << 20;
 
-    /** The estimated heap usage of a notice, not counting its URL. */
+    /** The estimated heap usage of a notice, not counting its site name and URL. */
     private static final int NOTICE_OVERHEAD_BYTES = 400;
 
     /** The text that precedes a lifted notice in the file. */
@@ -323,7 +330,11 @@ public final class PersonalizedPages {
     public synchronized void apply(long index, List<String> keys, boolean mayBeOld) {
         if (index > position.index()) {
             long nanos = clock.nanoTime() - (mayBeOld ? Evidence.RECENT_NANOS : 0);
-            keys.forEach(key -> adopt(key, nanos));
+            // Ignore notices that no node could have sent. Any client that is allowed to purge can
+            // forge a notice, and oversized or non-ASCII ones would take too much memory to save.
+            keys.stream()
+                    .filter(key -> key.length() <= MAX_NOTICE_CHARS && Tokens.isAscii(key))
+                    .forEach(key -> adopt(key, nanos));
             position = new Position(position.log(), index);
             saveLater();
         }
@@ -378,9 +389,8 @@ public final class PersonalizedPages {
         } else {
             noticeOrder.addLast(url);
         }
-        if (notices.put(url, notice) == null) {
-            noticeBytes += NOTICE_OVERHEAD_BYTES + url.length();
-        }
+        Notice replaced = notices.put(url, notice);
+        noticeBytes += bytesOf(url, notice) - bytesOf(url, replaced);
         while (noticeBytes > MAX_NOTICE_BYTES) {
             String oldest = noticeOrder.getFirst();
             LOG.warn(
@@ -394,9 +404,12 @@ public final class PersonalizedPages {
 
     private void forget(String url) {
         pages.remove(url);
-        notices.remove(url);
         noticeOrder.remove(url);
-        noticeBytes -= NOTICE_OVERHEAD_BYTES + url.length();
+        noticeBytes -= bytesOf(url, notices.remove(url));
+    }
+
+    private static int bytesOf(String url, @Nullable Notice notice) {
+        return notice == null ? 0 : NOTICE_OVERHEAD_BYTES + notice.site().length() + url.length();
     }
 
     /** Finds or creates the evidence for a page. */
