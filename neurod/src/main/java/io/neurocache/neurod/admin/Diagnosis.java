@@ -141,7 +141,12 @@ record Diagnosis(
 
     private static final String CHECKED = "Stored, but revalidated each time";
     private static final String NOT_ASKED = ", so the origin is not contacted.";
-    private static final String LIFETIME = "Cache-Control: public, max-age=60";
+
+    /**
+     * The header that is suggested for a page without a lifetime. It omits {@code public}, which
+     * would let the cache serve a signed-in visitor's version of the page to everyone.
+     */
+    private static final String LIFETIME = "Cache-Control: max-age=60";
 
     /**
      * The minimum number of copies, and also of recent misses, that a URL must have before its low
@@ -492,6 +497,20 @@ record Diagnosis(
      * advises against any change instead, because visitors would end up sharing the cookie.
      */
     static Change lifetime(UrlReport report, String text) {
+        return header(report, text, LIFETIME);
+    }
+
+    /** Suggests that the origin mark a response public, and warns that this bypasses its login. */
+    static Change markPublic(UrlReport report) {
+        return header(
+                report,
+                "This is correct if the page is personalized or requires a login. Have the origin"
+                        + " send this header only if anyone may see the page without signing in,"
+                        + " and it is the same for all visitors:",
+                "Cache-Control: public, max-age=60");
+    }
+
+    private static Change header(UrlReport report, String text, String line) {
         OriginResponse response = report.history().response();
         StoredCopy copy = report.copy();
         if (response != null && TEMPORARY_REDIRECTS.contains(response.status())) {
@@ -514,7 +533,7 @@ record Diagnosis(
                             + " would then share. If all guests get the same page, have the origin"
                             + " set the cookie only when it is needed, or see \"Other"
                             + " applications\" in docs/guides/applications.md.")
-                : new Change(text, LIFETIME, Target.RESPONSE);
+                : new Change(text, line, Target.RESPONSE);
     }
 
     private static boolean forbidsCaching(@Nullable OriginResponse response) {

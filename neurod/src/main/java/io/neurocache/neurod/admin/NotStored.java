@@ -253,18 +253,13 @@ final class NotStored {
                             "Have the origin omit must-understand or use a standard status"
                                     + " code.");
             case CREDENTIAL -> despiteCredential(report, field);
-            case NOT_PUBLIC ->
-                    Diagnosis.lifetime(
-                            report,
-                            "This is correct if the page is personalized or requires a login. If it"
-                                    + " is safe to share with all visitors, have the origin mark it"
-                                    + " public:");
+            case NOT_PUBLIC, AUTHORIZATION -> Diagnosis.markPublic(report);
             case ADDRESS ->
                     Diagnosis.lifetime(
                             report,
                             "This is correct if the origin has an allow list. If all visitors may"
                                     + " see the page, have the origin specify a lifetime:");
-            case NO_STORE, PRIVATE, AUTHORIZATION ->
+            case NO_STORE, PRIVATE ->
                     Diagnosis.lifetime(
                             report,
                             "This is correct for a personalized page. If all visitors get the same"

@@ -32,6 +32,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
@@ -44,7 +45,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class ExplainTest {
     private static final Path GUIDE = Path.of("../docs/guides/explain.md");
     private static final Pattern CODE = Pattern.compile("\"code\":\"([^\"]+)\"");
-    private static final String LIFETIME = "Cache-Control: public, max-age=60";
+    private static final String PUBLIC = "Cache-Control: public, max-age=60";
     private static final String FRESH = "Cache-Control: max-age=60";
     private static final String OLD = "Last-Modified: Mon, 05 Jan 2015 10:00:00 GMT";
 
@@ -107,29 +108,25 @@ class ExplainTest {
                             List.of("Cache-Control", "no-store"),
                             "200\r\n" + FRESH,
                             ""),
-                    Case.of(
-                            "no-store",
-                            "Cache-Control",
-                            "200\r\nCache-Control: no-store",
-                            LIFETIME),
+                    Case.of("no-store", "Cache-Control", "200\r\nCache-Control: no-store", FRESH),
                     Case.of(
                             "status-not-understood",
                             "Cache-Control",
                             "299\r\nCache-Control: must-understand, max-age=9",
                             ""),
-                    Case.of("private", "Cache-Control", "200\r\nCache-Control: private", LIFETIME),
+                    Case.of("private", "Cache-Control", "200\r\nCache-Control: private", FRESH),
                     new Case(
                             "authorization",
                             "Authorization",
                             List.of("Authorization", "Basic YTpi"),
                             "200\r\n" + FRESH,
-                            LIFETIME),
+                            PUBLIC),
                     new Case(
                             "credential",
                             "X-Acme-Pass",
                             List.of("X-Acme-Pass", "secret"),
                             "200\r\n" + OLD,
-                            LIFETIME),
+                            FRESH),
                     new Case(
                             "not-public",
                             "Cookie",
@@ -154,7 +151,7 @@ class ExplainTest {
                             "Set-Cookie",
                             "200\r\nSet-Cookie: session=secret\r\n" + FRESH,
                             ""),
-                    Case.of("no-freshness-no-validator", "", "200", LIFETIME),
+                    Case.of("no-freshness-no-validator", "", "200", FRESH),
                     Case.of(
                             "tags",
                             "",
@@ -174,13 +171,13 @@ class ExplainTest {
                             ""),
                     Case.of("route-ttl", "", "200", ""),
                     Case.of("error-ttl", "", "404", "error-ttl: 10s"),
-                    Case.of("estimated", "Last-Modified", "200\r\n" + OLD, LIFETIME),
+                    Case.of("estimated", "Last-Modified", "200\r\n" + OLD, FRESH),
                     Case.of(
                             "no-cache",
                             "Cache-Control",
                             "200\r\nCache-Control: no-cache\r\nETag: \"1\"",
-                            LIFETIME),
-                    Case.of("no-lifetime", "", "200\r\nETag: \"1\"", LIFETIME),
+                            FRESH),
+                    Case.of("no-lifetime", "", "200\r\nETag: \"1\"", FRESH),
                     Case.of("query", "", "200\r\n" + FRESH, "ignore-query: [fbclid, utm_*]"),
                     new Case("bypassed", "", List.of("X-Device", "secret"), "200\r\n" + FRESH, ""),
                     Case.of("respond", "", "200", ""),
@@ -260,6 +257,44 @@ class ExplainTest {
         return json.substring(start, json.indexOf("\",\"in\":", start)).replace("\\\"", "\"");
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "/no-lifetime",
+        "/no-cache",
+        "/estimated",
+        "/no-freshness-no-validator",
+        "/private"
+    })
+    void theSuggestedHeaderDoesNotExposeASignedInVisitorsPage(String path) throws Exception {
+        AtomicReference<String> header = new AtomicReference<>("");
+        try (FakeOrigin origin =
+                FakeOrigin.inMemory(
+                        FakeOrigin.each((request, with) -> {
+                            if (request.target().equals(path)) {
+                                answer(request, with);
+                            } else {
+                                with.send(
+                                        "HTTP/1.1 200 OK\r\n"
+                                                + header.get()
+                                                + "\r\nContent-Length: 0\r\n\r\n");
+                            }
+                        }))) {
+            Origins origins = origins(origin);
+            try (VirtualEdge rig = start(origins)) {
+                rig.get(path);
+                header.set(line(explain(rig, origins, path)));
+
+                rig.get("/changed", "Authorization", "Bearer alice");
+                String signedIn = explain(rig, origins, "/changed");
+                assertThat(code(signedIn)).isEqualTo("authorization");
+                assertThat(signedIn).contains(PUBLIC, "without signing in");
+
+                rig.get("/changed");
+                assertThat(code(explain(rig, origins, "/changed"))).isEqualTo("max-age");
+            }
+        }
+    }
+
     @Test
     void explainsHowToCacheWithCookies() throws Exception {
         try (FakeOrigin origin = FakeOrigin.inMemory(FakeOrigin.each(ExplainTest::answer))) {
@@ -268,7 +303,7 @@ class ExplainTest {
                 rig.get("/credential", "Cookie", "lang=de");
                 String json = explain(rig, origins, "/credential");
                 assertThat(json).contains("had an unknown cookie");
-                assertThat(json).contains(LIFETIME).doesNotContain("pass-cookies");
+                assertThat(json).contains(FRESH).doesNotContain("pass-cookies");
             }
         }
     }
