@@ -5,6 +5,7 @@ import static io.neurocache.edge.http.rules.PurgeDialects.TABLE;
 import io.netty.util.NetUtil;
 import io.neurocache.edge.handler.access.AccessControl;
 import io.neurocache.edge.http.RequestHead;
+import io.neurocache.edge.http.UrlEncodings;
 import io.neurocache.edge.http.UrlPath;
 import io.neurocache.edge.http.address.AddressRange;
 import io.neurocache.edge.http.address.HostMap;
@@ -220,7 +221,10 @@ final class PurgeScope {
     private static PurgeBody onNamedHosts(
             List<String> hosts, List<UrlSelection> urls, boolean isSoft) {
         List<String> targets =
-                urls.stream().flatMap(each -> each.encodings().stream()).distinct().toList();
+                urls.stream()
+                        .flatMap(each -> UrlEncodings.of(each.target()).stream())
+                        .distinct()
+                        .toList();
         List<String> names =
                 hosts.stream()
                         .filter(each -> !isWildcard(each))

@@ -1,13 +1,6 @@
 package io.neurocache.edge.handler.write;
 
-import io.neurocache.edge.http.Tokens;
-import io.neurocache.edge.http.UrlPath;
-import java.util.List;
-import java.util.Locale;
-import java.util.function.UnaryOperator;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /**
  * The URLs that a purge request selects on a host. The cache can purge only exact URLs and
@@ -31,14 +24,6 @@ record UrlSelection(String target, boolean isPrefix) {
     /** Matches syntax that suggests a pattern, as opposed to a title such as M*A*S*H or Ke$ha. */
     private static final Pattern PATTERN_SYNTAX =
             Pattern.compile("[.\\])][*+]|[/_-]\\*|\\*[./]|[\\\\|^\\[]|\\$$");
-
-    private static final Pattern ESCAPE = Pattern.compile("%\\p{XDigit}{2}");
-
-    /** The punctuation that JavaScript's encodeURIComponent encodes, but browsers do not. */
-    private static final String DELIMITERS = "$&+,:;=@";
-
-    /** The punctuation that PHP's rawurlencode encodes, but browsers do not. */
-    private static final String PUNCTUATION = DELIMITERS + "!'()*";
 
     UrlSelection {
         if (target.length() > MAX_CHARS) {
@@ -114,40 +99,6 @@ record UrlSelection(String target, boolean isPrefix) {
             }
         }
         return false;
-    }
-
-    /**
-     * Returns the target in each of the common percent-encodings. They are cached separately, and
-     * the links that visitors follow are not always encoded like the application's purges.
-     */
-    List<String> encodings() {
-        String path = path(target);
-        String query = target.substring(path.length());
-        String plain =
-                withEscapes(
-                        path,
-                        escape -> {
-                            String decoded = UrlPath.decoded(escape);
-                            return (PUNCTUATION + "~").contains(decoded) ? decoded : escape;
-                        });
-        return Stream.of(
-                        path,
-                        plain,
-                        UrlPath.escaped(plain, '%', DELIMITERS),
-                        UrlPath.escaped(plain, '%', PUNCTUATION))
-                .map(each -> each + query)
-                .flatMap(each ->
-                        Stream.of(
-                                each,
-                                withEscapes(each, escape -> escape.toUpperCase(Locale.ROOT)),
-                                withEscapes(each, Tokens::lower)))
-                .distinct()
-                .toList();
-    }
-
-    private static String withEscapes(String text, UnaryOperator<String> change) {
-        return ESCAPE.matcher(text)
-                .replaceAll(match -> Matcher.quoteReplacement(change.apply(match.group())));
     }
 
     private static String path(String target) {

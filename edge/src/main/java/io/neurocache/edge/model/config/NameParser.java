@@ -3,6 +3,7 @@ package io.neurocache.edge.model.config;
 import io.neurocache.base.Check;
 import io.neurocache.edge.http.Authority;
 import io.neurocache.edge.http.Tokens;
+import io.neurocache.edge.http.UrlEncodings;
 import io.neurocache.edge.http.UrlPath;
 import io.neurocache.edge.http.address.HostMap;
 import io.neurocache.edge.http.rules.CacheKey;
@@ -22,7 +23,7 @@ import java.util.stream.Stream;
  *
  * <table>
  *   <caption>Accepted forms</caption>
- *   <tr><td>{@code https://example.com/a}, {@code //example.com/a}<td>exactly this URL
+ *   <tr><td>{@code https://example.com/a}, {@code //example.com/a}<td>this URL
  *   <tr><td>{@code example.com/a}<td>this URL on each site port, and the object with this key
  *   <tr><td>{@code /a}<td>this path on each of the site's hosts, if there is only one site
  *   <tr><td>{@code a}, {@code /cache/a}<td>the object under {@code /cache/}, and also this path if
@@ -41,6 +42,9 @@ public record NameParser(Routes routes, List<Integer> ports, boolean areSitePort
      * an undocumented exception.
      */
     private static final int MAX_AUTHORITY_CHARS = 260;
+
+    /** Longer URLs are not re-encoded, because the result could be too long to purge. */
+    private static final int MAX_REENCODED_CHARS = 4096;
 
     private static final Pattern ESCAPE = Pattern.compile("%[89A-F][0-9A-F]");
 
@@ -72,7 +76,21 @@ public record NameParser(Routes routes, List<Integer> ports, boolean areSitePort
                 CacheKey.isPage(text)
                         ? ofUrl(text)
                         : text.startsWith("/") ? ofPath(target(text)) : ofHostOrKey(text);
-        return text.chars().allMatch(c -> c < 0x80) ? names : withLowerEscapes(names);
+        List<String> keys = text.chars().allMatch(c -> c < 0x80) ? names : withLowerEscapes(names);
+        return keys.stream().flatMap(NameParser::encodings).distinct().toList();
+    }
+
+    /**
+     * Returns a URL in each of its common encodings. An object key is returned unchanged, because
+     * another encoding of it could name a different upload.
+     */
+    private static Stream<String> encodings(String key) {
+        if (!CacheKey.isPage(key) || key.length() > MAX_REENCODED_CHARS) {
+            return Stream.of(key);
+        }
+        return UrlEncodings.of(CacheKey.target(key)).stream()
+                .map(target ->
+                        CacheKey.ofPage(CacheKey.scheme(key), CacheKey.authority(key), target));
     }
 
     /**

@@ -38,7 +38,7 @@ class NameParserTest {
         "example.com, //example.com, https://example.com/",
         "example.com, https://example.com:8443?a, https://example.com:8443/?a",
         "example.com, /Café 1, https://example.com/Caf%C3%A9%201 https://example.com/Caf%c3%a9%201",
-        "example.com, /caf%C3%A9, https://example.com/caf%C3%A9",
+        "example.com, /caf%C3%A9, https://example.com/caf%C3%A9 https://example.com/caf%c3%a9",
         "example.com, /x/../img/./, https://example.com/img/",
         "example.com, example.com/a, https://example.com/a example.com/a",
         "example.com, img/a, img/a https://example.com/img/a",
@@ -101,6 +101,35 @@ class NameParserTest {
         assertThat(listeners.parse("https://example.com/cache/a")).contains("a");
         assertThat(none.parse("https://example.com:8443/cache/a")).contains("a");
         assertThat(none.parsePrefix("https://example.com:8443/cache/img/")).contains("img/");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "/@scope%2Fname, /@scope%2fname",
+        "/%40scope%2Fname, /@scope%2fname",
+        "/@scope, /%40scope",
+        "/caf%c3%a9, /caf%C3%A9",
+        "/wiki/L'ami, /wiki/L%27ami"
+    })
+    void aUrlMatchesItsCommonEncodings(String entered, String requested) {
+        NameParser parser = parser("example.com");
+        String site = "https://example.com";
+
+        assertThat(parser.parse(site + entered))
+                .startsWith(site + entered)
+                .contains(site + requested);
+        assertThat(parser.parsePrefix(entered)).contains(site + requested);
+    }
+
+    @Test
+    void anEncodedObjectKeyMatchesNoOtherUpload() {
+        assertThat(parser("any").parse("/cache/@a%2Fb")).containsExactly("@a%2Fb");
+    }
+
+    @Test
+    void aVeryLongUrlIsNotReencoded() {
+        String url = "https://example.com/" + ",".repeat(6000);
+        assertThat(parser("example.com").parse(url)).containsExactly(url);
     }
 
     @Test
