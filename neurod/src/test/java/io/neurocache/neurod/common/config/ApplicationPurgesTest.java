@@ -138,6 +138,30 @@ class ApplicationPurgesTest {
     }
 
     @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+                    /caf%C3%A9    | /caf%c3%a9    | ''
+                    /%40ann/*     | /@ann/1       | ''
+                    /a?id=1&ref=x | /a?id=1&ref=x | ignore-query: [ref]
+                    /a?ref=x*     | /a?ref=x      | ignore-query: [ref]
+                    """)
+    void anAnnouncedPathIsPurgedUnderEachOfItsKeys(String announced, String visited, String keys)
+            throws Exception {
+        start(keys);
+        reply = page("old");
+        rig.get(visited);
+        reply = response(200, "X-Cache-Invalidate: " + announced, "saved");
+        assertThat(rig.get(visited).body()).isEqualTo("old");
+
+        assertThat(status(rig.send("PUT", "/save", ""))).contains("purged");
+
+        reply = page("new");
+        assertThat(rig.get(visited).body()).isEqualTo("new");
+    }
+
+    @ParameterizedTest
     @CsvFileSource(resources = "preset-edits.csv", delimiter = '|')
     void aPresetPurgesOnlyOnEvidenceFromTheOrigin(
             String preset, String expected, String request, int status, String headers)
