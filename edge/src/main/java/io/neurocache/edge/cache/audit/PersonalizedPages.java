@@ -330,8 +330,8 @@ public final class PersonalizedPages {
     public synchronized void apply(long index, List<String> keys, boolean mayBeOld) {
         if (index > position.index()) {
             long nanos = clock.nanoTime() - (mayBeOld ? Evidence.RECENT_NANOS : 0);
-            // Ignore notices that no node could have sent. Any client that is allowed to purge can
-            // forge a notice, and oversized or non-ASCII ones would take too much memory to save.
+            // Ignore notices that no node could have sent. An administrator can write one by hand,
+            // and oversized or non-ASCII ones would take too much memory to save.
             keys.stream()
                     .filter(key -> key.length() <= MAX_NOTICE_CHARS && Tokens.isAscii(key))
                     .forEach(key -> adopt(key, nanos));

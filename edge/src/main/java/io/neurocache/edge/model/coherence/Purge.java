@@ -52,11 +52,14 @@ public record Purge(Target target, List<String> names, boolean isSoft) {
         }
     }
 
+    /** Returns whether a key is reserved for {@linkplain #NOTICE_PREFIX notices}. */
+    public static boolean isNotice(String key) {
+        return key.startsWith(NOTICE_PREFIX);
+    }
+
     /** Returns the {@linkplain #NOTICE_PREFIX notices} among the purged keys. */
     public List<String> notices() {
-        return target == Target.KEYS
-                ? names.stream().filter(name -> name.startsWith(NOTICE_PREFIX)).toList()
-                : List.of();
+        return target == Target.KEYS ? names.stream().filter(Purge::isNotice).toList() : List.of();
     }
 
     /**
