@@ -7,6 +7,7 @@ import io.neurocache.edge.model.config.Routes;
 import io.neurocache.edge.model.config.Units;
 import io.neurocache.edge.model.insight.AuditLog;
 import io.neurocache.edge.model.insight.PersonalizedPage;
+import io.neurocache.neurod.common.http.NodeReplies;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

@@ -20,6 +20,7 @@ import io.neurocache.neurod.common.config.ConfigException;
 import io.neurocache.neurod.common.config.Settings;
 import io.neurocache.neurod.common.config.SiteEditor;
 import io.neurocache.neurod.common.http.BlockingRequests;
+import io.neurocache.neurod.common.http.NodeReplies;
 import io.neurocache.neurod.common.http.Query;
 import io.neurocache.neurod.common.http.RequestException;
 import io.neurocache.neurod.common.http.Responses;

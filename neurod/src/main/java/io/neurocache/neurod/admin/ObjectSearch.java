@@ -2,6 +2,7 @@ package io.neurocache.neurod.admin;
 
 import io.neurocache.cluster.admin.AdminReply.CachedObject;
 import io.neurocache.cluster.admin.AdminReply.Listing;
+import io.neurocache.neurod.common.http.NodeReplies;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;

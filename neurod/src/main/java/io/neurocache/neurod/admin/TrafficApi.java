@@ -13,6 +13,7 @@ import io.neurocache.edge.model.config.Routes;
 import io.neurocache.edge.model.config.Site;
 import io.neurocache.edge.model.insight.RouteChanges;
 import io.neurocache.neurod.common.config.Origins;
+import io.neurocache.neurod.common.http.NodeReplies;
 import io.neurocache.neurod.common.http.Query;
 import io.neurocache.neurod.common.http.RequestException;
 import io.neurocache.neurod.monitoring.metrics.NodeMetrics;

@@ -6,6 +6,7 @@ import io.neurocache.edge.model.insight.AuditLog;
 import io.neurocache.edge.model.insight.PersonalizedPage;
 import io.neurocache.edge.testing.VirtualEdge;
 import io.neurocache.neurod.common.config.OriginsFile;
+import io.neurocache.neurod.common.http.NodeReplies;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;

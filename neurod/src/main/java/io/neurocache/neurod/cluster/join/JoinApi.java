@@ -7,6 +7,7 @@ import io.neurocache.cluster.admin.AdminReply;
 import io.neurocache.cluster.client.Endpoint;
 import io.neurocache.cluster.client.RaftClient;
 import io.neurocache.cluster.protocol.CacheEntry;
+import io.neurocache.cluster.protocol.NodeStatus;
 import io.neurocache.cluster.protocol.Reply;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.address.HostPort;
@@ -21,6 +22,7 @@ import io.neurocache.neurod.common.config.Identity;
 import io.neurocache.neurod.common.config.JoinSettings;
 import io.neurocache.neurod.common.config.Settings;
 import io.neurocache.neurod.common.http.BlockingRequests;
+import io.neurocache.neurod.common.http.NodeReplies;
 import io.neurocache.neurod.common.http.RequestException;
 import io.neurocache.neurod.common.http.Responses;
 import io.neurocache.raft.auth.AuthException;
@@ -38,6 +40,9 @@ import java.time.InstantSource;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
@@ -61,6 +66,7 @@ public final class JoinApi {
     private static final long LEAVE_SECONDS = 60;
     private static final Duration COPY_WAIT = Duration.ofSeconds(30);
     private static final Duration COPY_POLL = Duration.ofSeconds(1);
+    private static final Duration PEER_TIMEOUT = Duration.ofSeconds(5);
 
     private final Joiner joiner;
     private final Settings settings;
@@ -396,24 +402,51 @@ public final class JoinApi {
      * Waits for other members to copy the uploaded objects that only this node holds, because
      * leaving deletes the cache.
      */
-    private void awaitCopiesOfUploads() throws RequestException, InterruptedException {
+    private void awaitCopiesOfUploads() throws RequestException, IOException, InterruptedException {
         long end = System.nanoTime() + COPY_WAIT.toNanos();
         while (joiner.edges.members().size() > 1 && holdsOnlyCopyOfAnUpload()) {
             rejectIf(
                     System.nanoTime() - end >= 0,
-                    "This node has the only copy of some uploads. Try again once the uploads-at-risk problem is resolved, or run neuroctl cluster remove %d first if you accept losing them."
+                    "This node has the only copy of some uploads, not counting nodes that are unreachable. Try again once the uploads-at-risk problem is resolved, or run neuroctl cluster remove %d first if you accept losing them."
                             .formatted(settings.id()));
             Thread.sleep(COPY_POLL);
         }
     }
 
-    private boolean holdsOnlyCopyOfAnUpload() {
+    /**
+     * Returns whether this node holds an upload that no other reachable member holds. The catalog
+     * still lists the copies on a failed node, although that node may never come back.
+     */
+    private boolean holdsOnlyCopyOfAnUpload() throws IOException, InterruptedException {
+        List<Integer> peers = reachablePeers();
         Predicate<CacheEntry> isOnlyHere =
-                entry -> entry.putIndex() > 0 && entry.edges().equals(List.of(settings.id()));
+                entry ->
+                        entry.putIndex() > 0
+                                && entry.edges().contains(settings.id())
+                                && entry.edges().stream().noneMatch(peers::contains);
 
         return TopEntries.anyMatch(joiner.raft, isOnlyHere)
                 .completeOnTimeout(true, COPY_WAIT.toSeconds(), TimeUnit.SECONDS)
                 .join();
+    }
+
+    /** Returns the IDs of the other members that reply to a status request. */
+    private List<Integer> reachablePeers() throws IOException, InterruptedException {
+        SortedMap<Integer, Callable<NodeStatus>> calls = new TreeMap<>();
+        try (RaftClient own = joiner.client(List.of())) {
+            own.members().forEach(member -> calls.put(member.id(), () -> statusOf(member)));
+        }
+        return NodeReplies.of(calls, PEER_TIMEOUT).values().stream()
+                .filter(status -> status.clusterId() == joiner.raft.status().clusterId())
+                .map(NodeStatus::node)
+                .filter(node -> node != settings.id())
+                .toList();
+    }
+
+    private NodeStatus statusOf(Reply.Member member) throws IOException {
+        try (RaftClient other = joiner.clientOf(Endpoint.parse(member.raft()))) {
+            return other.status();
+        }
     }
 
     private static void rejectIf(boolean condition, String sentence) throws RequestException {

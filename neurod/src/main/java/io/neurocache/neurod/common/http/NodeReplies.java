@@ -1,4 +1,4 @@
-package io.neurocache.neurod.admin;
+package io.neurocache.neurod.common.http;
 
 import java.time.Duration;
 import java.util.ArrayList;
@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
  * The result of querying all nodes: the replies that arrived, and the IDs of the nodes that failed
  * or timed out.
  */
-record NodeReplies<T>(List<T> values, List<Integer> missingNodes) {
+public record NodeReplies<T>(List<T> values, List<Integer> missingNodes) {
     private static final Logger LOG = LoggerFactory.getLogger(NodeReplies.class);
 
     /**
@@ -25,8 +25,9 @@ record NodeReplies<T>(List<T> values, List<Integer> missingNodes) {
      * expires.
      *
      * @param calls the call for each node, by node ID
+     * @throws InterruptedException if the thread is interrupted while waiting
      */
-    static <T> NodeReplies<T> of(SortedMap<Integer, Callable<T>> calls, Duration timeout)
+    public static <T> NodeReplies<T> of(SortedMap<Integer, Callable<T>> calls, Duration timeout)
             throws InterruptedException {
         NodeReplies<T> replies = new NodeReplies<>(new ArrayList<>(), new ArrayList<>());
         Iterator<Integer> nodes = calls.keySet().iterator();
