@@ -298,7 +298,7 @@ public final class JoinApi {
         openPorts();
         try {
             return redeemAndJoin(invitation, body);
-        } catch (RequestException e) {
+        } catch (RequestException | IOException e) {
             boolean expectsNoPeers =
                     isMember && joiner.edges.members().size() == 1 && invitations.list().isEmpty();
             if (expectsNoPeers && !joiner.isSwitching()) {
