@@ -456,6 +456,36 @@ class JoinSlowIT {
         assertThat(text(send(a, "GET", "/cache/upload", ""))).isEqualTo("only here");
     }
 
+    @Test
+    void aCopyOnAFailedNodeDoesNotAllowANodeToLeave() throws Exception {
+        NeurodProcess a = host("a");
+        NeurodProcess b = host("b");
+        NeurodProcess c = host("c");
+        NeurodProcess d = host("d");
+        nodes.forEach(NeurodProcess::awaitReady);
+        for (NeurodProcess each : List.of(b, c, d)) {
+            neuroctl(each, 0, "join", invite(a, "1h"));
+        }
+        // Drain the first two nodes, so that the other two get the copies.
+        try (RaftClient client = client("c", "127.0.0.1", c.raftPort())) {
+            client.drain(1);
+            client.drain(2);
+        }
+        try (RaftClient client = client("c", "127.0.0.1", c.raftPort())) {
+            c.await(
+                    () -> assertDoesNotThrow(client::members).get(1).isDrained(),
+                    "it knows of the drains");
+        }
+        var upload = send(c, "PUT", "/cache/upload", "kept");
+        assertThat(upload.headers().allValues("NeuroCache-Copies"))
+                .as("%d %s", upload.statusCode(), text(upload))
+                .containsExactly("2");
+        d.close();
+
+        assertThat(neuroctl(c, 1, "leave", "--yes")).contains("the only copy");
+        assertThat(text(send(a, "GET", "/cache/upload", ""))).isEqualTo("kept");
+    }
+
     private NeurodProcess host(String name, String... options) throws IOException {
         List<String> all = new ArrayList<>(List.of(options));
         all.add("--raft-listen=0.0.0.0:" + FreePorts.next());
