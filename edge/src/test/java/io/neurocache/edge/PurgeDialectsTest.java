@@ -315,7 +315,8 @@ final class PurgeDialectsTest {
     void localPurgesWithoutPermissionCannotFillTheLog() throws IOException {
         rig.edge().activate(routes(Map.of("*", "")));
         String path = "/" + ",!".repeat(1000);
-        for (int i = 0; i < 40; i++) {
+        // Fewer purges than the burst of 500, but each one counts twice because of its length.
+        for (int i = 0; i < 250; i++) {
             rig.ask("PURGE", "localhost", path + i, MEDIAWIKI);
         }
         assertThat(rig.ask("PURGE", "localhost", PAGE, MEDIAWIKI))

@@ -6,7 +6,6 @@ import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.ResponseHead;
 import io.neurocache.edge.http.Tokens;
-import io.neurocache.edge.http.UrlEncodings;
 import io.neurocache.edge.http.address.HostMap;
 import io.neurocache.edge.http.rules.CacheGroups;
 import io.neurocache.edge.http.rules.CacheKey;
@@ -21,7 +20,6 @@ import io.neurocache.edge.model.config.Site;
 import io.neurocache.edge.model.environment.SteadyClock;
 import io.neurocache.edge.model.exchange.Exchange;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -216,27 +214,21 @@ final class WritePurges {
                         new Change(Purge.Target.TAGS, CacheGroups.tag(authority, group), cause));
             }
             for (String path : paths) {
-                changes.addAll(changesOf("//" + authority, path, cause));
+                changes.add(changeOf("//" + authority, path, cause));
             }
         }
         return changes;
     }
 
     /**
-     * Returns a purge for each {@linkplain UrlEncodings encoding} of a path. These are prefix
-     * purges if the path contains an asterisk. A long URL is also shortened to a prefix, because
-     * every node has to store the purge in its Raft log.
+     * Returns the purge for a path, which is a prefix purge if the path contains an asterisk. A
+     * long URL is also shortened to a prefix, because every node has to store the purge in its Raft
+     * log.
      */
-    private static List<Change> changesOf(String host, String path, Invalidator.Cause cause) {
-        int asterisk = Tokens.indexOf(path, '*', 0, path.length());
-        List<Change> changes = new ArrayList<>();
-        for (String encoded : UrlEncodings.of(path.substring(0, asterisk))) {
-            int end = Math.min(encoded.length(), LongUrls.MAX_CHARS);
-            boolean isPrefix = asterisk < path.length() || end < encoded.length();
-            Purge.Target target = isPrefix ? Purge.Target.PREFIX : Purge.Target.KEYS;
-            changes.add(new Change(target, host + encoded.substring(0, end), cause));
-        }
-        return changes;
+    private static Change changeOf(String host, String path, Invalidator.Cause cause) {
+        int end = Math.min(Tokens.indexOf(path, '*', 0, path.length()), LongUrls.MAX_CHARS);
+        Purge.Target target = end < path.length() ? Purge.Target.PREFIX : Purge.Target.KEYS;
+        return new Change(target, host + path.substring(0, end), cause);
     }
 
     /**

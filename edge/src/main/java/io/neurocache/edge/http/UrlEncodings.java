@@ -8,8 +8,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Lists the common ways to percent-encode a URL. Each encoding is cached separately, so a purge has
- * to cover the encodings that visitors use as well as the one that it was given.
+ * Lists the common ways to percent-encode a URL. Each encoding is cached separately, so an operator
+ * who looks up a URL may not know the exact key.
  */
 public final class UrlEncodings {
     private static final Pattern ESCAPE = Pattern.compile("%\\p{XDigit}{2}");

@@ -359,7 +359,8 @@ public final class UrlPath {
         return result.toString();
     }
 
-    private static boolean isEncoded(String text, int at) {
+    /** Returns whether a complete escape, such as {@code %2F}, starts at the given index. */
+    public static boolean isEncoded(String text, int at) {
         return text.charAt(at) == '%'
                 && at + 2 < text.length()
                 && HexFormat.isHexDigit(text.charAt(at + 1))

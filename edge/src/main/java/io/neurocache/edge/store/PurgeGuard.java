@@ -82,7 +82,7 @@ public final class PurgeGuard implements AutoCloseable {
      */
     public Verdict verdict() {
         Verdict verdict = activePurges.verdict(index, key, tags);
-        // Hard purges and PUTs of individual keys do not appear in the active purges, so detect
+        // Hard purges and PUTs of individual keys may not appear in the active purges, so detect
         // them through the change count.
         return count.changes() == initialChanges && startIndex >= activePurges.droppedIndex()
                 ? verdict

@@ -22,8 +22,8 @@ import java.util.function.Predicate;
 /**
  * Brings together the components that manage this edge's stored objects, and applies purges to
  * those objects. A hard purge of individual keys hides the objects immediately and removes them on
- * a disk thread. All other purges are added to {@link ActivePurges}, which lookups check until a
- * {@link PurgeSweeper} has processed the objects.
+ * a disk thread. Purges that {@linkplain Purge#needsSweep need a sweep} are added to {@link
+ * ActivePurges}, which lookups check until a {@link PurgeSweeper} has processed the objects.
  */
 public final class StoredObjects implements AutoCloseable {
     private final ResponseStore store;
@@ -237,7 +237,7 @@ public final class StoredObjects implements AutoCloseable {
     public int apply(long index, Purge purge) {
         activePurges.apply(index, purge, clock.millis());
         counters.purgesApplied.increment();
-        if (!purge.isImmediate()) {
+        if (purge.needsSweep()) {
             position.deferred(index);
             for (Volume volume : store.slab().volumes()) {
                 store.disks().writers(volume).offer(volume::writeMarks);

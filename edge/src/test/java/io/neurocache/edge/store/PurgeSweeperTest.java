@@ -50,6 +50,38 @@ class PurgeSweeperTest {
     }
 
     @Test
+    void otherEncodingsOfAPurgedUrlAreFreed() throws Exception {
+        try (TaggedOrigin origin = TaggedOrigin.inMemory();
+                VirtualEdge rig = rig(EdgeRig.routes(origin.origin().address()))) {
+            for (String path : List.of("/a%5B1%5D", "/a%5b1%5D", "/a%5B2%5D")) {
+                rig.ask("GET", "example.com", path);
+            }
+            assertEquals(3, rig.edge().storage().objects());
+
+            rig.cluster().apply(new Purge(Target.KEYS, List.of("//example.com/a[1]"), false));
+            rig.pass(Duration.ofSeconds(6));
+
+            assertEquals(1, rig.edge().storage().objects());
+        }
+    }
+
+    @Test
+    void plainUrlsAndObjectKeysArePurgedWithoutASweep() throws Exception {
+        try (VirtualEdge rig = rig(Routes.NONE)) {
+            List<String> names =
+                    List.of(
+                            "//example.com:81/a/b.css?v=1&w",
+                            "a%20b",
+                            "//example.com/@a#variant=1");
+
+            rig.cluster().apply(new Purge(Target.KEYS, names, false));
+            rig.pass(Duration.ofSeconds(6));
+
+            assertEquals(0, rig.edge().counters().sweeps.sum());
+        }
+    }
+
+    @Test
     void purgeAllAlwaysFreesTheSlabWithinSeconds() throws Exception {
         try (VirtualEdge rig = rig(Routes.NONE)) {
             for (int i = 0; i < 6; i++) {

@@ -315,7 +315,7 @@ public final class ObjectApi {
                 groups.map(group -> new Purge(purge.target(), group, purge.isSoft())).toList();
         Consumer<Outcome> reported =
                 outcome -> {
-                    if (parts.getFirst().isImmediate()
+                    if (parts.getFirst().removesKeys()
                             && outcome instanceof Committed entry
                             && entry.isFound()) {
                         observer.purgedKeys(purge.names(), entry.index());
@@ -331,7 +331,7 @@ public final class ObjectApi {
      */
     private void purgeWhenThereIsRoom(
             EventLoop loop, List<Purge> parts, Consumer<Outcome> done, int checksLeft) {
-        if (parts.getFirst().isImmediate() || !cluster.activePurges().isNearlyFull()) {
+        if (parts.stream().noneMatch(Purge::needsSweep) || !cluster.activePurges().isNearlyFull()) {
             purgeFrom(0, parts, false, done);
         } else if (checksLeft == 0) {
             String problem =

@@ -5,7 +5,6 @@ import static io.neurocache.edge.http.rules.PurgeDialects.TABLE;
 import io.netty.util.NetUtil;
 import io.neurocache.edge.handler.access.AccessControl;
 import io.neurocache.edge.http.RequestHead;
-import io.neurocache.edge.http.UrlEncodings;
 import io.neurocache.edge.http.UrlPath;
 import io.neurocache.edge.http.address.AddressRange;
 import io.neurocache.edge.http.address.HostMap;
@@ -146,7 +145,7 @@ final class PurgeScope {
         return purge(withOwnHost(hosts), urls, isSoft);
     }
 
-    /** Returns a purge of only the request's own URL, in all of its common encodings. */
+    /** Returns a purge of only the request's own URL. */
     static PurgeBody ofOwnUrl(RequestHead request) {
         return onNamedHosts(
                 List.of(request.authority(), HostMap.normalized(request.authority())),
@@ -220,11 +219,7 @@ final class PurgeScope {
 
     private static PurgeBody onNamedHosts(
             List<String> hosts, List<UrlSelection> urls, boolean isSoft) {
-        List<String> targets =
-                urls.stream()
-                        .flatMap(each -> UrlEncodings.of(each.target()).stream())
-                        .distinct()
-                        .toList();
+        List<String> targets = urls.stream().map(UrlSelection::target).distinct().toList();
         List<String> names =
                 hosts.stream()
                         .filter(each -> !isWildcard(each))

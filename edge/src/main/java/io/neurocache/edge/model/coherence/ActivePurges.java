@@ -16,9 +16,10 @@ import java.util.concurrent.atomic.AtomicReferenceArray;
  * index that had been applied when its fetch started. A purge matches only objects whose as-of
  * index is lower than the purge's index.
  *
- * <p>The table has an entry for each purged tag, purged prefix and soft-purged key. Hard purges of
- * keys need no entry, because they remove their objects immediately. Lookup time depends on the
- * length of the key, not on the number of entries.
+ * <p>The table has an entry for each purged tag, purged prefix and soft-purged key. A hard purge of
+ * a key removes its objects immediately, so it needs an entry only to match {@linkplain DecodedUrls
+ * other encodings} of a URL. Lookup time depends on the length of the key, not on the number of
+ * entries.
  *
  * <p>An entry can be dropped only after a <i>sweep</i>, a background pass that applies the purges
  * to every stored object. Verdicts are therefore always accurate for stored objects. For any other
@@ -185,7 +186,7 @@ public final class ActivePurges {
     private Epoch ofKey(long asOfIndex, String key) {
         Epoch epoch = everything;
         if (asOfIndex < lastOfKey) {
-            epoch = epoch.or(named(NameHashes.key(CacheKey.unconditional(key))));
+            epoch = epoch.or(named(hashOfKey(CacheKey.unconditional(key))));
         }
         String urlTag = asOfIndex < lastOfTag ? LongUrls.tagOf(CacheKey.unconditional(key)) : null;
         if (urlTag != null) {
@@ -194,16 +195,21 @@ public final class ActivePurges {
         if (asOfIndex < lastOfPrefix) {
             BitSet lengths = prefixLengths;
             int start = CacheKey.schemeLength(key);
-            int end = Math.min(key.length(), start + lengths.length() - 1);
+            String decoded = DecodedUrls.ofKey(key);
+            int end = Math.min(decoded.length(), start + lengths.length() - 1);
             long state = NameHashes.beginPrefix(key);
             for (int i = start; i < end; i++) {
-                state = NameHashes.next(state, key.charAt(i));
+                state = NameHashes.next(state, decoded.charAt(i));
                 if (lengths.get(i + 1 - start)) {
                     epoch = epoch.or(named(Hashes.mix(state)));
                 }
             }
         }
         return epoch;
+    }
+
+    private static long hashOfKey(String key) {
+        return NameHashes.key(DecodedUrls.ofKey(key));
     }
 
     private Epoch ofTags(MemorySegment tags, int first) {
@@ -253,18 +259,20 @@ public final class ActivePurges {
     }
 
     /**
-     * Adds a purge to the table. For a hard purge of keys, this does nothing and the caller must
-     * remove the objects. If the table {@linkplain #isFull is full} afterward, the caller must
-     * finish a sweep before adding another purge.
+     * Adds a purge to the table if it {@linkplain Purge#needsSweep needs a sweep}. For a hard purge
+     * of keys, the caller must remove the objects stored under those keys. If the table {@linkplain
+     * #isFull is full} afterward, the caller must finish a sweep before adding another purge.
      */
     public synchronized void apply(long index, Purge purge, long nowMillis) {
-        if (purge.isImmediate()) {
+        if (!purge.needsSweep()) {
             return;
         }
         Epoch epoch = purge.isSoft() ? new Epoch(0, index, nowMillis) : new Epoch(index, 0, 0);
         switch (purge.target()) {
             case KEYS -> {
-                purge.names().forEach(key -> add(NameHashes.key(key), epoch));
+                purge.names().stream()
+                        .filter(key -> purge.isSoft() || DecodedUrls.hasOtherEncodings(key))
+                        .forEach(key -> add(hashOfKey(key), epoch));
                 lastOfKey = index;
             }
             case TAGS -> {
@@ -272,7 +280,7 @@ public final class ActivePurges {
                 lastOfTag = index;
             }
             case PREFIX -> {
-                purge.names().forEach(prefix -> addPrefix(prefix, epoch));
+                purge.names().forEach(prefix -> addPrefix(DecodedUrls.ofPrefix(prefix), epoch));
                 lastOfPrefix = index;
             }
             case ALL -> everything = everything.or(epoch);

@@ -62,11 +62,16 @@ public record Purge(Target target, List<String> names, boolean isSoft) {
         return target == Target.KEYS ? names.stream().filter(Purge::isNotice).toList() : List.of();
     }
 
-    /**
-     * Returns whether applying this purge removes its objects immediately, without a background
-     * scan of the cache.
-     */
-    public boolean isImmediate() {
+    /** Returns whether this is a hard purge of individual keys. */
+    public boolean removesKeys() {
         return target == Target.KEYS && !isSoft;
+    }
+
+    /**
+     * Returns whether a background scan of the cache is needed to find all matching objects. A hard
+     * purge of keys needs one only if its URLs may also be cached in other percent-encodings.
+     */
+    public boolean needsSweep() {
+        return !removesKeys() || names.stream().anyMatch(DecodedUrls::hasOtherEncodings);
     }
 }

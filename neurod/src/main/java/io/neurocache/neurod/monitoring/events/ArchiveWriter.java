@@ -78,7 +78,7 @@ final class ArchiveWriter {
                 purge.target() == Purge.Target.TAGS
                         && purge.names().stream()
                                 .allMatch(tag -> LongUrls.isTag(tag) || CacheGroups.isTag(tag));
-        if (isLeader && !purge.isImmediate() && !hasOnlyImplicitTags) {
+        if (isLeader && !purge.removesKeys() && !hasOnlyImplicitTags) {
             record(purge, index);
         }
     }

@@ -144,6 +144,12 @@ class ApplicationPurgesTest {
                     """
                     /caf%C3%A9    | /caf%c3%a9    | ''
                     /%40ann/*     | /@ann/1       | ''
+                    /a?f[0]=x:1   | /a?f%5B0%5D=x%3a1 | ''
+                    /a?q=b+c      | /a?q=b%20c    | ''
+                    /@scope/name  | /@scope%2fname | ''
+                    /a%28b%29%40  | /a%28b)@      | ''
+                    /~ann/*       | /%7Eann/1     | ''
+                    /caf%C*       | /caf%C3%A9    | ''
                     /a?id=1&ref=x | /a?id=1&ref=x | ignore-query: [ref]
                     /a?ref=x*     | /a?ref=x      | ignore-query: [ref]
                     """)
