@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.neurocache.base.Check;
 import io.neurocache.base.Hashes;
+import java.security.SecureRandom;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.function.BiConsumer;
@@ -26,6 +27,9 @@ final class SessionMap {
 
     private static final int MAX_PACKED_CHARS = 40;
     private static final int GROWTH = 8;
+
+    /** Each process has its own seed. This is safe because hashes do not affect the LRU order. */
+    private static final long SEED = new SecureRandom().nextLong();
 
     private final int maxSessions;
 
@@ -84,7 +88,7 @@ final class SessionMap {
     void put(String client, ClientSession session) {
         int slot = find(client);
         if (slot == NONE) {
-            slot = allocate(client.hashCode());
+            slot = allocate(hash(client));
         }
         if (session.isPackable()
                 && client.length() <= MAX_PACKED_CHARS
@@ -131,7 +135,7 @@ final class SessionMap {
     }
 
     private int find(String client) {
-        int hash = client.hashCode();
+        int hash = hash(client);
         int slot = buckets[bucket(hash)];
         while (slot != NONE && !(hashes[slot] == hash && client(slot).equals(client))) {
             slot = nextInChain[slot];
@@ -139,8 +143,21 @@ final class SessionMap {
         return slot;
     }
 
+    /**
+     * Hashes a name with a secret seed. Clients choose their names and the nonces of their purges,
+     * so with {@link String#hashCode} they could put all sessions into one chain and stall Raft's
+     * event loop on every server.
+     */
+    private static int hash(String client) {
+        long hash = SEED;
+        for (int i = 0; i < client.length(); i++) {
+            hash = Hashes.mix(hash ^ client.charAt(i));
+        }
+        return (int) hash;
+    }
+
     private int bucket(int hash) {
-        return Math.floorMod(Hashes.mix(hash), buckets.length);
+        return Math.floorMod(hash, buckets.length);
     }
 
     private int allocate(int hash) {

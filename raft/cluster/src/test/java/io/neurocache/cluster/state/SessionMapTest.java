@@ -3,6 +3,7 @@ package io.neurocache.cluster.state;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.neurocache.cluster.protocol.Reply;
+import io.neurocache.testing.LinearTime;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -10,6 +11,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.SequencedMap;
 import java.util.SplittableRandom;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class SessionMapTest {
@@ -31,7 +33,7 @@ class SessionMapTest {
 
     @Test
     void behavesLikeALinkedHashMapInAccessOrder() {
-        // The first two have the same hash, and the others cannot be packed.
+        // Only the first two can be packed.
         List<String> prefixes = List.of("Aa", "BB", "ü", "x".repeat(40));
         SequencedMap<String, Reply> model = new LinkedHashMap<>(16, .75f, true);
         SplittableRandom random = new SplittableRandom(1);
@@ -51,6 +53,23 @@ class SessionMapTest {
         List<Map.Entry<String, Reply>> all = new ArrayList<>();
         map.forEach((client, session) -> all.add(Map.entry(client, lastResult(session))));
         assertThat(all).containsExactlyElementsOf(model.entrySet());
+    }
+
+    @Test
+    void staysFastIfAllNamesHaveTheSameHashCode() {
+        LinearTime.assertLinear(
+                "colliding names",
+                2048,
+                count -> IntStream.range(0, count).mapToObj(SessionMapTest::collidingName).toList(),
+                names -> {
+                    SessionMap filled = new SessionMap(names.size());
+                    names.forEach(name -> filled.put(name, new ClientSession()));
+                });
+    }
+
+    /** Writes a number in binary, using two strings with the same hash code as the digits. */
+    private static String collidingName(int number) {
+        return Integer.toBinaryString(1 << 16 | number).replace("0", "Aa").replace("1", "BB");
     }
 
     private static Reply lastResult(ClientSession session) {
