@@ -19,6 +19,7 @@ import org.yaml.snakeyaml.error.Mark;
 import org.yaml.snakeyaml.error.MarkedYAMLException;
 import org.yaml.snakeyaml.error.YAMLException;
 import org.yaml.snakeyaml.events.AliasEvent;
+import org.yaml.snakeyaml.events.CollectionEndEvent;
 import org.yaml.snakeyaml.events.CollectionStartEvent;
 import org.yaml.snakeyaml.events.DocumentStartEvent;
 import org.yaml.snakeyaml.events.Event;
@@ -86,7 +87,6 @@ final class YamlFile {
     @Nullable Node parse(String text) {
         parsed = text;
         LoaderOptions options = new LoaderOptions();
-        options.setNestingDepthLimit(MAX_DEPTH);
         options.setCodePointLimit(MAX_FILE_BYTES);
         options.setMaxAliasesForCollections(0);
         Yaml yaml = new Yaml(options);
@@ -129,23 +129,35 @@ final class YamlFile {
 
     private void checkEvents(Iterable<Event> events) {
         int documents = 0;
+        int depth = 0;
         for (Event event : events) {
             last = event;
             if (event instanceof DocumentStartEvent && ++documents == 2) {
                 addAt(event, "only one YAML document is allowed");
             }
-            if (event instanceof AliasEvent) {
-                addAt(
-                        event,
-                        "YAML aliases (*name) are not supported; repeat the value, or quote it if"
-                                + " it starts with *");
-            } else if (event instanceof NodeEvent node && node.getAnchor() != null) {
-                addAt(event, "YAML anchors (&name) are not supported");
+            rejectAnchorsAndTags(event);
+            if (event instanceof CollectionEndEvent) {
+                depth--;
+            } else if (event instanceof CollectionStartEvent && ++depth > MAX_DEPTH) {
+                // Stop here, because SnakeYAML scans deeply nested input very slowly.
+                addAt(event, "values must not be nested more than " + MAX_DEPTH + " levels deep");
+                return;
             }
-            if ((event instanceof ScalarEvent scalar && scalar.getTag() != null)
-                    || (event instanceof CollectionStartEvent start && start.getTag() != null)) {
-                addAt(event, "YAML tags (!name) are not supported");
-            }
+        }
+    }
+
+    private void rejectAnchorsAndTags(Event event) {
+        if (event instanceof AliasEvent) {
+            addAt(
+                    event,
+                    "YAML aliases (*name) are not supported; repeat the value, or quote it if"
+                            + " it starts with *");
+        } else if (event instanceof NodeEvent node && node.getAnchor() != null) {
+            addAt(event, "YAML anchors (&name) are not supported");
+        }
+        if ((event instanceof ScalarEvent scalar && scalar.getTag() != null)
+                || (event instanceof CollectionStartEvent start && start.getTag() != null)) {
+            addAt(event, "YAML tags (!name) are not supported");
         }
     }
 

@@ -268,7 +268,9 @@ final class OriginsFileTest {
 
     @Test
     void rejectsDeepNesting() throws Exception {
-        assertThat(errors("[".repeat(1000)).getFirst()).startsWith("origins.yaml");
+        assertEquals(
+                List.of("origins.yaml:1:21: values must not be nested more than 20 levels deep"),
+                errors("[".repeat(1000)));
     }
 
     @Test
