@@ -12,8 +12,12 @@ import java.util.regex.Pattern;
  * worst, this causes an extra fetch.
  */
 final class DecodedUrls {
-    /** Matches a URL that consists only of characters that clients have no reason to encode. */
-    private static final Pattern PLAIN = Pattern.compile("//[^/]*+[\\w./-]*+(\\?[\\w.=&-]*+)?");
+    /**
+     * Matches a URL that consists only of characters that clients have no reason to encode. The
+     * lookahead rules out an equals sign within a value, such as Base64 padding.
+     */
+    private static final Pattern PLAIN =
+            Pattern.compile("//[^/]*+[\\w./-]*+(\\?(?!.*=[^=&]*+=)[\\w.=&-]*+)?");
 
     private static final Pattern INCOMPLETE_ESCAPE = Pattern.compile("%\\p{XDigit}?\\z");
 

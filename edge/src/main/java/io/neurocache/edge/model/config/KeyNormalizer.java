@@ -2,6 +2,7 @@ package io.neurocache.edge.model.config;
 
 import io.neurocache.base.Check;
 import io.neurocache.edge.http.Tokens;
+import io.neurocache.edge.http.UrlPath;
 import io.neurocache.edge.http.glob.Glob;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -75,7 +76,7 @@ public record KeyNormalizer(List<Parameters> parameters, boolean sortsQuery, Str
             }
         }
         if (sortsQuery) {
-            kept.sort(Comparator.comparing(KeyNormalizer::name));
+            kept.sort(Comparator.comparing(KeyNormalizer::decodedName));
         }
         String path = target.substring(0, mark);
         return kept.isEmpty() ? path : path + '?' + String.join("&", kept);
@@ -90,6 +91,14 @@ public record KeyNormalizer(List<Parameters> parameters, boolean sortsQuery, Str
             }
         }
         return false;
+    }
+
+    /**
+     * Returns the name by which a parameter is sorted. All encodings of a URL must end up in the
+     * same order, or a purge of one would miss the others.
+     */
+    private static String decodedName(String parameter) {
+        return UrlPath.decoded(name(parameter)).replace(' ', '+');
     }
 
     static String name(String parameter) {

@@ -150,6 +150,9 @@ class ApplicationPurgesTest {
                     /a%28b%29%40  | /a%28b)@      | ''
                     /~ann/*       | /%7Eann/1     | ''
                     /caf%C*       | /caf%C3%A9    | ''
+                    /a?after=YQ== | /a?after=YQ%3D%3D | ''
+                    /a?fBy&f[a]   | /a?fBy&f%5Ba%5D | sort-query: on
+                    /a?b(c&b+c    | /a?b(c&b%20c  | sort-query: on
                     /a?id=1&ref=x | /a?id=1&ref=x | ignore-query: [ref]
                     /a?ref=x*     | /a?ref=x      | ignore-query: [ref]
                     """)
