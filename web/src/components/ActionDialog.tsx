@@ -104,7 +104,7 @@ function Result({ action, response }: { action: Action; response: unknown }) {
     return (
         <p className="message good">
             {found === false
-                ? "Nothing was removed because the object was not cached on any node."
+                ? "The object was not cached on any node under this exact name."
                 : (action.done ?? "Done. See the Events page for details.")}
         </p>
     );

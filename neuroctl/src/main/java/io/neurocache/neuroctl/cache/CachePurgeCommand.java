@@ -104,7 +104,7 @@ public final class CachePurgeCommand implements Action.OnEdge {
         }
         if (!isFound) {
             throw CommandException.notFound(
-                    "the object was not cached on any node",
+                    "the object was not cached on any node under this exact name",
                     "run neuroctl cache ls to list the cached objects");
         }
     }
