@@ -184,8 +184,8 @@ public final class UrlPath {
         return path -> pattern.matcher(path).replaceAll(replacement);
     }
 
-    /** Percent-encodes the non-ASCII bytes in a path. */
-    private static String encoded(String path) {
+    /** Percent-encodes the non-ASCII bytes in a path that was read as ISO-8859-1. */
+    public static String encoded(String path) {
         return Tokens.isAscii(path)
                 ? path
                 : RAW_BYTE.matcher(path)

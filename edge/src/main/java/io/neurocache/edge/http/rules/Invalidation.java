@@ -61,9 +61,9 @@ public final class Invalidation {
             return List.of();
         }
         return Tokens.list(response.fields(), "X-Cache-Invalidate").stream()
-                .filter(path ->
-                        path.startsWith("/")
-                                && path.chars().allMatch(c -> Tokens.isVisible(c) && c != '#'))
+                .filter(path -> path.startsWith("/"))
+                .map(path -> UrlPath.encoded(path.split("#", 2)[0]))
+                .map(path -> UrlPath.escaped(path, '%', " "))
                 .toList();
     }
 

@@ -150,6 +150,8 @@ class ApplicationPurgesTest {
                     /a%28b%29%40  | /a%28b)@      | ''
                     /~ann/*       | /%7Eann/1     | ''
                     /caf%C*       | /caf%C3%A9    | ''
+                    /caf\303\251  | /caf%C3%A9    | ''
+                    /a b#top      | /a%20b        | ''
                     /a?after=YQ== | /a?after=YQ%3D%3D | ''
                     /a?fBy&f[a]   | /a?fBy&f%5Ba%5D | sort-query: on
                     /a?b(c&b+c    | /a?b(c&b%20c  | sort-query: on
