@@ -235,7 +235,8 @@ record Diagnosis(
         }
         return otherwise.verdict == Verdict.NOT_CACHED && !otherwise.code.equals(observed.code)
                 ? otherwise.followedBy(
-                        " The URL is being observed, but this also applies outside observe mode.")
+                        " The URL is being observed, but it would not be cached outside observe"
+                                + " mode either.")
                 : otherwise;
     }
 
