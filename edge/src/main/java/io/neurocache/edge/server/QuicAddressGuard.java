@@ -171,7 +171,12 @@ final class QuicAddressGuard extends ChannelDuplexHandler {
         }
     }
 
-    /** A replacement for the recipient of outgoing packets. */
+    /**
+     * A rule that sends outgoing packets to a client's new port instead of its original one.
+     *
+     * @param from the client's original address, to which the codec addresses the packets
+     * @param to the address to which the packets are sent instead
+     */
     private record Redirection(InetSocketAddress from, InetSocketAddress to) {}
 
     /** The addresses that a connection's client has used. They differ only in their ports. */

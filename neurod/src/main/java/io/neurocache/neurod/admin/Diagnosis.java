@@ -501,7 +501,10 @@ record Diagnosis(
         return header(report, text, LIFETIME);
     }
 
-    /** Suggests that the origin mark a response public, and warns that this bypasses its login. */
+    /**
+     * Suggests that the origin send {@code Cache-Control: public}. The advice includes a warning,
+     * because the cache would then serve the page to everyone, even if it requires a login.
+     */
     static Change markPublic(UrlReport report) {
         return header(
                 report,
