@@ -34,6 +34,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.Executors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -458,6 +459,29 @@ class JoinSlowIT {
 
     @Test
     void aCopyOnAFailedNodeDoesNotAllowANodeToLeave() throws Exception {
+        uploadToTheLastTwoOfFourNodes();
+        nodes.get(3).close();
+
+        assertThat(neuroctl(nodes.get(2), 1, "leave", "--yes")).contains("the only copy");
+        assertThat(text(send(nodes.getFirst(), "GET", "/cache/upload", ""))).isEqualTo("kept");
+    }
+
+    @Test
+    void theHoldersOfAnUploadCannotBothLeaveAtOnce() throws Exception {
+        uploadToTheLastTwoOfFourNodes();
+
+        try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
+            var first = threads.submit(() -> send(nodes.get(2), "POST", "/admin/leave", "{}"));
+            var second = threads.submit(() -> send(nodes.get(3), "POST", "/admin/leave", "{}"));
+
+            assertThat(List.of(first.get().statusCode(), second.get().statusCode()))
+                    .containsExactlyInAnyOrder(200, 409);
+            assertThat(text(first.get()) + text(second.get())).contains("the only copy");
+        }
+        assertThat(text(send(nodes.getFirst(), "GET", "/cache/upload", ""))).isEqualTo("kept");
+    }
+
+    private void uploadToTheLastTwoOfFourNodes() throws Exception {
         NeurodProcess a = host("a");
         NeurodProcess b = host("b");
         NeurodProcess c = host("c");
@@ -480,10 +504,6 @@ class JoinSlowIT {
         assertThat(upload.headers().allValues("NeuroCache-Copies"))
                 .as("%d %s", upload.statusCode(), text(upload))
                 .containsExactly("2");
-        d.close();
-
-        assertThat(neuroctl(c, 1, "leave", "--yes")).contains("the only copy");
-        assertThat(text(send(a, "GET", "/cache/upload", ""))).isEqualTo("kept");
     }
 
     private NeurodProcess host(String name, String... options) throws IOException {

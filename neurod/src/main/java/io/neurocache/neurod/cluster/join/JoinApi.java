@@ -64,8 +64,9 @@ public final class JoinApi {
     private static final int MAX_USES = 63;
     private static final Duration MAX_TTL = Duration.ofDays(7);
     private static final long LEAVE_SECONDS = 60;
+    private static final Duration LOCK_WAIT = Duration.ofSeconds(20);
     private static final Duration COPY_WAIT = Duration.ofSeconds(30);
-    private static final Duration COPY_POLL = Duration.ofSeconds(1);
+    private static final Duration LEAVE_POLL = Duration.ofSeconds(1);
     private static final Duration PEER_TIMEOUT = Duration.ofSeconds(5);
 
     private final Joiner joiner;
@@ -376,26 +377,60 @@ public final class JoinApi {
                 "This node was started with --join, so it would rejoin immediately. Stop the node"
                         + " instead.");
         if (!body.force && !joiner.cluster.isRemoved()) {
-            awaitCopiesOfUploads();
-            CompletableFuture<Reply> removal = new CompletableFuture<>();
-            joiner.raft.leave(removal::complete);
-            Reply none = new Reply.Failed(ErrorCode.TIMEOUT, "no reply");
-            Reply reply = removal.completeOnTimeout(none, LEAVE_SECONDS, TimeUnit.SECONDS).join();
-            if (reply.hasCode(ErrorCode.TIMEOUT)) {
-                throw new RequestException(
-                        504,
-                        "The request timed out, but the cluster may still remove this node. Run"
-                                + " neuroctl leave again.");
-            }
-            String reason = reply instanceof Reply.Failed failed ? failed.message() : "no reply";
-            rejectIf(
-                    !(reply instanceof Reply.Done),
-                    "The cluster has not removed this node ("
-                            + reason
-                            + "): try again, or use --force.");
+            removeFromCluster();
         }
         joiner.update(Identity::founding);
         return settings.id();
+    }
+
+    private void removeFromCluster() throws RequestException, IOException, InterruptedException {
+        var lock =
+                new LeaveLock(new ClusterStore(joiner.raft), InstantSource.system(), settings.id());
+        try {
+            acquire(lock);
+            awaitCopiesOfUploads();
+        } catch (RequestException | IOException e) {
+            lock.release();
+            throw e;
+        }
+
+        CompletableFuture<Reply> removal = new CompletableFuture<>();
+        joiner.raft.leave(removal::complete);
+        Reply none = new Reply.Failed(ErrorCode.TIMEOUT, "no reply");
+        Reply reply = removal.completeOnTimeout(none, LEAVE_SECONDS, TimeUnit.SECONDS).join();
+        if (reply.hasCode(ErrorCode.TIMEOUT)) {
+            // Keep the lock, because other nodes must not rely on this node's copies.
+            throw new RequestException(
+                    504,
+                    "The request timed out, but the cluster may still remove this node. Run"
+                            + " neuroctl leave again.");
+        } else if (!(reply instanceof Reply.Done)) {
+            lock.release();
+            throw notRemoved(reply instanceof Reply.Failed failed ? failed.message() : "no reply");
+        }
+    }
+
+    private void acquire(LeaveLock lock) throws RequestException, InterruptedException {
+        long end = System.nanoTime() + LOCK_WAIT.toNanos();
+        try (RaftClient own = joiner.client(List.of())) {
+            while (!joiner.cluster.isRemoved()
+                    && !lock.tryAcquire(own.members().stream().map(Reply.Member::id).toList())) {
+                rejectIf(
+                        System.nanoTime() - end >= 0,
+                        "Another node is leaving, or this node is lagging behind the cluster. Try"
+                                + " again later.");
+                Thread.sleep(LEAVE_POLL);
+            }
+        } catch (IOException e) {
+            throw notRemoved(String.valueOf(e.getMessage()));
+        }
+    }
+
+    private static RequestException notRemoved(String reason) {
+        return rejection(
+                "The cluster has not removed this node ("
+                        + reason
+                        + "): try again, or use --force.");
     }
 
     /**
@@ -409,7 +444,7 @@ public final class JoinApi {
                     System.nanoTime() - end >= 0,
                     "This node has the only copy of some uploads, not counting nodes that are unreachable. Try again once the uploads-at-risk problem is resolved, or run neuroctl cluster remove %d first if you accept losing them."
                             .formatted(settings.id()));
-            Thread.sleep(COPY_POLL);
+            Thread.sleep(LEAVE_POLL);
         }
     }
 
