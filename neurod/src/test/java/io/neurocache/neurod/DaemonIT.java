@@ -51,6 +51,7 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
@@ -60,6 +61,8 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.time.LocalDate;
 import java.time.ZoneOffset;
+import java.util.Base64;
+import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -772,6 +775,43 @@ final class DaemonIT {
         assertTrue(settings().listen().isWildcard() && settings().raftListen().isWildcard());
     }
 
+    @Test
+    void closesThePortsIfAJoinFailsAfterTheInvitationWasAccepted() throws Exception {
+        int edge = FreePorts.next();
+        int raft = FreePorts.next();
+        set("--edge-listen", edge);
+        set("--raft-listen", raft);
+        set("--drain-delay", "0s");
+        // The node also plays the inviting member, and hands out a secret that it does not accept.
+        byte[] reply =
+                ("{\"secret\":\"" + "wrong".repeat(8) + "\"}").getBytes(StandardCharsets.UTF_8);
+        Daemon.Starter starter =
+                (settings, config, certificates, data, onFailure) -> {
+                    Node node = Node.start(settings, config, certificates, data, onFailure);
+                    node.raft.serveGuests(_ -> CompletableFuture.completedStage(reply));
+                    return node;
+                };
+        try (Running running = new Running(starter, Clock.systemUTC())) {
+            String authority = running.node.raft.security().requireSecret().authority().hash();
+            String token =
+                    Base64.getUrlEncoder()
+                            .withoutPadding()
+                            .encodeToString(HexFormat.of().parseHex(authority));
+            String body =
+                    "{\"invitation\":\"nc1-%s@127.0.0.1:%d\",\"force\":true}"
+                            .formatted(token, raft);
+            assertThat(post(edge, "/admin/join", body).body()).contains("restarting to open");
+            Await.until(() -> isReachable(edge) && running.daemon.hasStarted(), log.list::toString);
+
+            assertThat(post(edge, "/admin/join", body).body()).startsWith("The request failed:");
+
+            assertTrue(settings().listen().isLoopback() && settings().raftListen().isLoopback());
+            Await.until(
+                    () -> !isReachable(edge) && running.daemon.hasStarted(), log.list::toString);
+            assertFalse(isReachable(edge) || isReachable(raft));
+        }
+    }
+
     /** A socket that is bound to 127.0.0.1 does not accept connections for another address. */
     private static boolean isReachable(int port) {
         try (var socket = new Socket("127.0.0.2", port)) {
@@ -782,16 +822,20 @@ final class DaemonIT {
     }
 
     private int invite(int port) throws Exception {
-        String token = Files.readString(directory.resolve("data/token")).strip();
         String body = "{\"ttl\":\"1h\",\"uses\":1,\"address\":\"127.0.0.2\"}";
+        return post(port, "/admin/invite", body).statusCode();
+    }
+
+    private HttpResponse<String> post(int port, String path, String body) throws Exception {
+        String token = Files.readString(directory.resolve("data/token")).strip();
         try (HttpClient client = HttpClient.newHttpClient()) {
             HttpRequest request =
-                    HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + "/admin/invite"))
+                    HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + path))
                             .version(HttpClient.Version.HTTP_1_1)
                             .header("Authorization", "Bearer " + token)
                             .POST(HttpRequest.BodyPublishers.ofString(body))
                             .build();
-            return client.send(request, HttpResponse.BodyHandlers.discarding()).statusCode();
+            return client.send(request, HttpResponse.BodyHandlers.ofString());
         }
     }
 
