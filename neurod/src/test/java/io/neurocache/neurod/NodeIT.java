@@ -12,12 +12,15 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
+import io.netty.channel.DefaultEventLoop;
+import io.netty.channel.EventLoop;
 import io.neurocache.edge.model.coherence.Cluster.Outcome;
 import io.neurocache.edge.model.coherence.Purge;
 import io.neurocache.edge.model.coherence.Purge.Target;
 import io.neurocache.neurod.common.config.Settings;
 import io.neurocache.neurod.common.config.StartException;
 import io.neurocache.neurod.common.config.TestSettings;
+import io.neurocache.neurod.common.http.FakeExchange;
 import io.neurocache.raft.auth.TestAuthority;
 import io.neurocache.raft.auth.TlsFiles;
 import io.neurocache.testing.TestTimeouts;
@@ -28,6 +31,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -43,6 +47,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.ResourceLock;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Tests the order in which a node starts and closes its parts. */
@@ -245,6 +250,54 @@ class NodeIT {
             }
             return node;
         });
+    }
+
+    @ParameterizedTest
+    @CsvSource({"/admin/config/history, /admin/config", "/admin/checks, /admin/config/source"})
+    void readRequestsCannotBlockConfigurationRequests(String flooded, String needed)
+            throws Exception {
+        run((settings, config, certificates, data, onFailure) -> {
+            Node node = Node.start(settings, config, certificates, data, onFailure);
+            CompletableFuture<Void> release = new CompletableFuture<>();
+            EventLoop holding = loopThatHoldsHandlersUntil(release);
+            EventLoop normal = new DefaultEventLoop();
+            try {
+                List<FakeExchange> held = new ArrayList<>();
+                for (int i = 0; i < 16; i++) {
+                    held.add(get(node, holding, flooded));
+                }
+                assertEquals(503, get(node, holding, flooded).awaitEnd().status());
+
+                assertEquals(200, get(node, normal, needed).awaitEnd().status());
+                release.complete(null);
+                held.forEach(FakeExchange::awaitEnd);
+            } finally {
+                release.complete(null);
+                var _ = holding.shutdownGracefully();
+                var _ = normal.shutdownGracefully();
+            }
+            return node;
+        });
+    }
+
+    /** Returns an event loop that makes blocking handlers wait when they try to respond. */
+    private static EventLoop loopThatHoldsHandlersUntil(CompletableFuture<Void> release) {
+        return new DefaultEventLoop() {
+            @Override
+            public void execute(Runnable task) {
+                if (Thread.currentThread().isVirtual()) {
+                    release.join();
+                }
+                super.execute(task);
+            }
+        };
+    }
+
+    private FakeExchange get(Node node, EventLoop loop, String path) throws IOException {
+        String token = Files.readString(data().resolve("token")).strip();
+        var exchange = new FakeExchange(loop, "GET", path, "Authorization", "Bearer " + token);
+        exchange.on(() -> node.operators.handle(exchange));
+        return exchange;
     }
 
     /** A cause of a startup failure, and the number of components that are open when it occurs. */

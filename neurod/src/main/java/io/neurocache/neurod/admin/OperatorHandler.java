@@ -98,7 +98,12 @@ public final class OperatorHandler implements ExchangeHandler {
 
     private final BlockingRequests searches = new BlockingRequests("traffic", 8);
     private final BlockingRequests samples = new BlockingRequests("traffic-sample", 16);
+
+    // These two limits are reserved for admins, so that other clients cannot block a configuration
+    // change. They are separate because a change waits for the other nodes to report their sources.
     private final BlockingRequests configs = new BlockingRequests("config-api", 16);
+    private final BlockingRequests sources = new BlockingRequests("config-source", 16);
+
     private final Dashboard dashboard = new Dashboard();
     private volatile Origins origins = Origins.NONE;
     private volatile boolean isDraining;
@@ -280,9 +285,9 @@ public final class OperatorHandler implements ExchangeHandler {
                 configApi.handle(exchange, Query.of(exchange.request().target()));
             }
             case "/admin/config/source" ->
-                    samples.json(exchange, readSecrets(exchange), _ -> configApi.source());
+                    sources.json(exchange, readSecrets(exchange), _ -> configApi.source());
             case "/admin/config/history" ->
-                    configs.json(exchange, read(exchange), _ -> configApi.history());
+                    past.json(exchange, read(exchange), _ -> configApi.history());
             default -> Responses.text(exchange, 404, "Page not found.");
         }
     }
