@@ -59,6 +59,12 @@ final class Http3Connection extends ChannelInboundHandlerAdapter {
     /** The estimated memory use of a unidirectional stream, including its input buffer. */
     private static final int UNIDIRECTIONAL_STREAM_BYTES = 4 << 10;
 
+    /**
+     * The maximum payload of a frame with a reserved type (RFC 9114 §7.2.8). Netty buffers such a
+     * frame in full, so it must fit within the memory that is charged for the control stream.
+     */
+    private static final int MAX_RESERVED_FRAME_BYTES = UNIDIRECTIONAL_STREAM_BYTES / 2;
+
     private final ServerContext serverContext;
     private final QuicChannel channel;
     private final DeadlineCheck deadlineCheck = DeadlineCheck.of(this::sweep);
@@ -113,10 +119,18 @@ final class Http3Connection extends ChannelInboundHandlerAdapter {
                         .qpackMaxTableCapacity(0)
                         .qpackBlockedStreams(0);
         var frame = new DefaultHttp3SettingsFrame(settings);
-        // The last argument disables QPACK's dynamic table. It must stay disabled, because
+        // The boolean argument disables QPACK's dynamic table. It must stay disabled, because
         // Http3RequestStream reuses encoded headers across connections.
         var codec =
-                new Http3ServerConnectionHandler(requests, new ControlFrames(), null, frame, true);
+                new Http3ServerConnectionHandler(
+                        requests,
+                        new ControlFrames(),
+                        null,
+                        frame,
+                        true,
+                        null,
+                        null,
+                        MAX_RESERVED_FRAME_BYTES);
         channel.pipeline().addLast(this, codec, Handlers.onRead(this::watchForErrors));
     }
 

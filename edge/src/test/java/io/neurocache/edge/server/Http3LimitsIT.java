@@ -15,6 +15,7 @@ import io.netty.channel.DefaultChannelPipeline;
 import io.netty.handler.codec.http3.DefaultHttp3DataFrame;
 import io.netty.handler.codec.http3.DefaultHttp3HeadersFrame;
 import io.netty.handler.codec.http3.DefaultHttp3MaxPushIdFrame;
+import io.netty.handler.codec.http3.DefaultHttp3UnknownFrame;
 import io.netty.handler.codec.http3.Http3;
 import io.netty.handler.codec.http3.Http3ClientConnectionHandler;
 import io.netty.handler.codec.http3.Http3HeadersFrame;
@@ -340,6 +341,24 @@ final class Http3LimitsIT {
             assertThat(server.server.memory().usedBytes()).isGreaterThan(streams * (3L << 10));
             assertThat(client.get("/still")).endsWith("/still");
         }
+    }
+
+    @Test
+    void theControlStreamCannotBufferMoreThanItIsChargedFor() throws Exception {
+        try (TestServer server = server();
+                Http3RawClient client = Http3RawClient.connect(server.secure("/"), GROUP)) {
+            client.get("/first");
+            Channel control = Http3.getLocalControlStream(client.connection);
+            control.writeAndFlush(reservedFrame(2 << 10)).sync();
+            assertThat(client.get("/still")).endsWith("/still");
+
+            control.writeAndFlush(reservedFrame(4 << 10)).await();
+            TestServer.await("the end", () -> !client.connection.isActive());
+        }
+    }
+
+    private static DefaultHttp3UnknownFrame reservedFrame(int bytes) {
+        return new DefaultHttp3UnknownFrame(0x40, Unpooled.wrappedBuffer(new byte[bytes]));
     }
 
     /** Repeats an action until the server closes the connection. */
