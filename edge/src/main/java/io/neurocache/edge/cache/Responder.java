@@ -86,7 +86,7 @@ final class Responder {
             Exchange exchange, StoredHead head, long length, Supplier<SelectedVariant> variant) {
         exchange.selected(
                 Refresher.freshMillis(head.freshness(), clock.millis()),
-                Refresher.lifetimeMillis(head, length),
+                head.freshness().isSoftPurged() ? -1 : Refresher.lifetimeMillis(head, length),
                 Refresher.staleMillis(head.freshness()),
                 variant);
     }

@@ -376,8 +376,8 @@ record Diagnosis(
                             state
                                     + " The origin does not specify a lifetime, so it is estimated"
                                     + " at "
-                                    + lifetime
-                                    + ", a tenth of the page's age but at most a day. Visitors who"
+                                    + (freshness.isSoftPurged() ? "" : lifetime + ", ")
+                                    + "a tenth of the page's age but at most a day. Visitors who"
                                     + " may be signed in still get their page from the origin.",
                             lifetime(
                                     report,

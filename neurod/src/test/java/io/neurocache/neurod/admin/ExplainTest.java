@@ -733,6 +733,29 @@ class ExplainTest {
     }
 
     @Test
+    void doesNotQuoteTheAgeOfASoftPurgedCopyAsItsEstimatedLifetime() throws Exception {
+        String old =
+                FakeOrigin.lines(
+                        "HTTP/1.1 200 OK",
+                        "Last-Modified: Mon, 05 Jan 2015 10:00:00 GMT",
+                        "Content-Length: 2",
+                        "",
+                        "hi");
+        try (FakeOrigin origin = FakeOrigin.inMemory(FakeOrigin.always(old))) {
+            Origins origins = origins(origin);
+            try (VirtualEdge rig = start(origins)) {
+                rig.get("/page");
+                rig.pass(Duration.ofSeconds(44));
+                String key = "http://127.0.0.1:" + rig.port() + "/page";
+                rig.send("POST", "/purge", "{\"keys\":[\"" + key + "\"],\"soft\":true}");
+                rig.pass(Duration.ofSeconds(2));
+
+                assertThat(explain(rig, origins, "/page")).contains("estimated at a tenth");
+            }
+        }
+    }
+
+    @Test
     void showsNoLineNumbersForTheCommandLine() throws Exception {
         try (VirtualEdge rig =
                 start(origins("origins: [{ pattern: '**', origin: 'http://localhost' }]"))) {

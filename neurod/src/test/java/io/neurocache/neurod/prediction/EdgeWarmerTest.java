@@ -676,6 +676,19 @@ class EdgeWarmerTest implements PredictionListener {
     }
 
     @Test
+    void aSoftPurgeDoesNotShortenTheLifetimeInTheForecast() throws IOException {
+        fields = "Cache-Control: max-age=600, stale-while-revalidate=30";
+        get("/");
+        pass(14);
+        purge(new Purge(Purge.Target.KEYS, List.of(SITE + "/"), true));
+        pass(1);
+        assertTrue(isHit(get("/")));
+        runOnce();
+
+        assertEquals(630, warmer.forecast(SITE + "/").orElseThrow().lifetimeSeconds());
+    }
+
+    @Test
     void purgeDuringARefreshIsNotUndone() throws IOException {
         makePopular("/");
         held = new CountDownLatch(1);

@@ -6,7 +6,8 @@ package io.neurocache.predict.warm;
  * @param freshSeconds how much longer the cache can serve the response without waiting for the
  *     origin, or 0 if the response was not stored
  * @param lifetimeSeconds the value that {@code freshSeconds} would have immediately after a
- *     refresh, or 0 if the response must not be refreshed
+ *     refresh, or 0 if the response must not be refreshed. It is negative if a client received a
+ *     soft-purged response, whose original lifetime is unknown.
  * @param staleSeconds the length of the window at the end of the lifetime during which a request
  *     triggers a revalidation
  * @param waitedSeconds the time that has elapsed since the request arrived or the prefetch started
@@ -23,6 +24,10 @@ public record Response(
     public Response(
             Source source, double freshSeconds, double lifetimeSeconds, double waitedSeconds) {
         this(source, freshSeconds, lifetimeSeconds, 0, waitedSeconds, 0);
+    }
+
+    Response withLifetime(double seconds) {
+        return new Response(source, freshSeconds, seconds, staleSeconds, waitedSeconds, variant);
     }
 
     /** Where a response came from. */

@@ -294,6 +294,18 @@ public final class Warmer {
      */
     public void served(Request request, Response response, double time) {
         setTime(time);
+        if (response.lifetimeSeconds() >= 0) {
+            recordServed(request, response);
+            return;
+        }
+        // A soft-purged response has lost its lifetime, so rely on the one that was seen earlier.
+        KnownObject known = objects.get(request.key());
+        if (known != null) {
+            recordServed(request, response.withLifetime(known.lifetime));
+        }
+    }
+
+    private void recordServed(Request request, Response response) {
         // Ignore stale responses to crawlers, because they do not trigger a revalidation and so
         // change nothing.
         KnownObject object =

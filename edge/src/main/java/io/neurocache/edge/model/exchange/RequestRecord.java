@@ -181,7 +181,8 @@ public class RequestRecord {
 
     /**
      * Returns the value that {@link #freshMillis()} would have right after a refresh, or 0 if the
-     * response is not eligible for refreshing.
+     * response is not eligible for refreshing. Returns -1 if the value is unknown because a soft
+     * purge has cut the stored lifetime short.
      */
     public final long lifetimeMillis() {
         return lifetimeMillis;
