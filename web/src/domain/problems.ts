@@ -64,7 +64,8 @@ export function problemsAt(state: ClusterState): readonly Problem[] {
     for (const problem of up.flatMap((node) => problemsOf(node.metrics))) {
         const known = all.get(keyOf(problem));
         const since = Math.min(problem.since, known?.since ?? problem.since);
-        all.set(keyOf(problem), { ...problem, since, count: problem.count + (known?.count ?? 0) });
+        const worst = known !== undefined && rank(known) < rank(problem) ? known : problem;
+        all.set(keyOf(problem), { ...worst, since, count: problem.count + (known?.count ?? 0) });
     }
     const list = [...all.values()].sort((a, b) => rank(a) - rank(b) || a.since - b.since);
     // Omit the general problem about visitor errors if a failing origin already explains them.

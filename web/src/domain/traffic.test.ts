@@ -139,6 +139,18 @@ test("one node's personalized page does not hide another node's", () => {
     expect(messages).toEqual(["/cart differs.", "/account differs."]);
 });
 
+test("one node's warning does not hide another node's error", () => {
+    const [node] = OUTAGE.nodes;
+    if (node === undefined) throw new Error("no nodes");
+    const nodes = ["warning", "error", "warning"].map((severity) => ({
+        ...node,
+        metrics: { problems: [{ id: "reload-failed", severity, message: severity, count: 1 }] },
+    }));
+    expect(problemsAt({ ...OUTAGE, nodes })).toMatchObject([
+        { severity: "error", message: "error", count: 3 },
+    ]);
+});
+
 test("the history fills the time before the loaded events", () => {
     const history = readHistory({
         step: 10,

@@ -30,13 +30,18 @@ record CurrentProblems(Health health) {
                     "only-member",
                     "origin-clock",
                     "page-personalized",
+                    "reload-failed",
+                    "restart-needed",
+                    "certificate-unusable",
+                    "backup-failed",
+                    "access-log-dropping",
                     "disk-failed",
                     "disk-full",
                     "disk-read-only");
 
     /**
      * Returns the problems that are still current. A problem reported by several nodes is listed
-     * only once.
+     * only once, with the highest severity that any of them reports.
      */
     List<Problem> all() {
         Map<String, Problem> distinct = new LinkedHashMap<>();
@@ -44,12 +49,18 @@ record CurrentProblems(Health health) {
             for (Problem problem : node.edge().problems()) {
                 if (isCurrent(problem, node)) {
                     Problem shown = reword(problem, node);
-                    distinct.putIfAbsent(
-                            OWN.contains(kind(shown)) ? shown.message() : shown.id(), shown);
+                    distinct.merge(
+                            OWN.contains(kind(shown)) ? shown.message() : shown.id(),
+                            shown,
+                            CurrentProblems::moreSevere);
                 }
             }
         }
         return List.copyOf(distinct.values());
+    }
+
+    private static Problem moreSevere(Problem first, Problem second) {
+        return second.isError() && !first.isError() ? second : first;
     }
 
     private boolean isCurrent(Problem problem, Node reporter) {

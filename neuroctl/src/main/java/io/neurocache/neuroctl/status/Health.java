@@ -326,9 +326,18 @@ record Health(List<Node> nodes, List<String> behind, List<Reply.Member> members)
         return reachable > voters.size() / 2;
     }
 
-    /** Returns whether all members are healthy and no reported problem affects visitors. */
+    /**
+     * Returns whether all members are healthy, at least one is in service, and no reported problem
+     * affects visitors.
+     */
     boolean isHealthy() {
-        return areMembersHealthy() && problems().stream().noneMatch(EdgeMetrics.Problem::isError);
+        return areMembersHealthy()
+                && !areAllDrained()
+                && problems().stream().noneMatch(EdgeMetrics.Problem::isError);
+    }
+
+    private boolean areAllDrained() {
+        return !members.isEmpty() && members.stream().allMatch(Reply.Member::isDrained);
     }
 
     boolean areMembersHealthy() {
@@ -349,6 +358,9 @@ record Health(List<Node> nodes, List<String> behind, List<Reply.Member> members)
 
     /** Describes the cluster's health, taking into account the problems that the nodes report. */
     String summary() {
+        if (areMembersHealthy() && areAllDrained()) {
+            return withDrainedMembers("Unhealthy: no node is in service");
+        }
         return withDrainedMembers(state(isHealthy()));
     }
 

@@ -43,6 +43,17 @@ public class HealthTest {
         assertEquals("Healthy: 2 of 2 nodes, leader n1 (term 7); n2 drained", health.summary());
     }
 
+    @Test
+    void aClusterIsUnhealthyIfAllMembersAreDrained() {
+        List<Reply.Member> members =
+                List.of(
+                        new Reply.Member(1, "h:1", "", Reply.MemberKind.VOTER, true),
+                        new Reply.Member(2, "h:2", "", Reply.MemberKind.VOTER, true));
+        Health health = new Health(List.of(up(1, "leader"), up(2, "follower")), List.of(), members);
+        assertFalse(health.isHealthy());
+        assertEquals("Unhealthy: no node is in service; n1, n2 drained", health.summary());
+    }
+
     private static Health.Node learner(String name, int respondsAs) {
         Optional<NodeStatus> status = Optional.of(status(respondsAs, "learner"));
         return new Health.Node(name, "h:2", false, status, EdgeMetrics.NONE, "");
@@ -86,6 +97,28 @@ public class HealthTest {
                 failing.problems());
         Health warned = withMetrics(EdgeMetrics.of(Json.parse(problem.formatted("warning"))));
         assertEquals("Healthy: 2 of 2 nodes, leader n1 (term 7)", warned.summary());
+    }
+
+    @Test
+    void oneNodesWarningDoesNotHideAnothersError() {
+        for (String id : List.of("reload-failed", "certificate-expiring:a", "origin-failing:a")) {
+            var warning = new EdgeMetrics.Problem(id, "warning", "M.", "H.");
+            var edge = new EdgeMetrics(0, 0, 0, 0, 0, List.of(warning));
+            var warned =
+                    new Health.Node("n1", "h:1", true, Optional.of(status(1, "leader")), edge, "");
+            Health.Node failing = reporting(2, "follower", 1, id);
+            assertFalse(new Health(List.of(warned, failing)).isHealthy(), id);
+            assertFalse(new Health(List.of(failing, warned)).isHealthy(), id);
+        }
+    }
+
+    @Test
+    void configurationProblemsListAffectedNodes() {
+        Health.Node leader = reporting(1, "leader", 1, "restart-needed");
+        Health.Node other = reporting(2, "follower", 1, "restart-needed", "reload-failed");
+        assertEquals(
+                List.of("n1, n2: restart-needed", "n2: reload-failed"),
+                messages(new Health(List.of(leader, other, up(3, "follower")))));
     }
 
     @Test

@@ -225,12 +225,12 @@ public final class HealthMonitor {
             String message = "A node cannot serve its sites: " + error + ".";
             findings.add(
                     Kind.RELOAD_FAILED
-                            .of(message, "Run neuroctl logs to find out which node is affected.")
+                            .of(message, "Run neuroctl status to find out which node is affected.")
                             .as(Severity.ERROR));
         } else {
             findings.add(
                     Kind.RELOAD_FAILED.of(
-                            "Reload failed: " + error,
+                            "Reload failed: " + error + ".",
                             "Fix the configuration and reload again. The previous configuration is"
                                     + " still active."));
         }
