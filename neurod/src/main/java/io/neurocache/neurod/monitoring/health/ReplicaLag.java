@@ -5,9 +5,10 @@ import java.util.List;
 
 /**
  * Detects lagging members. A member is lagging if it is still missing a log entry that was
- * committed at least {@value #SECONDS} seconds ago. Only the leader can detect lag, because only
- * the leader knows each member's progress. The leader must call {@link #lagging} regularly, since
- * each call compares against a commit index recorded by an earlier call.
+ * committed at least {@value #SECONDS} seconds ago. A new member gets at least that long to catch
+ * up. Only the leader can detect lag, because only the leader knows each member's progress. The
+ * leader must call {@link #lagging} regularly, since each call compares against a commit index
+ * recorded by an earlier call.
  *
  * <p>This class is thread-safe.
  */
@@ -16,8 +17,15 @@ final class ReplicaLag {
 
     private static final long NANOS = SECONDS * 1_000_000_000L;
 
-    /** The commit index at a point in time. */
-    private record Checkpoint(long commit, long nanos) {}
+    /** The commit index and the other members' IDs at a point in time. */
+    private record Checkpoint(long commit, List<Integer> peers, long nanos) {
+        static final Checkpoint NONE = new Checkpoint(0, List.of(), 0);
+
+        static Checkpoint of(NodeStatus status, long nanos) {
+            List<Integer> peers = status.peers().stream().map(NodeStatus.Peer::id).toList();
+            return new Checkpoint(status.commit(), peers, nanos);
+        }
+    }
 
     private long term;
 
@@ -25,7 +33,7 @@ final class ReplicaLag {
      * The checkpoint that every member should have reached. It is at least {@link #SECONDS} seconds
      * old, except at the start of a term, when its commit index is zero.
      */
-    private Checkpoint reference = new Checkpoint(0, 0);
+    private Checkpoint reference = Checkpoint.NONE;
 
     private Checkpoint next = reference;
 
@@ -34,15 +42,16 @@ final class ReplicaLag {
             // Start over in each term, because a new leader does not know its followers' progress
             // yet.
             term = status.term();
-            reference = new Checkpoint(0, nowNanos);
-            next = new Checkpoint(status.commit(), nowNanos);
+            reference = Checkpoint.NONE;
+            next = Checkpoint.of(status, nowNanos);
         } else if (nowNanos - next.nanos >= NANOS) {
             reference = next;
-            next = new Checkpoint(status.commit(), nowNanos);
+            next = Checkpoint.of(status, nowNanos);
         }
         return status.peers().stream()
                 .filter(peer -> peer.match() < reference.commit)
                 .map(NodeStatus.Peer::id)
+                .filter(reference.peers::contains)
                 .toList();
     }
 }
