@@ -6,6 +6,7 @@ import io.neurocache.base.Sha256;
 import io.neurocache.cluster.admin.AdminReply;
 import io.neurocache.cluster.admin.AdminReply.ConfigVersion;
 import io.neurocache.cluster.protocol.Reply;
+import io.neurocache.cluster.server.Fences;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.address.OriginAddress;
@@ -52,6 +53,7 @@ import java.util.stream.Stream;
 record ConfigApi(
         ClusterConfig config,
         EdgeMembership members,
+        Fences fences,
         Settings settings,
         BlockingRequests requests,
         RelayApi relay,
@@ -306,8 +308,7 @@ record ConfigApi(
                         .orElseThrow(() -> new RequestException(412, conflict))
                         .number();
         List<AdminReply.ConfigOutcome> nodes = new ArrayList<>();
-        Map<Integer, String> problems =
-                new TreeMap<>(config.awaitNodes(number, members.members(), NODES_TIMEOUT));
+        Map<Integer, String> problems = awaitNodes(number);
         overriding.forEach(node ->
                 problems.merge(
                         node,
@@ -317,6 +318,27 @@ record ConfigApi(
         // As with a purge, 202 means that the change is committed but not in effect everywhere.
         int status = problems.values().stream().allMatch(String::isEmpty) ? 200 : 202;
         Responses.json(exchange, status, new AdminReply.ConfigApplied(number, nodes));
+    }
+
+    /**
+     * Waits for the nodes to activate a version, and returns each node's problem, or an empty
+     * string if it has none. The result includes removed nodes that may still be serving visitors,
+     * because the leader removes a partitioned node after a few minutes.
+     */
+    private Map<Integer, String> awaitNodes(long version) throws IOException, InterruptedException {
+        Map<Integer, String> problems =
+                new TreeMap<>(config.awaitNodes(version, members.members(), NODES_TIMEOUT));
+        List<Integer> current = relay.members().stream().map(Reply.Member::id).toList();
+        for (int node : fences.leaseHolders()) {
+            if (!current.contains(node)) {
+                problems.putIfAbsent(
+                        node,
+                        "not confirmed; the node was removed but may still be serving an old"
+                                + " version. If it has stopped, run neuroctl cluster fence "
+                                + node);
+            }
+        }
+        return problems;
     }
 
     private AdminReply.ConfigChecked preview(String text)

@@ -145,7 +145,14 @@ public final class OperatorHandler implements ExchangeHandler {
 
         this.relayApi = new RelayApi(cluster, members);
         this.configApi =
-                new ConfigApi(config, members, settings, configs, relayApi, metrics.changes());
+                new ConfigApi(
+                        config,
+                        members,
+                        cluster.fences(),
+                        settings,
+                        configs,
+                        relayApi,
+                        metrics.changes());
         this.reloads = new ReloadApi(configApi::confirmReload);
         this.catalogApi = new CatalogApi(edge, cluster, relayApi, this::checkedScope);
         this.trafficApi =

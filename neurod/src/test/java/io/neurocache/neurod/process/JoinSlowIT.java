@@ -128,6 +128,24 @@ class JoinSlowIT {
     }
 
     @Test
+    void aConfigurationIsNotConfirmedWhileARemovedNodeMayBeServing() throws Exception {
+        NeurodProcess a = host("a");
+        NeurodProcess b = host("b");
+        nodes.forEach(NeurodProcess::awaitReady);
+        String file = Files.writeString(folder.resolve("origins.yaml"), SITES).toString();
+        neuroctl(a, 0, "config", "apply", file);
+        neuroctl(b, 0, "join", invite(a, "1h"));
+        // The cluster cannot tell a killed node from a partitioned node that is still serving.
+        b.kill();
+        neuroctl(a, 0, "cluster", "remove", "2", "--yes", "--timeout=1m");
+        assertThat(neuroctl(a, 1, "config", "apply", file))
+                .contains("n2: not confirmed", "cluster fence 2");
+
+        neuroctl(a, 0, "cluster", "fence", "2", "--force", "--timeout=1m");
+        neuroctl(a, 0, "config", "apply", file);
+    }
+
+    @Test
     void invitationIsNodeOnlyRecordedAndRevocable() throws Exception {
         NeurodProcess a = host("a");
         NeurodProcess b = host("b");

@@ -86,6 +86,14 @@ public final class Fences {
     }
 
     /**
+     * Returns the IDs of all nodes that are registered to serve from their caches, including nodes
+     * that were removed while they were unreachable.
+     */
+    public Set<Integer> leaseHolders() {
+        return holders.members();
+    }
+
+    /**
      * Returns whether a node may still be serving from its cache, either because it is registered
      * or because it was fenced and may not have stopped.
      */
