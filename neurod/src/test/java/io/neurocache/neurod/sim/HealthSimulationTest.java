@@ -370,6 +370,25 @@ class HealthSimulationTest {
     }
 
     @Test
+    void aRemovedNodeIsReportedUntilItIsFenced() {
+        try (WatchedNodes cluster = start(1)) {
+            int leader = cluster.servers.leader();
+            int victim = neighbor(leader);
+            cluster.servers.host(victim).losePower();
+            assertThat(cluster.servers.ask(leader, new MemberRequest.RemoveMember(1, victim)))
+                    .isEqualTo(new Reply.Done());
+            cluster.servers.runFor(30);
+            assertThat(cluster.problems())
+                    .extracting(Problem::id)
+                    .containsExactly("node-unfenced:n" + victim);
+
+            assertThat(cluster.fence(victim, false)).isInstanceOf(Reply.Written.class);
+            cluster.servers.runFor(60);
+            assertThat(cluster.problems()).isEmpty();
+        }
+    }
+
+    @Test
     void removedNodeIsFencedOnlyWhenSilentAndLearnsOfIt() {
         try (WatchedNodes cluster = start(1)) {
             int leader = cluster.servers.leader();

@@ -128,12 +128,13 @@ public final class ClusterHealth {
                             "n%d is running but has been fenced, so it is not serving anything from its cache."
                                     .formatted(status.node()),
                             "Repair the node's disk or its connection to the leader. The node will"
-                                    + " then rejoin automatically."));
+                                + " then serve from its cache again, unless it has been removed."));
         }
         // Skip the cluster check while Raft is stalled. The stall already explains a missing leader
         // or lease, and the usual hints for those problems would be misleading.
         if (raft.vitals().stall().isEmpty()) {
             members.run(findings, status, others, raft.rejections(), clock.nanoTime());
+            checkRemovedNodes(findings, status);
         }
         Map<Integer, Lineage.Outsider> outsiders = raft.outsiders();
         peers.runningLostMembers()
@@ -149,6 +150,23 @@ public final class ClusterHealth {
         others.forEach(other ->
                 other.clockBaseMillis().ifPresent(base -> clocks.put(other.member(), base)));
         ClockCheck.run(findings, status.node(), clocks);
+    }
+
+    /** Reports the removed nodes that purges still wait for, if this node is the leader. */
+    private void checkRemovedNodes(List<Finding> findings, NodeStatus status) {
+        for (int node : raft.fences().leaseHolders()) {
+            if (status.leader() == status.node() && !raft.vitals().members().contains(node)) {
+                findings.add(
+                        Kind.NODE_UNFENCED.about(
+                                "n" + node,
+                                "n%d was removed but may still be serving old pages, so purges remain pending."
+                                        .formatted(node),
+                                "Make sure that the node has stopped, and then run neuroctl cluster"
+                                        + " fence "
+                                        + node
+                                        + "."));
+            }
+        }
     }
 
     /**

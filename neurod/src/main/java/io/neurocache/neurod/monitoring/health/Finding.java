@@ -26,6 +26,7 @@ record Finding(
         NODE_DOWN(Severity.ERROR, 2),
         NODE_REJECTED(Severity.ERROR, 2),
         NODE_UNREACHABLE(Severity.ERROR, 5),
+        NODE_UNFENCED(Severity.WARNING, 15),
         /**
          * This node cannot fetch from a peer. The reporting delay is long because a restarted node
          * may appear unreachable until a 15-second backoff has expired.
