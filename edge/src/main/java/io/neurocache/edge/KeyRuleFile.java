@@ -17,7 +17,6 @@ import java.util.List;
 import java.util.SequencedSet;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -98,19 +97,21 @@ final class KeyRuleFile {
         if (purge.target() == Purge.Target.TAGS) {
             return purge;
         }
-        Function<String, List<String>> storedNames =
-                purge.target() == Purge.Target.KEYS ? routes::keysOf : routes::prefixesOf;
         List<String> names =
                 purge.names().stream()
-                        .flatMap(name ->
-                                VariantName.isOne(name)
-                                        ? Stream.of(name)
-                                        : CacheKey.atPorts(name, ports.get())
-                                                .map(storedNames)
-                                                .flatMap(List::stream))
+                        .flatMap(name -> asStored(purge.target(), name))
                         .distinct()
                         .toList();
         return names.isEmpty() ? purge : new Purge(purge.target(), names, purge.isSoft());
+    }
+
+    private Stream<String> asStored(Purge.Target target, String name) {
+        if (VariantName.isOne(name)) {
+            return Stream.of(name);
+        }
+        return target == Purge.Target.KEYS
+                ? routes.keysOf(name, ports.get()).stream()
+                : CacheKey.atPorts(name, ports.get()).map(routes::prefixesOf).flatMap(List::stream);
     }
 
     /**

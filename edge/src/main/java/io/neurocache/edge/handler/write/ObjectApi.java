@@ -21,12 +21,12 @@ import io.neurocache.edge.store.ResponseStore;
 import io.neurocache.edge.store.StagedPutResolver;
 import io.neurocache.edge.store.StagedPuts;
 import io.neurocache.edge.store.StoredObjects;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -301,14 +301,12 @@ public final class ObjectApi {
         Stream<List<String>> groups =
                 switch (purge.target()) {
                     case KEYS ->
-                            all.flatMap(name -> routes.keysOf(name).stream())
-                                    .distinct()
-                                    .gather(Gatherers.windowFixed(Purge.MAX_NAMES));
+                            split(all.flatMap(name -> routes.keysOf(name).stream()).distinct());
                     case PREFIX ->
                             all.flatMap(name -> routes.prefixesOf(name).stream())
                                     .distinct()
                                     .map(List::of);
-                    case TAGS -> all.gather(Gatherers.windowFixed(Purge.MAX_NAMES));
+                    case TAGS -> split(all);
                     case ALL -> Stream.of(purge.names());
                 };
         List<Purge> parts =
@@ -323,6 +321,24 @@ public final class ObjectApi {
                     exchange.onLoop(() -> done.accept(outcome));
                 };
         purgeWhenThereIsRoom(exchange.eventLoop(), parts, reported, MAX_SWEEP_CHECKS);
+    }
+
+    /** Splits keys or tags into groups that each fit into one log entry. */
+    private static Stream<List<String>> split(Stream<String> names) {
+        List<List<String>> groups = new ArrayList<>();
+        int freeBytes = 0;
+        for (String name : names.toList()) {
+            int bytes = name.getBytes(StandardCharsets.UTF_8).length;
+            if (groups.isEmpty()
+                    || bytes > freeBytes
+                    || groups.getLast().size() == Purge.MAX_NAMES) {
+                groups.add(new ArrayList<>());
+                freeBytes = Purge.MAX_BYTES;
+            }
+            groups.getLast().add(name);
+            freeBytes -= bytes;
+        }
+        return groups.stream();
     }
 
     /**

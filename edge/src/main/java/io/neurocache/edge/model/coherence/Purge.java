@@ -18,6 +18,9 @@ public record Purge(Target target, List<String> names, boolean isSoft) {
      */
     public static final int MAX_NAMES = 1000;
 
+    /** The maximum combined size of the names in a single log entry, in bytes of UTF-8. */
+    public static final int MAX_BYTES = 128 << 10;
+
     /**
      * The prefix of a <i>notice</i>, a reserved key that is purged to tell all edges to stop
      * sharing a personalized page.

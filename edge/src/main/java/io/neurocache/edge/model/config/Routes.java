@@ -10,6 +10,7 @@ import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -415,24 +416,38 @@ public final class Routes {
      * scheme. A purge of that name must include every one of these keys.
      */
     public List<String> keysOf(String name) {
+        return keysOf(name, List.of());
+    }
+
+    /**
+     * Works like {@link #keysOf(String)}, but also returns the keys for the given ports if the name
+     * is a URL without a port.
+     */
+    public List<String> keysOf(String name, List<Integer> ports) {
         return Stream.of(name, SignedUrls.unsigned(name))
                 .distinct()
-                .flatMap(each -> keysOfExactly(each).stream())
+                .flatMap(each -> keysOfExactly(each, ports).stream())
                 .distinct()
                 .toList();
     }
 
-    private List<String> keysOfExactly(String name) {
+    private List<String> keysOfExactly(String name, List<Integer> ports) {
         String plain = CacheKey.withoutScheme(name);
         if (!CacheKey.isPage(plain)) {
             return List.of(plain);
         }
-        String host = CacheKey.authority(plain);
         String target = CacheKey.target(plain);
-        Set<String> keys = new LinkedHashSet<>(List.of(plain));
-        normalizers(host, target)
-                .map(each -> CacheKey.ofPage("https", each.host(host), each.target(target)))
-                .forEach(key -> keys.add(CacheKey.withoutScheme(key)));
+        // Normalizing a long query is expensive, and the result is the same for every port.
+        Map<KeyNormalizer, String> targets = new LinkedHashMap<>();
+        normalizers(CacheKey.authority(plain), target)
+                .forEach(each -> targets.computeIfAbsent(each, _ -> each.target(target)));
+        Set<String> keys = new LinkedHashSet<>();
+        for (String url : CacheKey.atPorts(plain, ports).toList()) {
+            String host = CacheKey.authority(url);
+            keys.add(url);
+            targets.forEach((each, normalized) ->
+                    keys.add(CacheKey.withoutScheme("//" + each.host(host) + normalized)));
+        }
         return List.copyOf(keys);
     }
 

@@ -81,6 +81,21 @@ class PurgeLimitsTest {
         tags(2500).forEach(this::purge);
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"keys", "tags"})
+    void aLargePurgeIsSplitIntoEntriesThatTheLeaderAccepts(String target) throws IOException {
+        List<String> names = tags(600).stream().map(name -> name + "x".repeat(240)).toList();
+        String body = "{\"%s\":[\"%s\"]}".formatted(target, String.join("\",\"", names));
+
+        assertEquals(200, rig.send("POST", "/purge", body).statusCode());
+
+        assertThat(rig.cluster().submitted())
+                .hasSize(2)
+                .allMatch(part -> String.join("", part.names()).length() <= Purge.MAX_BYTES)
+                .flatExtracting(Purge::names)
+                .isEqualTo(names);
+    }
+
     @Test
     void manyPrefixesRemoveTheirPagesAndNoOthers() throws IOException {
         rig.get("/cache/p/0/page");

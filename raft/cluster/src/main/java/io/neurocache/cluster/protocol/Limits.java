@@ -30,6 +30,12 @@ public final class Limits {
      */
     static final int MAX_PURGE_BYTES = 3 << 20;
 
+    /**
+     * The maximum combined size of the names in a purge that a leader accepts. A larger purge could
+     * delay heartbeats for too long. Existing logs and snapshots may contain larger purges.
+     */
+    public static final int MAX_NEW_PURGE_BYTES = 128 << 10;
+
     public static final int MAX_PLACED = 2000;
 
     public static final int MAX_SCAN_ITEMS = 10_000;

@@ -93,6 +93,7 @@ final class PendingRequest implements Confirmation {
     void reply(Reply reply) {
         if (!hasReplied) {
             hasReplied = true;
+            handler.purges.release(this);
             sink.reply(this, reply);
         }
     }

@@ -57,6 +57,7 @@ final class RequestHandler implements RaftListener {
     final RequestMetrics metrics = new RequestMetrics();
     final CacheCoordinator caches;
     final Fences fences;
+    final PurgePacer purges;
     private final Vitals vitals;
     private final ReplicatedState state;
     private final ClusterListener listener;
@@ -85,6 +86,7 @@ final class RequestHandler implements RaftListener {
             Vitals vitals) {
         this.vitals = vitals;
         this.fences = new Fences(driver);
+        this.purges = new PurgePacer(driver);
         this.driver = driver;
         this.state = state;
         this.listener = listener;
@@ -186,6 +188,7 @@ final class RequestHandler implements RaftListener {
                     pendingRequest.reject(
                             ErrorCode.UNAUTHORIZED, "only servers may use this operation");
             case LeaseRequest.Fence fence -> fences.serve(fence, pendingRequest);
+            case EdgeRequest.Purge purge -> purges.propose(purge, command, pendingRequest);
             case Request.Write _ -> driver.propose(command, pendingRequest);
             case LeaseRequest.Renew _ ->
                     pendingRequest.reject(
@@ -311,6 +314,7 @@ final class RequestHandler implements RaftListener {
             case LeaseRequest.Register register when !caches.mayRegister(register) ->
                     pendingRequest.reply(CacheCoordinator.NO_MEMBER);
             case LeaseRequest.Fence fence -> fences.serve(fence, pendingRequest);
+            case EdgeRequest.Purge purge -> purges.propose(purge, command, pendingRequest);
             case Request.Write _ -> driver.propose(command, pendingRequest);
             case LeaseRequest.Renew lease when lease.member() == from -> {
                 Reply rejection = caches.handleLease(lease, driver.nanoTime());
@@ -440,6 +444,9 @@ final class RequestHandler implements RaftListener {
 
     private void purged(
             Entry entry, EdgeRequest.Purge purge, KvResult result, @Nullable PendingRequest own) {
+        if (own != null) {
+            purges.release(own);
+        }
         long first = ((Reply.Purged) result.reply()).index();
         caches.purged(new KvPurge(entry.index(), purge), first, own, driver.nanoTime());
     }
@@ -501,6 +508,7 @@ final class RequestHandler implements RaftListener {
     @Override
     public void steppedDown() {
         caches.steppedDown();
+        purges.steppedDown();
     }
 
     @Override

@@ -210,7 +210,7 @@ class RaftServerIT {
         // This is more data than the Raft core accepts at once.
         List<ByteString> names =
                 IntStream.range(0, 1000)
-                        .mapToObj(i -> ByteString.utf8(i + "x".repeat(140)))
+                        .mapToObj(i -> ByteString.utf8(i + "x".repeat(128)))
                         .toList();
         try (Servers servers = new Servers(directory, 1)) {
             assertInstanceOf(Reply.Purged.class, sendToLeader(servers.start(1), names));

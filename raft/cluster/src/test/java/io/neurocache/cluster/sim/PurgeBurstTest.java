@@ -3,19 +3,26 @@ package io.neurocache.cluster.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.neurocache.cluster.protocol.EdgeRequest;
+import io.neurocache.cluster.protocol.Limits;
 import io.neurocache.cluster.protocol.Reply;
+import io.neurocache.cluster.protocol.Request;
 import io.neurocache.raft.ByteString;
+import io.neurocache.raft.wire.ErrorCode;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.function.LongFunction;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * Sends thousands of purges through a follower at the same moment. The servers run in virtual time
- * because all these requests share one deadline, which a busy machine would miss in real time.
+ * Sends many purges at the same moment. The servers run in virtual time because all these requests
+ * share one deadline, which a busy machine would miss in real time.
  */
 @ExtendWith(QuietLogs.class)
 class PurgeBurstTest {
@@ -46,6 +53,76 @@ class PurgeBurstTest {
         assertThat(awaitOneEntryForEach())
                 .flatExtracting(LeasedCluster::nodes)
                 .containsOnly(leader);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"10, 100, 1000, 1", "10, 1000, 1, 1", "500, 1, 1984, 32"})
+    void aBurstIsAppliedInSmallBatches(int purges, int names, int nameBytes, int maxBatch) {
+        int leader = cluster.leader();
+        send(leader, purges, purge(names, nameBytes));
+
+        long last = cluster.applied(leader) + purges;
+        while (cluster.applied(leader) < last) {
+            long before = cluster.applied(leader);
+            cluster.until(() -> cluster.applied(leader) > before);
+            assertThat(cluster.applied(leader) - before).isLessThanOrEqualTo(maxBatch);
+        }
+        cluster.until(() -> replies.size() == purges);
+        assertThat(replies).hasOnlyElementsOfType(Reply.Purged.class);
+    }
+
+    @Test
+    void aSmallPurgeOvertakesLargeOnes() {
+        int leader = cluster.leader();
+        long before = cluster.applied(leader);
+        send(leader, 10, purge(100, 1000));
+
+        var small = (Reply.Purged) cluster.ask(leader, purge(1, 100));
+
+        assertThat(small.index()).isEqualTo(before + 2);
+    }
+
+    @Test
+    void anOversizedPurgeIsRejected() {
+        int names = Limits.MAX_NEW_PURGE_BYTES / 1024;
+
+        assertThat(cluster.ask(cluster.follower(), purge(names, 1025)))
+                .matches(reply -> reply.hasCode(ErrorCode.INVALID_REQUEST));
+        assertThat(cluster.ask(cluster.follower(), purge(names, 1024)))
+                .isInstanceOf(Reply.Purged.class);
+    }
+
+    @Test
+    void purgesAreRejectedWhileTooManyAreWaiting() {
+        send(cluster.leader(), 140, purge(1000, 1));
+        cluster.until(() -> replies.size() == 140);
+
+        assertThat(replies.getFirst()).matches(reply -> reply.hasCode(ErrorCode.OVERLOADED));
+        assertThat(cluster.ask(cluster.leader(), purge(1000, 1))).isInstanceOf(Reply.Purged.class);
+    }
+
+    @Test
+    void failedPurgesDoNotBlockALaterTerm() {
+        int leader = cluster.leader();
+        cluster.partition(leader);
+        send(leader, 5, purge(100, 1000));
+        cluster.until(() -> replies.size() == 5);
+        cluster.heal();
+        cluster.run(5);
+        cluster.transferLeadership(leader);
+
+        assertThat(cluster.ask(leader, purge(100, 1000))).isInstanceOf(Reply.Purged.class);
+    }
+
+    private static LongFunction<Request> purge(int names, int nameBytes) {
+        List<ByteString> keys = Collections.nCopies(names, ByteString.utf8("k".repeat(nameBytes)));
+        return id -> new EdgeRequest.Purge(id, EdgeRequest.Purge.Target.KEYS, keys, false);
+    }
+
+    private void send(int through, int times, LongFunction<Request> request) {
+        for (int i = 0; i < times; i++) {
+            cluster.send(through, request, replies::add);
+        }
     }
 
     private void sendPurges() {
