@@ -20,6 +20,9 @@ final class KeyPurges {
     private static final long MAX_BYTES = 16 << 20;
     private static final int OVERHEAD_BYTES = 400;
 
+    /** The limit on a key's pending purges, whose list is copied whenever it changes. */
+    private static final int MAX_PER_KEY = 128;
+
     /** The pending purges for each cache key, as immutable lists. */
     private final Map<String, List<KeyPurge>> byKey = new ConcurrentHashMap<>();
 
@@ -72,11 +75,11 @@ final class KeyPurges {
     }
 
     /**
-     * Returns whether the table exceeds its memory limit, in which case new purges must remove
-     * their objects synchronously.
+     * Returns whether the table exceeds its memory limit or its limit for this key, in which case
+     * new purges must remove their objects synchronously.
      */
-    boolean isFull() {
-        return bytes.get() > MAX_BYTES;
+    boolean isFull(String key) {
+        return bytes.get() > MAX_BYTES || of(key).size() > MAX_PER_KEY;
     }
 
     /**

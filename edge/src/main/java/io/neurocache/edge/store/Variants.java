@@ -514,7 +514,7 @@ public final class Variants {
         // concurrent write has either finished or has yet to check for purges.
         if (!changes.changed(cacheKey) && !exists(key)) {
             pending.remove(purge);
-        } else if (pending.isFull()) {
+        } else if (pending.isFull(cacheKey)) {
             finishPurges(cacheKey);
         }
         if (isFirst) {

@@ -16,6 +16,7 @@ import io.neurocache.edge.testing.FakeCluster;
 import io.neurocache.edge.testing.Purges;
 import io.neurocache.edge.testing.TaggedOrigin;
 import io.neurocache.edge.testing.VirtualEdge;
+import io.neurocache.testing.LinearTime;
 import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
@@ -94,6 +95,19 @@ class PurgeLimitsTest {
                 .allMatch(part -> String.join("", part.names()).length() <= Purge.MAX_BYTES)
                 .flatExtracting(Purge::names)
                 .isEqualTo(names);
+    }
+
+    @Test
+    void purgingManyVariantsOfOneKeyTakesLinearTime() throws IOException {
+        rig.get(PATH);
+        LinearTime.assertLinear(
+                "variants",
+                4000,
+                count -> tags(count).stream().map(digest -> "a#variant=" + digest).toList(),
+                names -> {
+                    rig.cluster().apply(new Purge(Target.KEYS, names, false));
+                    rig.settle();
+                });
     }
 
     @Test
