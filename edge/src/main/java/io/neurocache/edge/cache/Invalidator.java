@@ -103,7 +103,7 @@ public final class Invalidator {
     }
 
     /** Identifies the queue for one client's purges with the same cause. */
-    private record Lane(Object client, Cause cause) {}
+    record Lane(Object client, Cause cause) {}
 
     /**
      * An invalidation that has not reached the peers yet.
@@ -112,7 +112,14 @@ public final class Invalidator {
      *     string if the cause is not {@link Cause#URL}
      * @param name the key, prefix or tag to purge
      */
-    private record Pending(Lane lane, String key, Purge.Target target, String name) {
+    record Pending(Lane lane, String key, Purge.Target target, String name)
+            implements Comparable<Pending> {
+        /** Lets a hash map search efficiently even if a client chooses colliding names. */
+        @Override
+        public int compareTo(Pending other) {
+            return name.compareTo(other.name);
+        }
+
         /**
          * Creates an invalidation for the key, or returns null if the key cannot be expressed in a
          * purge.

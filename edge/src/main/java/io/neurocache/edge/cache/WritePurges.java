@@ -80,7 +80,14 @@ final class WritePurges {
     private static final Object SEVERAL_CLIENTS = "several clients";
 
     /** A key, prefix or tag to purge, together with the kind of client that caused the purge. */
-    private record Change(Purge.Target target, String name, Invalidator.Cause cause) {}
+    record Change(Purge.Target target, String name, Invalidator.Cause cause)
+            implements Comparable<Change> {
+        /** Lets a hash map search efficiently even if a client chooses colliding names. */
+        @Override
+        public int compareTo(Change other) {
+            return name.compareTo(other.name);
+        }
+    }
 
     /**
      * The rate limiter for repeated purges of the same content, together with any delayed purge
