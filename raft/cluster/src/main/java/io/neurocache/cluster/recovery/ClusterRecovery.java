@@ -22,6 +22,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.security.SecureRandom;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
@@ -95,7 +96,9 @@ public final class ClusterRecovery {
         Restored restored;
         try (TreeTable table = TreeTable.create(unfinished.resolve("restore.tree"))) {
             ClusterRecovery recovery =
-                    new ClusterRecovery(new KvStateMachine(table, PurgeHistory.MAX_BYTES));
+                    new ClusterRecovery(
+                            new KvStateMachine(
+                                    table, PurgeHistory.MAX_BYTES, new SecureRandom().nextLong()));
             if (Files.isDirectory(source)) {
                 recovery.loadServer(source);
             } else {

@@ -20,6 +20,7 @@ import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Deque;
@@ -121,7 +122,8 @@ final class ReplicatedState implements StateMachine {
                 return null;
             }
             tables.addLast(table);
-            KvStateMachine resumed = new KvStateMachine(table, purgeBytes);
+            KvStateMachine resumed =
+                    new KvStateMachine(table, purgeBytes, new SecureRandom().nextLong());
             resumed.restore(new GZIPInputStream(second));
             return resumed;
         } catch (IOException e) {
@@ -176,7 +178,8 @@ final class ReplicatedState implements StateMachine {
      */
     private KvStateMachine create(SnapshotStore snapshots) throws IOException {
         TreeTable table = TreeTable.create(tableFile(made++));
-        KvStateMachine machine = new KvStateMachine(table, purgeBytes);
+        KvStateMachine machine =
+                new KvStateMachine(table, purgeBytes, new SecureRandom().nextLong());
         boolean loaded = false;
         try {
             if (snapshots.current().lastIncludedIndex() > 0) {

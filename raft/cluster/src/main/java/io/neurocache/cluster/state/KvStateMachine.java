@@ -59,9 +59,11 @@ public final class KvStateMachine {
      *     next
      * @param purgeBytes the size limit of the purge history; the limit must be the same on all
      *     servers
+     * @param hashSeed a secret random number that keeps clients from causing hash collisions. It
+     *     does not affect the replicated state, so each server can choose its own.
      */
-    public KvStateMachine(KvTable table, long purgeBytes) {
-        this(table, new SessionTable(SessionTable.MAX_BYTES), purgeBytes);
+    public KvStateMachine(KvTable table, long purgeBytes, long hashSeed) {
+        this(table, new SessionTable(SessionTable.MAX_BYTES, hashSeed), purgeBytes);
     }
 
     KvStateMachine(KvTable table, SessionTable sessions, long purgeBytes) {

@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.neurocache.base.Check;
 import io.neurocache.base.Hashes;
-import java.security.SecureRandom;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.function.BiConsumer;
@@ -28,10 +27,8 @@ final class SessionMap {
     private static final int MAX_PACKED_CHARS = 40;
     private static final int GROWTH = 8;
 
-    /** Each process has its own seed. This is safe because hashes do not affect the LRU order. */
-    private static final long SEED = new SecureRandom().nextLong();
-
     private final int maxSessions;
+    private final long hashSeed;
 
     /** The first slot of each hash chain, indexed by bucket. */
     private int[] buckets = new int[1];
@@ -57,9 +54,11 @@ final class SessionMap {
      *
      * @param maxSessions the expected maximum number of sessions; the arrays grow beyond this size
      *     only if more sessions are actually added
+     * @param hashSeed a number that clients cannot guess. It does not affect the LRU order.
      */
-    SessionMap(int maxSessions) {
+    SessionMap(int maxSessions, long hashSeed) {
         this.maxSessions = maxSessions;
+        this.hashSeed = hashSeed;
     }
 
     int size() {
@@ -148,8 +147,8 @@ final class SessionMap {
      * so with {@link String#hashCode} they could put all sessions into one chain and stall Raft's
      * event loop on every server.
      */
-    private static int hash(String client) {
-        long hash = SEED;
+    private int hash(String client) {
+        long hash = hashSeed;
         for (int i = 0; i < client.length(); i++) {
             hash = Hashes.mix(hash ^ client.charAt(i));
         }

@@ -31,15 +31,18 @@ final class SessionTable {
                             + " name and seq 1");
 
     private final long maxBytes;
+    private final long hashSeed;
     private final SessionMap sessions;
     private long bytes;
     private long dropped;
 
-    SessionTable(long maxBytes) {
+    SessionTable(long maxBytes, long hashSeed) {
         Check.argument(maxBytes >= 1 << 17, "maxBytes is too small for a session", maxBytes);
         this.maxBytes = maxBytes;
+        this.hashSeed = hashSeed;
         this.sessions =
-                new SessionMap(Math.toIntExact(maxBytes / ClientSession.OVERHEAD_BYTES) + 1);
+                new SessionMap(
+                        Math.toIntExact(maxBytes / ClientSession.OVERHEAD_BYTES) + 1, hashSeed);
     }
 
     /**
@@ -111,7 +114,7 @@ final class SessionTable {
 
     /** Returns a copy of this table that is not affected by later writes. */
     SessionTable copy() {
-        SessionTable copy = new SessionTable(maxBytes);
+        SessionTable copy = new SessionTable(maxBytes, hashSeed);
         sessions.forEach((client, session) -> copy.add(client, session.copy()));
         copy.dropped = dropped;
         return copy;

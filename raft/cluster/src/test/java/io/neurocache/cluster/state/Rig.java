@@ -28,7 +28,7 @@ final class Rig {
     Rig(long sessionBytes) {
         machine =
                 new KvStateMachine(
-                        new HeapTable(), new SessionTable(sessionBytes), PurgeHistory.MAX_BYTES);
+                        new HeapTable(), new SessionTable(sessionBytes, 1), PurgeHistory.MAX_BYTES);
     }
 
     /** Returns the exact reply to a request. A write uses the next index. */

@@ -15,7 +15,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class SessionMapTest {
-    private final SessionMap map = new SessionMap(200);
+    private final SessionMap map = new SessionMap(200, 1);
 
     @Test
     void keepsNoObjectForTheSessionOfAPurge() {
@@ -62,7 +62,7 @@ class SessionMapTest {
                 2048,
                 count -> IntStream.range(0, count).mapToObj(SessionMapTest::collidingName).toList(),
                 names -> {
-                    SessionMap filled = new SessionMap(names.size());
+                    SessionMap filled = new SessionMap(names.size(), 1);
                     names.forEach(name -> filled.put(name, new ClientSession()));
                 });
     }

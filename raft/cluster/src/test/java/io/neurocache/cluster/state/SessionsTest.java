@@ -160,7 +160,7 @@ class SessionsTest {
 
     @Test
     void sessionsStayWithinTheMemoryLimit() {
-        SessionTable table = new SessionTable(1 << 17);
+        SessionTable table = new SessionTable(1 << 17, 1);
         String longest = "v".repeat(ClientSession.MAX_ACTUAL_BYTES);
         for (int client = 0; client < 10; client++) {
             for (int seq = 1; seq <= 200; seq++) {

@@ -7,6 +7,6 @@ public final class SmallMachines {
     /** Creates a state machine that remembers purges in at most this many bytes. */
     public static KvStateMachine empty(long purgeBytes) {
         return new KvStateMachine(
-                new HeapTable(), new SessionTable(SessionTable.MAX_BYTES), purgeBytes);
+                new HeapTable(), new SessionTable(SessionTable.MAX_BYTES, 1), purgeBytes);
     }
 }

@@ -257,7 +257,7 @@ class SnapshotTest {
             table.put(new KvEntry(ByteString.utf8("k" + (1000 + i)), value, 1));
         }
         CountingStream out = new CountingStream();
-        KvStateMachine machine = new KvStateMachine(table, 1 << 20);
+        KvStateMachine machine = new KvStateMachine(table, 1 << 20, 1);
         machine.skip(1);
         try (StateMachine.Frozen snapshot = machine.freeze()) {
             snapshot.write(new SnapshotMeta(1, 1, Rig.THREE), out);
