@@ -108,13 +108,13 @@ class CrashSlowIT {
                 Client load = new Client(node, client, 1000L * round + client, stored);
                 running.add(clients.submit(load::run));
             }
-            boolean enough = stored.await(30, TimeUnit.SECONDS);
+            boolean enough = awaitWhileProgressing(stored);
             node.kill();
             int operations = 0;
             for (Future<Integer> one : running) {
                 operations += one.get();
             }
-            assertTrue(enough, () -> "too slow: " + stored.getCount() + " more writes expected");
+            assertTrue(enough, () -> "stalled: " + stored.getCount() + " more writes expected");
             System.out.printf(
                     "kill %d after %d operations: %d objects, %d unanswered, slab found: %s%n",
                     round + 1,
@@ -123,6 +123,18 @@ class CrashSlowIT {
                     unanswered.size(),
                     node.log().lines().filter(l -> l.contains(" Node ")).toList());
         }
+    }
+
+    /** Waits for a latch to reach zero. Returns false if its count stops decreasing. */
+    private static boolean awaitWhileProgressing(CountDownLatch latch) throws InterruptedException {
+        long left = latch.getCount();
+        while (!latch.await(30, TimeUnit.SECONDS)) {
+            if (latch.getCount() == left) {
+                return false;
+            }
+            left = latch.getCount();
+        }
+        return true;
     }
 
     /** Checks that every acknowledged object is complete and served from the cache. */

@@ -228,17 +228,25 @@ final class NeurodCluster implements AutoCloseable {
 
     /** Returns the status of a node. */
     NodeStatus status(int index) throws IOException {
-        try (RaftClient client = clientOf(index, STATUS_TIMEOUT)) {
+        return status(index, STATUS_TIMEOUT);
+    }
+
+    private NodeStatus status(int index, Duration timeout) throws IOException {
+        try (RaftClient client = clientOf(index, timeout)) {
             return client.status();
         }
     }
 
     /** Returns the node that claims leadership in the highest term, or {@link #NO_LEADER}. */
     int leader() {
+        return leader(STATUS_TIMEOUT);
+    }
+
+    private int leader(Duration timeout) {
         int leader = NO_LEADER;
         long term = -1;
         for (int i = 0; i < size(); i++) {
-            long leads = termLed(i);
+            long leads = termLed(i, timeout);
             if (leads > term) {
                 leader = i;
                 term = leads;
@@ -250,21 +258,26 @@ final class NeurodCluster implements AutoCloseable {
     /**
      * Returns the term in which a node claims leadership; -1 if it does not or is not reachable.
      */
-    private long termLed(int i) {
+    private long termLed(int i, Duration timeout) {
         try {
-            NodeStatus status = status(i);
+            NodeStatus status = status(i, timeout);
             return status.role().equals("leader") ? status.term() : -1;
         } catch (IOException e) {
             return -1;
         }
     }
 
-    /** Waits for a leader and returns it. */
+    /**
+     * Waits for a leader and returns it. Each request's timeout starts short, so that a paused node
+     * causes little delay. It then grows, because the TLS handshake alone can take longer on a busy
+     * machine.
+     */
     int awaitLeader() {
+        long start = System.nanoTime();
         int[] leader = {NO_LEADER};
         await(
                 () -> {
-                    leader[0] = leader();
+                    leader[0] = leader(STATUS_TIMEOUT.plusNanos((System.nanoTime() - start) / 8));
                     return leader[0] != NO_LEADER;
                 },
                 () -> "there is a leader");
