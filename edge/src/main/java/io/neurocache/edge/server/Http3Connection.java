@@ -191,6 +191,17 @@ final class Http3Connection extends ChannelInboundHandlerAdapter {
         }
     }
 
+    /**
+     * Releases the remaining bytes of a failed stream. Netty's handler for the control stream
+     * expects decoded frames, and would drop raw bytes without releasing them.
+     */
+    private static final class DiscardedInput extends ChannelInboundHandlerAdapter {
+        @Override
+        public void channelRead(ChannelHandlerContext ctx, Object bytes) {
+            ReferenceCountUtil.release(bytes);
+        }
+    }
+
     @Override
     public void handlerAdded(ChannelHandlerContext ctx) {
         serverContext.sweeper(channel.eventLoop()).add(deadlineCheck);
@@ -248,7 +259,7 @@ final class Http3Connection extends ChannelInboundHandlerAdapter {
 
     /**
      * Closes the connection after an error on a unidirectional stream, unless the stream was only
-     * reset or closed. The stream's decoder is removed, because it could otherwise report another
+     * reset or closed. The stream's decoder is replaced, because it could otherwise report another
      * error for every remaining byte.
      */
     private void unidirectionalStreamFailed(ChannelPipeline stream, Throwable cause) {
@@ -262,7 +273,7 @@ final class Http3Connection extends ChannelInboundHandlerAdapter {
                         : Http3ErrorCode.H3_GENERAL_PROTOCOL_ERROR);
         ByteToMessageDecoder decoder = stream.get(ByteToMessageDecoder.class);
         if (decoder != null) {
-            stream.remove(decoder);
+            stream.replace(decoder, null, new DiscardedInput());
             client.count(RejectReason.MALFORMED);
         }
     }
