@@ -5,8 +5,8 @@ import io.neurocache.edge.http.Tokens;
 import io.neurocache.edge.http.UrlPath;
 import io.neurocache.edge.http.glob.Glob;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 
 /**
  * Determines which parts of a URL go into the cache key. Any parts that are left out of the key are
@@ -34,7 +34,8 @@ public record KeyNormalizer(List<Parameters> parameters, boolean sortsQuery, Str
     /**
      * A pattern that marks query parameters as ignored, or exempts them from being ignored.
      *
-     * @param names the pattern, which is matched against parameter names without decoding them
+     * @param names the pattern, which may match a parameter name either as it was sent or after
+     *     percent-decoding
      */
     public record Parameters(Glob names, boolean areIgnored) {
         /**
@@ -76,21 +77,32 @@ public record KeyNormalizer(List<Parameters> parameters, boolean sortsQuery, Str
             }
         }
         if (sortsQuery) {
-            kept.sort(Comparator.comparing(KeyNormalizer::decodedName));
+            kept = sortedByName(kept);
         }
         String path = target.substring(0, mark);
         return kept.isEmpty() ? path : path + '?' + String.join("&", kept);
     }
 
     private boolean isIgnored(String target, int start, int end) {
-        int nameEnd = Tokens.indexOf(target, '=', start, end);
+        String name = target.substring(start, Tokens.indexOf(target, '=', start, end));
+        String decoded = UrlPath.decoded(name);
+        boolean isEncoded = !decoded.equals(name);
         for (int index = parameters.size() - 1; index >= 0; index--) {
             Parameters entry = parameters.get(index);
-            if (entry.names().matches(target, start, nameEnd)) {
+            if (entry.names().matches(name) || (isEncoded && entry.names().matches(decoded))) {
                 return entry.areIgnored();
             }
         }
         return false;
+    }
+
+    /** Sorts parameters by name. Parameters with the same name keep their order. */
+    private static List<String> sortedByName(List<String> parameters) {
+        return parameters.stream()
+                .map(parameter -> Map.entry(decodedName(parameter), parameter))
+                .sorted(Map.Entry.comparingByKey())
+                .map(Map.Entry::getValue)
+                .toList();
     }
 
     /**

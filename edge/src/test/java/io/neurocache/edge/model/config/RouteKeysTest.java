@@ -52,7 +52,8 @@ final class RouteKeysTest {
                 "/p?a=utm_source&UTM_source=1|/p?a=utm_source&UTM_source=1",
                 "/p?&&a&&|/p?a",
                 "/p?utm_source|/p",
-                "/p?utm%5Fsource=1|/p?utm%5Fsource=1",
+                "/p?utm%5Fsource=1&utm_%E2%82%AC%0A|/p",
+                "/p?utm%255Fsource=1|/p?utm%255Fsource=1",
                 "/p?a=1;utm_source=2|/p?a=1;utm_source=2",
                 "/p?utm_source=1;admin=2|/p",
             })
@@ -69,6 +70,15 @@ final class RouteKeysTest {
 
         assertEquals(
                 "https://a/?p=1&page=2", route.pageKey("https", "a", "/?x=/&p=1&page=2&print"));
+    }
+
+    @Test
+    void anEncodedParameterCanBeKeptByEitherSpelling() {
+        Route route = route(Conditions.NONE, ignoring(false, "*", "!$top", "!page%5B*"));
+
+        assertEquals(
+                "https://a/?%24top=5&page%5Bsize%5D=9",
+                route.pageKey("https", "a", "/?%24top=5&x&page%5Bsize%5D=9"));
     }
 
     @Test
