@@ -360,6 +360,11 @@ public final class RaftCluster implements Cluster {
         }
 
         @Override
+        public boolean hasRoomFor(EdgeRequest.Purge request) {
+            return !activePurges.isNearlyFull() || !purge(request).needsSweep();
+        }
+
+        @Override
         public boolean purged(KvPurge entry) {
             Purge purge = purge(entry.purge());
             lastPurgeIndex = Math.max(lastPurgeIndex, entry.index());

@@ -6,10 +6,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.neurocache.cluster.protocol.EdgeRequest;
 import io.neurocache.cluster.state.KvStateMachine;
 import io.neurocache.cluster.state.SmallMachines;
 import io.neurocache.edge.model.coherence.ActivePurges.Verdict;
 import io.neurocache.edge.store.StoredHead.Provenance;
+import io.neurocache.raft.ByteString;
 import io.neurocache.slab.SlabConfig;
 import io.neurocache.testing.TestSize;
 import java.io.IOException;
@@ -66,6 +68,27 @@ class CacheUpdatesTest {
         try (PurgedNode node = start()) {
             assertEquals(List.of(notice), node.restoredNotices);
             assertEquals(0, node.counters.purgesApplied.sum());
+        }
+    }
+
+    @Test
+    void aNearlyFullTableHasRoomOnlyForPurgesThatNeedNoEntry() throws IOException {
+        List<ByteString> names = List.of(ByteString.utf8("a"));
+        var byTag = new EdgeRequest.Purge(1, EdgeRequest.Purge.Target.TAGS, names, false);
+        var byKey = new EdgeRequest.Purge(1, EdgeRequest.Purge.Target.KEYS, names, false);
+        try (PurgedNode node = start()) {
+            while (!node.cluster.activePurges().isNearlyFull()) {
+                assertThat(node.updates.hasRoomFor(byTag)).isTrue();
+                node.purge(
+                        IntStream.range(0, 1000)
+                                .mapToObj(i -> "'" + machine.appliedIndex() + "-" + i + "'")
+                                .collect(Collectors.joining(",", "'tags':[", "]")));
+            }
+            assertThat(node.updates.hasRoomFor(byTag)).isFalse();
+            assertThat(node.updates.hasRoomFor(byKey)).isTrue();
+
+            node.pass(Duration.ofSeconds(1));
+            assertThat(node.updates.hasRoomFor(byTag)).isTrue();
         }
     }
 

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.neurocache.cluster.protocol.EdgeRequest;
+import io.neurocache.cluster.protocol.Limits;
 import io.neurocache.cluster.protocol.Reply;
 import io.neurocache.cluster.protocol.Request;
 import io.neurocache.cluster.server.Lease;
@@ -93,6 +94,15 @@ class RaftClusterTest {
 
     private static Reason reason(Outcome outcome) {
         return assertInstanceOf(Outcome.Unknown.class, outcome).reason();
+    }
+
+    /**
+     * The edge and the cluster protocol do not depend on each other, so each defines these limits.
+     */
+    @Test
+    void theEdgeSplitsPurgesAtTheLimitsOfTheProtocol() {
+        assertEquals(Limits.MAX_PURGE_NAMES, Purge.MAX_NAMES);
+        assertEquals(Limits.MAX_NEW_PURGE_BYTES, Purge.MAX_BYTES);
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.neurocache.cluster.server;
 
+import io.neurocache.cluster.protocol.EdgeRequest;
 import io.neurocache.cluster.protocol.KnownEdge;
 import io.neurocache.cluster.state.KvPurge;
 import io.neurocache.cluster.state.PurgeHistory;
@@ -34,6 +35,15 @@ public interface CacheListener {
      *     the call
      */
     void restored(long appliedIndex, PurgeHistory purges);
+
+    /**
+     * Returns whether the cache could apply a purge without blocking. While this method returns
+     * false, the server rejects the purge if it comes from a client. A purge that has been
+     * committed is always applied.
+     */
+    default boolean hasRoomFor(EdgeRequest.Purge purge) {
+        return true;
+    }
 
     /** Applies a committed purge to the cache, and returns whether it matched a stored object. */
     boolean purged(KvPurge purge);

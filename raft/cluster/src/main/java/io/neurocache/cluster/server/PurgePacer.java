@@ -8,6 +8,8 @@ import io.neurocache.raft.wire.ErrorCode;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.IdentityHashMap;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Limits the total size of the purges that have been proposed but not yet applied. Purges are much
@@ -32,18 +34,42 @@ final class PurgePacer {
             "purges are arriving faster than the cluster can apply them";
 
     private final Driver driver;
+    private final @Nullable CacheListener cache;
     private final Lane small = new Lane();
     private final Lane large = new Lane();
 
-    /** A purge request, with the number of bytes that are charged for it. */
-    private record Proposal(PendingRequest request, ByteString command, long bytes) {}
+    /**
+     * A purge that is waiting or has been proposed.
+     *
+     * @param bytes the number of bytes that are charged for the purge
+     * @param isAdmitted decides, when the purge's turn comes, whether it may be proposed
+     */
+    private record Proposal(
+            PendingRequest request, ByteString command, long bytes, BooleanSupplier isAdmitted) {}
 
-    PurgePacer(Driver driver) {
+    PurgePacer(Driver driver, @Nullable CacheListener cache) {
         this.driver = driver;
+        this.cache = cache;
     }
 
-    /** Proposes a purge as soon as there is room, or rejects it if it is too large or late. */
-    void propose(EdgeRequest.Purge purge, ByteString command, PendingRequest request) {
+    /** Proposes a client's purge in its turn, unless the local cache has no room for it by then. */
+    void proposeForClient(EdgeRequest.Purge purge, ByteString command, PendingRequest request) {
+        propose(purge, command, request, () -> cache == null || cache.hasRoomFor(purge));
+    }
+
+    /**
+     * Proposes a server's purge in its turn. The cache is not consulted, because edges throttle
+     * their own purges.
+     */
+    void proposeForServer(EdgeRequest.Purge purge, ByteString command, PendingRequest request) {
+        propose(purge, command, request, () -> true);
+    }
+
+    private void propose(
+            EdgeRequest.Purge purge,
+            ByteString command,
+            PendingRequest request,
+            BooleanSupplier isAdmitted) {
         long nameBytes = purge.names().stream().mapToLong(ByteString::length).sum();
         if (nameBytes > Limits.MAX_NEW_PURGE_BYTES) {
             request.reject(
@@ -57,7 +83,7 @@ final class PurgePacer {
         }
         long bytes = nameBytes + (long) NAME_OVERHEAD_BYTES * purge.names().size();
         Lane lane = bytes <= MAX_SMALL_PURGE_BYTES ? small : large;
-        lane.add(new Proposal(request, command, bytes));
+        lane.add(new Proposal(request, command, bytes, isAdmitted));
     }
 
     /** Makes room after a purge has been applied or has failed. Other requests are ignored. */
@@ -68,7 +94,10 @@ final class PurgePacer {
         }
     }
 
-    /** Stops waiting for the proposed purges, so that the others are redirected promptly. */
+    /**
+     * Forgets the proposed purges, so that the purges that are waiting behind them are promptly
+     * redirected to the new leader.
+     */
     void steppedDown() {
         small.releaseAll();
         large.releaseAll();
@@ -95,7 +124,8 @@ final class PurgePacer {
             while (!waiting.isEmpty() && hasRoomFor(waiting.getFirst())) {
                 Proposal next = waiting.removeFirst();
                 waitingBytes -= next.bytes;
-                if (next.request.deadlineNanos() - driver.nanoTime() <= 0) {
+                if (next.request.deadlineNanos() - driver.nanoTime() <= 0
+                        || !next.isAdmitted.getAsBoolean()) {
                     next.request.reject(ErrorCode.OVERLOADED, TOO_MANY);
                 } else {
                     proposed.put(next.request, next);

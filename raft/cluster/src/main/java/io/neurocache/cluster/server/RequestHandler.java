@@ -86,7 +86,7 @@ final class RequestHandler implements RaftListener {
             Vitals vitals) {
         this.vitals = vitals;
         this.fences = new Fences(driver);
-        this.purges = new PurgePacer(driver);
+        this.purges = new PurgePacer(driver, cache);
         this.driver = driver;
         this.state = state;
         this.listener = listener;
@@ -188,7 +188,7 @@ final class RequestHandler implements RaftListener {
                     pendingRequest.reject(
                             ErrorCode.UNAUTHORIZED, "only servers may use this operation");
             case LeaseRequest.Fence fence -> fences.serve(fence, pendingRequest);
-            case EdgeRequest.Purge purge -> purges.propose(purge, command, pendingRequest);
+            case EdgeRequest.Purge purge -> purges.proposeForClient(purge, command, pendingRequest);
             case Request.Write _ -> driver.propose(command, pendingRequest);
             case LeaseRequest.Renew _ ->
                     pendingRequest.reject(
@@ -314,7 +314,7 @@ final class RequestHandler implements RaftListener {
             case LeaseRequest.Register register when !caches.mayRegister(register) ->
                     pendingRequest.reply(CacheCoordinator.NO_MEMBER);
             case LeaseRequest.Fence fence -> fences.serve(fence, pendingRequest);
-            case EdgeRequest.Purge purge -> purges.propose(purge, command, pendingRequest);
+            case EdgeRequest.Purge purge -> purges.proposeForServer(purge, command, pendingRequest);
             case Request.Write _ -> driver.propose(command, pendingRequest);
             case LeaseRequest.Renew lease when lease.member() == from -> {
                 Reply rejection = caches.handleLease(lease, driver.nanoTime());

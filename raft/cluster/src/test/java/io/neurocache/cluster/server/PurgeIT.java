@@ -53,6 +53,7 @@ class PurgeIT {
         private final Collection<ByteString> prefetched = new ConcurrentLinkedQueue<>();
         private volatile List<KnownEdge> edgesChanged = List.of();
         private volatile String holds = "";
+        private volatile boolean hasRoom = true;
         private volatile long applied;
         private volatile Lease lease = Lease.none(System.nanoTime());
         private volatile long lastDropped = -1;
@@ -62,6 +63,11 @@ class PurgeIT {
             known.forEachAfter(0, purge -> purges.put(purge.index(), purge.purge()));
             applied = appliedIndex;
             lastDropped = known.lastDropped();
+        }
+
+        @Override
+        public boolean hasRoomFor(EdgeRequest.Purge purge) {
+            return hasRoom;
         }
 
         @Override
@@ -164,6 +170,28 @@ class PurgeIT {
             for (int id = 1; id <= 3; id++) {
                 done(purge(id, EdgeRequest.Purge.Target.TAGS, "t"));
             }
+        }
+    }
+
+    @Test
+    void aClientCannotPurgeWhileTheCacheHasNoRoom() throws Exception {
+        caches.values().forEach(cache -> cache.hasRoom = false);
+        assertThat(purgeAsClient()).matches(reply -> reply.hasCode(ErrorCode.OVERLOADED));
+        assertThat(caches.values()).allMatch(cache -> cache.purges.isEmpty());
+        done(purge(1, EdgeRequest.Purge.Target.TAGS, "from-an-edge"));
+
+        caches.values().forEach(cache -> cache.hasRoom = true);
+        assertThat(purgeAsClient()).isInstanceOf(Reply.Purged.class);
+    }
+
+    private Reply purgeAsClient() throws IOException {
+        try (Client client = servers.client(servers.leader())) {
+            return client.call(
+                    new EdgeRequest.Purge(
+                            1,
+                            EdgeRequest.Purge.Target.TAGS,
+                            List.of(ByteString.utf8("t")),
+                            false));
         }
     }
 
