@@ -298,7 +298,8 @@ public final class Warmer {
             recordServed(request, response);
             return;
         }
-        // A soft-purged response has lost its lifetime, so rely on the one that was seen earlier.
+        // A soft purge hides the original lifetime of a response, so use the lifetime that was
+        // recorded before the purge.
         KnownObject known = objects.get(request.key());
         if (known != null) {
             recordServed(request, response.withLifetime(known.lifetime));
