@@ -225,6 +225,10 @@ public final class MemberChanges {
                     request,
                     HardState.NONE,
                     now.withRecovery(now.recovery().without(Map.of(member, lost))));
+        } else if (!now.contains(member) && !isSettled()) {
+            // A caller that retries a removal treats NOT_FOUND as success, but the next leader may
+            // still discard an uncommitted removal.
+            request.failed(BUSY);
         } else if (!now.contains(member)) {
             request.failed(new ErrorReply(ErrorCode.NOT_FOUND, "n" + member + " is not a member"));
         } else if (now.voters().equals(Set.of(member))) {
@@ -232,6 +236,10 @@ public final class MemberChanges {
         } else {
             begin(request, HardState.NONE, now.without(member));
         }
+    }
+
+    private boolean isSettled() {
+        return !node.configuration().isJoint() && node.configurationIndex() <= node.commitIndex();
     }
 
     /**
