@@ -3,6 +3,8 @@ package io.neurocache.cluster.sim;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.neurocache.cluster.protocol.EdgeRequest;
+import io.neurocache.cluster.protocol.MemberRequest;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -113,6 +115,31 @@ class DistanceTest {
             keepLeases(simulation, 60);
             assertEquals(leader, simulation.leader());
             assertEquals(term, simulation.member(leader).currentTerm());
+        }
+    }
+
+    @Test
+    void distantNewMemberIsPromotedWhileWritesContinue() {
+        try (ServerSimulation simulation =
+                new ServerSimulation(
+                        ServerPlan.calm(1, 1, 0), directory, LeaseHolders::new, null)) {
+            simulation.hosts().forEach(SimHost::start);
+            simulation.await("no leader is elected", 30, () -> simulation.leader() != 0);
+            simulation.runFor(1);
+            int leader = simulation.leader();
+            simulation.network().distance(leader, 4, 90);
+            Visitors visitors = simulation.visitors();
+            for (int millis = 0; millis < 5000; millis += 20) {
+                var write = new EdgeRequest.Drain(millis, leader, false);
+                simulation
+                        .world()
+                        .after(millis * World.MILLI, () -> visitors.visit(leader).send(write));
+            }
+
+            String address = Network.host(4) + ":" + Network.PORT;
+            visitors.visit(leader).send(new MemberRequest.AddMember(1, 4, address, "", false));
+
+            simulation.await("n4 is not promoted", 4, () -> simulation.configuration().isVoter(4));
         }
     }
 }

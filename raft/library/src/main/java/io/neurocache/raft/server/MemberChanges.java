@@ -418,8 +418,7 @@ public final class MemberChanges {
                     new InternalRequest(what, nowNanos + INTERNAL_TIMEOUT_NANOS),
                     HardState.NONE,
                     members().without(member));
-        } else if (node.peers().stream()
-                .anyMatch(peer -> peer.id() == member && peer.matchIndex() >= node.commitIndex())) {
+        } else if (node.isCaughtUp(member)) {
             propose(pending.request, member, members().withVoter(member));
         }
     }
