@@ -51,7 +51,12 @@ public final class Snapshots {
     private final Executor later;
     private final Consumer<Event> finished;
     private final List<Confirmation> waiting = new ArrayList<>();
+
+    /** Tasks that resubmit the requests for which the snapshot in progress is too old. */
+    private final List<Runnable> deferred = new ArrayList<>();
+
     private StateMachine.@Nullable Frozen inFlight;
+    private long inFlightIndex;
     private boolean isRestoring;
     private boolean isLogCorrupt;
     private long bytesSince;
@@ -127,13 +132,15 @@ public final class Snapshots {
     }
 
     /**
-     * Starts a snapshot unless one is already in progress, and confirms the request when the
-     * snapshot is complete. The request fails if the state machine is still catching up or the
-     * snapshot cannot be written.
+     * Confirms the request once a snapshot includes every entry that has been applied so far. If an
+     * older snapshot is still being written, a new one is started afterward. The request fails if
+     * the state machine is still catching up or the snapshot cannot be written.
      */
     public void take(long nowNanos, Confirmation request) {
         if (isRestoring || !isUpToDate()) {
             request.failed(CATCHING_UP);
+        } else if (inFlight != null && inFlightIndex < node.lastApplied()) {
+            deferred.add(() -> take(nowNanos, request));
         } else {
             waiting.add(request);
             take(nowNanos);
@@ -193,6 +200,7 @@ public final class Snapshots {
         }
         StateMachine.Frozen frozen = machine.freeze();
         inFlight = frozen;
+        inFlightIndex = meta.lastIncludedIndex();
         long bytes = bytesSince;
         long entries = entriesSince;
         worker.execute(() -> {
@@ -212,6 +220,7 @@ public final class Snapshots {
                     notBeforeNanos = nowNanos + RETRY_NANOS;
                     failed(failure);
                 }
+                resubmitDeferred();
             });
         });
     }
@@ -259,6 +268,12 @@ public final class Snapshots {
         ErrorReply reason = new ErrorReply(ErrorCode.INTERNAL, "snapshot failed: " + failure);
         waiting.forEach(request -> request.failed(reason));
         waiting.clear();
+    }
+
+    private void resubmitDeferred() {
+        List<Runnable> tasks = List.copyOf(deferred);
+        deferred.clear();
+        tasks.forEach(Runnable::run);
     }
 
     private void confirmWaiting(long index) {

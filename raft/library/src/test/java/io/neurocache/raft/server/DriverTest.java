@@ -12,6 +12,8 @@ import io.neurocache.raft.wire.ErrorCode;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -134,6 +136,21 @@ class DriverTest {
         shell.setWorkerPaused(false);
         shell.advance(Shell.TICK.multipliedBy(5));
         putAndCheck("2");
+    }
+
+    @Test
+    void requestedSnapshotIncludesWritesThatARunningSnapshotLacks() {
+        List<Outcome> snapshots = new ArrayList<>();
+        long first = outcomeOf(shell.put("1")).index();
+        shell.setWorkerPaused(true);
+        shell.snapshots().take(0, new Outcome.Request(1, Long.MAX_VALUE, snapshots));
+        long second = outcomeOf(shell.put("2")).index();
+        shell.snapshots().take(0, new Outcome.Request(2, Long.MAX_VALUE, snapshots));
+
+        shell.setWorkerPaused(false);
+        shell.await(() -> snapshots.size() == 2);
+
+        assertEquals(List.of(Outcome.succeeded(1, first), Outcome.succeeded(2, second)), snapshots);
     }
 
     @Test
