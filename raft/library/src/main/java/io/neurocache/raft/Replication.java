@@ -263,7 +263,7 @@ final class Replication {
     void retrySnapshots() {
         for (Progress member : members) {
             SnapshotSender snapshot = member.snapshot();
-            if (snapshot != null) {
+            if (snapshot != null && !snapshot.isInTransit(member.answeredRound())) {
                 snapshot.retry(member.lastReplyAt());
             }
         }

@@ -28,6 +28,9 @@ final class SnapshotSender {
     private long offset;
     private long since;
 
+    /** The heartbeat round in which the current chunk was sent. */
+    private long sentRound;
+
     /** The highest offset that the follower has requested. */
     private long reached;
 
@@ -63,6 +66,7 @@ final class SnapshotSender {
             return;
         }
         enter(State.SENT);
+        sentRound = round;
         serverState.send(
                 new Message.InstallSnapshot(
                         serverState.id,
@@ -98,6 +102,15 @@ final class SnapshotSender {
         reached = Math.max(reached, nextOffset);
         read(nextOffset);
         return isMore;
+    }
+
+    /**
+     * Returns whether the current chunk may still be on its way, because the follower has not
+     * replied to any heartbeat that was sent after it. Such a chunk must not be resent. On a slow
+     * link, each copy would delay the next chunk and cause even more copies of that chunk.
+     */
+    boolean isInTransit(long answeredRound) {
+        return state == State.SENT && answeredRound <= sentRound;
     }
 
     /**

@@ -6,7 +6,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
@@ -97,6 +99,26 @@ class RaftSnapshotTest {
         assertEquals(List.of(30L, 40L, 50L, 60L, 70L, 80L, 90L), offsets.subList(4, 11));
         assertEquals(11, offsets.size());
         assertEquals(21, lagging.laggingFollower.node.lastApplied());
+    }
+
+    @Test
+    void chunksAreNotRepeatedOnASlowLink() {
+        Lagging lagging = new Lagging();
+        Driver follower = lagging.laggingFollower;
+        Deque<Message> link = new ArrayDeque<>();
+        lagging.cluster.drop(message -> message.to() == follower.id && link.add(message));
+        lagging.cluster.tick(4);
+        int chunks = 0;
+        while (follower.node.lastApplied() < 21) {
+            Message next = link.remove();
+            if (next instanceof Message.InstallSnapshot) {
+                // As on a TCP connection, later messages have to wait behind the chunk.
+                lagging.cluster.tick(Driver.CONFIG.electionTimeoutTicks() + 1);
+                chunks++;
+            }
+            lagging.cluster.send(follower.receive(next));
+        }
+        assertEquals(10, chunks);
     }
 
     @Test
