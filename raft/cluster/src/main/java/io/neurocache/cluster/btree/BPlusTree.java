@@ -159,9 +159,13 @@ public final class BPlusTree implements AutoCloseable {
 
         private View() {}
 
-        /** Visits the entries in key order until the visitor returns false. */
+        /**
+         * Visits the entries in key order until the visitor returns false. This method also asserts
+         * that the keys in the leaves and branches are in order, because a corrupt branch may have
+         * directed earlier updates to the wrong leaf.
+         */
         public void forEach(BiPredicate<ByteString, byte[]> visitor) {
-            scan(frozenRoot, ByteString.EMPTY, visitor);
+            new CheckedScan(visitor).visit(frozenRoot);
         }
 
         @Override
@@ -170,6 +174,39 @@ public final class BPlusTree implements AutoCloseable {
                 isClosed = true;
                 pages.endView();
             }
+        }
+    }
+
+    /** A scan from the first entry that verifies the order of all keys along the way. */
+    private final class CheckedScan {
+        private final BiPredicate<ByteString, byte[]> visitor;
+        private ByteString previous = ByteString.EMPTY;
+        private boolean isPreviousSeparator;
+
+        CheckedScan(BiPredicate<ByteString, byte[]> visitor) {
+            this.visitor = visitor;
+        }
+
+        /** Scans the subtree under a page, and returns false if the visitor stopped the scan. */
+        boolean visit(Page page) {
+            boolean isLeaf = page.isLeaf();
+            boolean keepScanning = isLeaf || visit(pages.get(page.link()));
+            for (int i = 0; keepScanning && i < page.count(); i++) {
+                ByteString key = page.key(i);
+                int order = previous.compareTo(key);
+                Check.invariant(
+                        order < 0 || (order == 0 && isPreviousSeparator),
+                        "the key table is corrupt; restart the server to repair it. Keys are out of"
+                                + " order in page",
+                        page.number());
+                previous = key;
+                isPreviousSeparator = !isLeaf;
+                keepScanning =
+                        isLeaf
+                                ? visitor.test(key, value(page, i))
+                                : visit(pages.get(page.child(i)));
+            }
+            return keepScanning;
         }
     }
 
