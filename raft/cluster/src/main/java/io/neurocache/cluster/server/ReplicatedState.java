@@ -10,6 +10,7 @@ import io.neurocache.raft.SnapshotMeta;
 import io.neurocache.raft.StableLog;
 import io.neurocache.raft.server.PendingOperation;
 import io.neurocache.raft.server.StateMachine;
+import io.neurocache.raft.store.CorruptStateException;
 import io.neurocache.raft.store.SnapshotException;
 import io.neurocache.raft.store.SnapshotStore;
 import java.io.FileOutputStream;
@@ -115,10 +116,7 @@ final class ReplicatedState implements StateMachine {
             Path file = directory.resolve(KEPT_TABLE);
             TreeTable table = TreeTable.openMarked(file, meta.lastIncludedIndex());
             if (table == null) {
-                log.warn(
-                        "{} is corrupt; rebuilding the key-value store from the snapshot and the"
-                                + " log",
-                        file);
+                warnOfRebuild(file);
                 return null;
             }
             tables.addLast(table);
@@ -127,13 +125,22 @@ final class ReplicatedState implements StateMachine {
             resumed.restore(new GZIPInputStream(second));
             return resumed;
         } catch (IOException e) {
-            log.warn(
-                    "{} is corrupt; rebuilding the key-value store from the snapshot and the log",
-                    rest);
+            warnOfRebuild(rest);
             log.debug("{} cannot be read", rest, e);
             closeTables(0);
             return null;
+        } catch (CorruptStateException e) {
+            // The table was already corrupt when its checksum was computed during the shutdown.
+            warnOfRebuild(directory.resolve(KEPT_TABLE));
+            tables.removeLast().abandon();
+            return null;
         }
+    }
+
+    private static void warnOfRebuild(Path file) {
+        log.warn(
+                "{} is corrupt; rebuilding the key-value store from the snapshot and the log",
+                file);
     }
 
     /** Returns whether the log contains the last entry that was applied to the saved state. */

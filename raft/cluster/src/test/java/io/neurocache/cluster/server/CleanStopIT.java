@@ -7,12 +7,14 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.neurocache.cluster.protocol.Consistency;
+import io.neurocache.cluster.protocol.EdgeRequest;
 import io.neurocache.cluster.protocol.Reply;
 import io.neurocache.cluster.protocol.ServerRequest;
 import io.neurocache.cluster.protocol.WriteId;
 import io.neurocache.raft.ByteString;
 import io.neurocache.testing.TestTimeouts;
 import java.io.IOException;
+import java.io.RandomAccessFile;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -176,6 +178,26 @@ class CleanStopIT {
             String bytes = Files.readString(tree, StandardCharsets.ISO_8859_1);
             assertThat(bytes).contains("v42");
             Files.writeString(tree, bytes.replace("v42", "v43"), StandardCharsets.ISO_8859_1);
+            servers.start(1);
+            assertAllThere(servers);
+        }
+    }
+
+    /** The file's checksum is computed during the stop, so it cannot reveal earlier corruption. */
+    @Test
+    void purgeCorruptedBeforeTheStopDoesNotPreventTheNextStart() throws IOException {
+        try (Servers servers = Servers.started(directory, 1)) {
+            fill(servers);
+            try (Client client = servers.client(1)) {
+                List<ByteString> tags = List.of(ByteString.utf8("some-tag"));
+                client.call(new EdgeRequest.Purge(9, EdgeRequest.Purge.Target.TAGS, tags, false));
+            }
+            Path tree = kept(servers, "kv-0.tree");
+            try (RandomAccessFile file = new RandomAccessFile(tree.toFile(), "rw")) {
+                file.seek(Files.readString(tree, StandardCharsets.ISO_8859_1).indexOf("some-tag"));
+                file.write('t');
+            }
+            servers.stop(1);
             servers.start(1);
             assertAllThere(servers);
         }
