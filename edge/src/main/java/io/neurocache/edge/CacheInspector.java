@@ -29,10 +29,12 @@ import io.neurocache.edge.store.StoredHead;
 import io.neurocache.edge.store.StoredObjects;
 import io.neurocache.slab.Slab;
 import java.util.Comparator;
+import java.util.List;
 import java.util.OptionalLong;
 import java.util.function.Consumer;
 import java.util.function.ObjLongConsumer;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -211,8 +213,11 @@ public final class CacheInspector {
     /**
      * Implements {@link EdgeCore#explain}. If no site has a host name, a bare path is resolved
      * against the host of the most recent request.
+     *
+     * @param hasListener tests whether this node listens for a URL's scheme on the URL's port
      */
-    UrlReport explain(NameParser parser, String url, RequestHead question) {
+    UrlReport explain(
+            NameParser parser, String url, RequestHead question, Predicate<String> hasListener) {
         String last = history.lastPage();
         String lastHost = last.isEmpty() ? question.authority() : CacheKey.authority(last);
         String text = url.strip();
@@ -228,10 +233,35 @@ public final class CacheInspector {
                 Comparator.comparing((UrlReport report) -> report.copy() == null)
                         .thenComparing(report -> report.route() == null)
                         .thenComparing(report -> !report.request().authority().equals(lastHost));
-        return parser.parse(text).stream()
+        List<String> names = parser.parse(text);
+        UrlReport best =
+                names.stream().map(name -> report(parser.routes(), name)).min(order).orElseThrow();
+        if (best.copy() != null
+                || !CacheKey.isPage(best.key())
+                || CacheKey.schemeLength(text) > 0) {
+            return best;
+        }
+        // The parser has only guessed the scheme and port. Past requests are better evidence than
+        // the
+        // listeners, because visitors may connect through a proxy.
+        return names.stream()
+                .filter(CacheKey::isPage)
+                .flatMap(name -> Stream.of(name, withOtherScheme(name)))
                 .map(name -> report(parser.routes(), name))
-                .min(order)
+                .min(
+                        order.thenComparing(report -> report.history().outcomes().isEmpty())
+                                .thenComparing(report -> !last.startsWith(homePage(report.key())))
+                                .thenComparing(report -> !hasListener.test(report.key())))
                 .orElseThrow();
+    }
+
+    private static String homePage(String url) {
+        return CacheKey.ofPage(CacheKey.scheme(url), CacheKey.authority(url), "/");
+    }
+
+    private static String withOtherScheme(String url) {
+        return (url.startsWith("https") ? "http:" : "https:")
+                + url.substring(CacheKey.schemeLength(url));
     }
 
     private UrlReport report(Routes routes, String name) {
@@ -246,11 +276,10 @@ public final class CacheInspector {
     private UrlReport report(CacheRequest request, @Nullable Site site) {
         String key = request.key();
         StoredCopy copy = copy(key, request);
-        int scheme = CacheKey.schemeLength(key);
-        if (copy == null && scheme > 0) {
+        if (copy == null && CacheKey.schemeLength(key) > 0) {
             // Try the other scheme as well, because an edge behind a TLS-terminating proxy may see
             // http while visitors see https.
-            String other = (key.startsWith("https") ? "http:" : "https:") + key.substring(scheme);
+            String other = withOtherScheme(key);
             copy = copy(other, request);
             key = copy == null ? key : other;
         }

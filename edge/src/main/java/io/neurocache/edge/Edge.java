@@ -235,7 +235,9 @@ public final class Edge extends EdgeCore {
             throw failed;
         }
         siteServers = List.copyOf(started);
-        servesSitesAt(started.stream().map(SiteServer::visiblePort).toList());
+        servesSitesAt(
+                started.stream().map(SiteServer::visiblePort).toList(),
+                started.stream().filter(SiteServer::isHttps).map(SiteServer::visiblePort).toList());
         this.certificates = certificates;
         return started.stream().map(SiteServer::url).toList();
     }

@@ -31,7 +31,9 @@ import io.neurocache.edge.handler.write.UploadLocator;
 import io.neurocache.edge.handler.write.UploadRepair;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.RequestHead;
+import io.neurocache.edge.http.address.HostMap;
 import io.neurocache.edge.http.address.OriginAddress;
+import io.neurocache.edge.http.rules.CacheKey;
 import io.neurocache.edge.model.coherence.Cluster;
 import io.neurocache.edge.model.coherence.LocalCache;
 import io.neurocache.edge.model.coherence.ObjectCatalog;
@@ -123,6 +125,7 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
     private final SiteGenerations generations;
     private final Outside outside;
     private volatile List<Integer> sitePorts = List.of();
+    private volatile List<Integer> httpsSitePorts = List.of();
     private volatile List<Integer> ownPort = List.of();
     private volatile boolean isServing;
     private volatile boolean observesAll;
@@ -427,7 +430,23 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
      *     what to enter
      */
     public UrlReport explain(String url, RequestHead question) {
-        return inspector.explain(names(), url, question);
+        return inspector.explain(names(), url, question, this::hasListener);
+    }
+
+    /**
+     * Returns whether a URL has the scheme and port of a listener that serves the sites. The node's
+     * own port counts as HTTP, because clients do not normally trust its certificate.
+     */
+    private boolean hasListener(String url) {
+        String host = HostMap.normalized(CacheKey.authority(url));
+        for (int port : sitePorts.isEmpty() ? ownPort : sitePorts) {
+            String scheme = httpsSitePorts.contains(port) ? "https" : "http";
+            if (url.startsWith(
+                    CacheKey.canonical(CacheKey.ofPage(scheme, host + ":" + port, "/")))) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /**
@@ -498,8 +517,9 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
         keyRules.rememberPorts(ownPort);
     }
 
-    /** Sets the public ports of the sites' listeners. */
-    void servesSitesAt(List<Integer> ports) {
+    /** Sets the public ports of the sites' listeners, and which of those ports serve HTTPS. */
+    void servesSitesAt(List<Integer> ports, List<Integer> httpsPorts) {
+        httpsSitePorts = httpsPorts;
         sitePorts = ports;
         keyRules.rememberPorts(ports);
     }

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
+import io.neurocache.edge.http.Fields;
+import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.address.AddressRange;
 import io.neurocache.edge.http.address.HostMap;
 import io.neurocache.edge.http.address.HostPort;
@@ -163,6 +165,28 @@ class SiteListenersIT {
         listen(443);
 
         assertThat(rig.edge().homePage(HOST, false)).isEqualTo("https://" + HOST + "/");
+    }
+
+    @Test
+    void explainCompletesAUrlWithTheSchemeAndPortOfAListener() {
+        String plain = HOST + ":" + httpPort;
+        String secure = HOST + ":" + httpsPort;
+        assertThat(explained("/a", plain)).isEqualTo("http://" + plain + "/a");
+        assertThat(explained(plain + "/a", "")).isEqualTo("http://" + plain + "/a");
+        assertThat(explained(HOST + "/a", "")).isEqualTo("https://" + secure + "/a");
+        assertThat(explained("https://" + plain + "/a", "")).isEqualTo("https://" + plain + "/a");
+    }
+
+    @Test
+    void explainPrefersTheAddressThatVisitorsUse() throws IOException {
+        rig.edge().replaceRoutes(routes(true, List.of()));
+        assertThat(status(http("GET", HOST, "/a"))).isEqualTo(200);
+        assertThat(explained("/b", "")).isEqualTo("http://" + HOST + "/b");
+    }
+
+    private String explained(String url, String likelyHost) {
+        RequestHead question = new RequestHead("GET", "http", likelyHost, "/", Fields.EMPTY);
+        return rig.edge().explain(url, question).key();
     }
 
     private static String body(String response) {
