@@ -127,7 +127,7 @@ class NeuroctlIT {
                                 ? new Reply.Members(List.of())
                                 : new Reply.Status(HealthTest.status(1, "follower"));
         assertEquals(7, against(follower, "status", "--check"));
-        assertThat(out.toString(UTF_8)).endsWith("cached objects are still served\n");
+        assertThat(out.toString(UTF_8)).endsWith("No leader among the nodes that responded\n");
     }
 
     @Test

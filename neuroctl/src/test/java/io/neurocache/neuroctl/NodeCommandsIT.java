@@ -631,6 +631,34 @@ class NodeCommandsIT {
     }
 
     @Test
+    void healthIsUnknownIfANodesProblemsCannotBeRead() {
+        pages.put("/metrics.json", "{}");
+        assertEquals(0, run("status", "--check"), out::toString);
+        statuses.put("/metrics.json", 401);
+        assertEquals(5, run("status", "--check"), out::toString);
+
+        edge.stop(0);
+        out.reset();
+        assertEquals(4, run("status", "--check"), out::toString);
+        assertThat(out.toString(UTF_8)).contains("Unknown: cannot check n1 for problems");
+        assertEquals(0, run("status", "--json"));
+        assertThat(out.toString(UTF_8)).contains("\"healthy\":false");
+    }
+
+    @Test
+    void predictionIsNotSummarizedIfNoNodeResponds() {
+        edge.stop(0);
+        assertEquals(4, run("predict", "status"), out::toString);
+        assertThat(out.toString(UTF_8)).isEmpty();
+    }
+
+    @Test
+    void prefetchDoesNotPromiseThatAnythingIsFetched() {
+        assertEquals(0, run("cache", "prefetch", "https://unknown.example/"));
+        assertThat(err.toString(UTF_8)).contains("neuroctl cache ls").doesNotContain("will fetch");
+    }
+
+    @Test
     void deniedRequestExplainsTokenAccess() {
         pages.put("/admin/join", "");
         statuses.put("/admin/join", 401);

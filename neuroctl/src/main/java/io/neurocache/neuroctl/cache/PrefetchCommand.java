@@ -62,7 +62,7 @@ public sealed interface PrefetchCommand extends Action {
                     io.client().prefetch(names(keys), members.stream().map(Long::valueOf).toList());
             io.result(
                     Map.of("index", index),
-                    "prefetch requested: the nodes will fetch any objects that are not cached yet");
+                    "prefetch requested; run neuroctl cache ls to see what has been cached");
         }
     }
 
@@ -159,7 +159,7 @@ public sealed interface PrefetchCommand extends Action {
             io.info(
                     "requested "
                             + pages.size()
-                            + " pages: the nodes will fetch any that are not cached yet");
+                            + " pages; run neuroctl cache ls to see what has been cached");
         }
 
         /**

@@ -124,6 +124,11 @@ public final class PredictStatusCommand implements Action {
                 io.info(name + " is missing from this report: " + e.getMessage());
             }
         }
+        if (nodes.isEmpty()) {
+            throw CommandException.tryLater(
+                    "cannot read the metrics of any node",
+                    "run neuroctl status to see the state of each member");
+        }
         if (io.format().isObject()) {
             io.object(new Status(total, origins, nodes));
         } else {
@@ -153,8 +158,7 @@ public final class PredictStatusCommand implements Action {
     }
 
     private static String summary(Status status) {
-        if (!status.nodes().isEmpty()
-                && status.nodes().stream().allMatch(node -> node.budget() == 0)) {
+        if (status.nodes().stream().allMatch(node -> node.budget() == 0)) {
             return "Prefetching is off. Turn it on with neuroctl predict on.";
         }
         Warming total = status.total();

@@ -2,6 +2,7 @@ package io.neurocache.neuroctl.status;
 
 import io.neurocache.cluster.protocol.NodeStatus;
 import io.neurocache.neuroctl.command.Action;
+import io.neurocache.neuroctl.command.CommandException;
 import io.neurocache.neuroctl.command.Io;
 import java.io.IOException;
 import picocli.CommandLine.Command;
@@ -21,7 +22,13 @@ import picocli.CommandLine.Command;
 public final class ClusterFinalizeCommand implements Action {
     @Override
     public void run(Io io) throws IOException {
-        int version = Health.query(io).highest(NodeStatus::maxClusterVersion);
+        Health health = Health.query(io);
+        if (health.reachable() == 0) {
+            throw CommandException.tryLater(
+                    "cannot determine the new cluster version because no member is reachable",
+                    "run neuroctl status to see the state of each member");
+        }
+        int version = health.highest(NodeStatus::maxClusterVersion);
         io.client().finalizeUpgrade(version);
         io.info("the cluster version is now " + version);
     }

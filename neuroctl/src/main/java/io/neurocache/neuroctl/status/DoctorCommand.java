@@ -27,6 +27,8 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -126,6 +128,30 @@ public final class DoctorCommand implements Action {
         }
     }
 
+    /**
+     * A node's last report about its configuration, which stays in the store while the node is
+     * down.
+     *
+     * @param version the version that the node tried to activate, or 0 if it uses its own file
+     * @param problem why the version is not fully active, or an empty string
+     */
+    private record ConfigReport(long version, String problem) {
+        private static final Pattern FORMAT = Pattern.compile("(?s)(\\d{1,18})(.*)");
+
+        static Optional<ConfigReport> parse(String stored) {
+            Matcher parts = FORMAT.matcher(stored);
+            return parts.matches()
+                    ? Optional.of(
+                            new ConfigReport(
+                                    Long.parseLong(parts.group(1)), parts.group(2).strip()))
+                    : Optional.empty();
+        }
+
+        String text() {
+            return "version " + version + (problem.isEmpty() ? "" : ": " + problem);
+        }
+    }
+
     @Override
     public void run(Io io) throws IOException {
         if (hasProfiles && bundle == null) {
@@ -134,8 +160,10 @@ public final class DoctorCommand implements Action {
         List<Reply.Member> members = io.client().members();
         Health health = Health.query(io);
         cluster(health);
+        Map<String, ConfigReport> reports = configReports(members, io);
         for (Reply.Member member : members) {
             node(member, health, io);
+            configuration("n" + member.id(), reports, health);
         }
         String report = checks.stream().map(Check::text).collect(Collectors.joining());
         io.data(Map.of("checks", checks), report.lines().toList());
@@ -164,6 +192,12 @@ public final class DoctorCommand implements Action {
             Result severity = problem.isError() ? Result.FAIL : Result.WARN;
             add("cluster", "problem", severity, problem.message(), problem.hint());
         }
+        if (health.reachable() > 0) {
+            versions(health);
+        }
+    }
+
+    private void versions(Health health) {
         Map<String, String> builds = new TreeMap<>();
         for (Health.Node node : health.nodes()) {
             node.status()
@@ -187,7 +221,6 @@ public final class DoctorCommand implements Action {
         if (!member.edge().isEmpty()) {
             edge(name, EdgeClient.of(member, io));
         }
-        configuration(member.id(), io);
     }
 
     private void edge(String name, EdgeClient edge) throws IOException {
@@ -240,13 +273,44 @@ public final class DoctorCommand implements Action {
         }
     }
 
-    /** Checks whether the node reported a problem with the latest cluster-wide origins.yaml. */
-    private void configuration(int id, Io io) throws IOException {
-        ByteString key = ByteString.utf8("neurocache/config/nodes/" + id);
-        Optional<Reply.Found> found = io.client().get(key, Consistency.STALE);
-        if (found.isPresent()) {
-            String report = found.get().value().text().strip().replaceFirst(" ", ": ");
-            add("n" + id, Topic.CONFIGURATION, !report.contains(" "), "version " + report);
+    /**
+     * Reads the members' last reports about the cluster-wide origins.yaml, keyed by member name.
+     */
+    private static Map<String, ConfigReport> configReports(List<Reply.Member> members, Io io)
+            throws IOException {
+        Map<String, ConfigReport> reports = new TreeMap<>();
+        for (Reply.Member member : members) {
+            ByteString key = ByteString.utf8("neurocache/config/nodes/" + member.id());
+            io.client()
+                    .get(key, Consistency.STALE)
+                    .flatMap(found -> ConfigReport.parse(found.value().text()))
+                    .ifPresent(report -> reports.put("n" + member.id(), report));
+        }
+        return reports;
+    }
+
+    /**
+     * Checks whether a node uses the latest cluster-wide origins.yaml. The nodes' reports are
+     * compared with each other, because reading the current version from the store would require
+     * the admin scope.
+     */
+    private void configuration(String name, Map<String, ConfigReport> reports, Health health) {
+        ConfigReport report = reports.get(name);
+        if (report == null) {
+            return;
+        }
+        long latest = reports.values().stream().mapToLong(ConfigReport::version).max().orElse(0);
+        if (!health.isUpToDate(name)) {
+            String detail = "not confirmed; last reported " + report.text();
+            add(name, "configuration", Result.WARN, detail, Topic.MEMBERS.hint);
+        } else if (report.version() < latest) {
+            String detail = report.text() + "; another node has version " + latest;
+            String hint =
+                    "check whether the node uses its own --origins file, and run neuroctl logs"
+                            + " --level warn";
+            add(name, "configuration", Result.WARN, detail, hint);
+        } else {
+            add(name, Topic.CONFIGURATION, report.problem().isEmpty(), report.text());
         }
     }
 

@@ -42,6 +42,9 @@ record EdgeMetrics(
         }
     }
 
+    /** The start of the ID of the warning that a node's HTTP port did not respond. */
+    private static final String UNREACHABLE = "metrics:";
+
     static final EdgeMetrics NONE = unknown();
 
     /** The result for a node that denied access because it requires a token. */
@@ -82,12 +85,13 @@ record EdgeMetrics(
     private static EdgeMetrics unreachable(String edge) {
         return unknown(
                 new Problem(
-                        "metrics:" + edge,
+                        UNREACHABLE + edge,
                         "warning",
                         "Cannot check the node at "
                                 + edge
                                 + " for problems because its HTTP port is not responding.",
-                        "Check that this host can reach that port, or raise --timeout."));
+                        "Check that this host and the nodes can reach that port, or raise"
+                                + " --timeout."));
     }
 
     static EdgeMetrics of(JsonNode json) throws IOException {
@@ -102,6 +106,17 @@ record EdgeMetrics(
                 Json.number(json, "/recent/hit_ratio"),
                 Json.number(json, "/storage/used_bytes") / Json.number(json, "/storage/slab_bytes"),
                 problems);
+    }
+
+    boolean isDenied() {
+        return equals(DENIED);
+    }
+
+    /**
+     * Returns whether the request for the metrics failed, so that the node's problems are unknown.
+     */
+    boolean isUnchecked() {
+        return isDenied() || problems.stream().anyMatch(each -> each.id().startsWith(UNREACHABLE));
     }
 
     /**

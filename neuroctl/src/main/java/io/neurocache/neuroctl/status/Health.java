@@ -326,11 +326,25 @@ record Health(List<Node> nodes, List<String> behind, List<Reply.Member> members)
         return reachable > voters.size() / 2;
     }
 
+    /** Returns whether every node could be checked and nothing is wrong. */
+    boolean isHealthy() {
+        return appearsHealthy() && nodes.stream().noneMatch(node -> node.edge().isUnchecked());
+    }
+
+    /**
+     * Returns whether nothing is known to be wrong, but some node's problems could not be read.
+     * Such a cluster is not called unhealthy, because the node's HTTP port may be closed only to
+     * this client.
+     */
+    boolean isUnknown() {
+        return appearsHealthy() && !isHealthy();
+    }
+
     /**
      * Returns whether all members are healthy, at least one is in service, and no reported problem
      * affects visitors.
      */
-    boolean isHealthy() {
+    private boolean appearsHealthy() {
         return areMembersHealthy()
                 && !areAllDrained()
                 && problems().stream().noneMatch(EdgeMetrics.Problem::isError);
@@ -361,6 +375,10 @@ record Health(List<Node> nodes, List<String> behind, List<Reply.Member> members)
         if (areMembersHealthy() && areAllDrained()) {
             return withDrainedMembers("Unhealthy: no node is in service");
         }
+        if (isUnknown()) {
+            String unchecked = names(node -> node.edge().isUnchecked());
+            return withDrainedMembers("Unknown: cannot check " + unchecked + " for problems");
+        }
         return withDrainedMembers(state(isHealthy()));
     }
 
@@ -381,7 +399,7 @@ record Health(List<Node> nodes, List<String> behind, List<Reply.Member> members)
     private String state(boolean isHealthy) {
         Optional<NodeStatus> current = leader();
         if (reachable() == 0) {
-            return "No nodes are responding";
+            return stateWithoutResponses();
         }
         if (isSplit()) {
             return "Split: different clusters on "
@@ -390,7 +408,7 @@ record Health(List<Node> nodes, List<String> behind, List<Reply.Member> members)
                     + " term)";
         }
         if (current.isEmpty()) {
-            return "No leader: writes are rejected, cached objects are still served";
+            return stateWithoutLeader();
         }
         if (nodes.size() == 1) {
             return isHealthy ? "Single node" : "Unhealthy: the node reports a problem";
@@ -408,6 +426,32 @@ record Health(List<Node> nodes, List<String> behind, List<Reply.Member> members)
                 + describe(this::isOutside, "not in the cluster of n" + leader.node())
                 + describe(this::isLagging, "lagging behind the leader")
                 + (hasQuorum() ? "quorum intact" : "no quorum reachable from here");
+    }
+
+    private String stateWithoutResponses() {
+        if (!members.isEmpty()) {
+            return "No nodes are reachable from here";
+        }
+        // Without the member list, only the configured endpoints were queried.
+        return "No response from "
+                + nodes.stream().map(Node::address).collect(Collectors.joining(", "))
+                + "; if the cluster has other nodes, run this command on one of them";
+    }
+
+    private String stateWithoutLeader() {
+        boolean haveAllResponded = !members.isEmpty() && reachable() == nodes.size();
+        return haveAllResponded
+                ? "No leader: writes are rejected, and cached pages are served only while"
+                        + " stale-when-partitioned allows it"
+                : "No leader among the nodes that responded";
+    }
+
+    /** Returns whether a member responded and has applied all of the leader's committed entries. */
+    boolean isUpToDate(String name) {
+        return leader().isPresent()
+                && !behind.contains(name)
+                && nodes.stream()
+                        .anyMatch(node -> node.name().equals(name) && node.status().isPresent());
     }
 
     boolean isSplit() {

@@ -35,7 +35,9 @@ public final class StatusCommand implements Action {
 
     @Option(
             names = "--check",
-            description = "Exit with 7 if a member is unhealthy or visitors are getting errors.")
+            description =
+                    "Exit with 7 if the cluster is unhealthy, or 4 or 5 if a node cannot be"
+                            + " checked.")
     boolean isCheck;
 
     @Option(
@@ -73,6 +75,10 @@ public final class StatusCommand implements Action {
         }
         if (health.reachable() == 0) {
             throw CommandException.silent(ExitCode.TRY_LATER);
+        }
+        if (isCheck && health.isUnknown()) {
+            boolean isDenied = health.nodes().stream().anyMatch(node -> node.edge().isDenied());
+            throw CommandException.silent(isDenied ? ExitCode.UNAUTHORIZED : ExitCode.TRY_LATER);
         }
         if (isCheck && !health.isHealthy()) {
             throw CommandException.silent(ExitCode.UNHEALTHY);

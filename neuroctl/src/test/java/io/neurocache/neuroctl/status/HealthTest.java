@@ -157,7 +157,32 @@ public class HealthTest {
 
     @Test
     void drawsNoConclusionWithoutResponses() {
-        assertEquals("No nodes are responding", new Health(List.of(DOWN)).summary());
+        assertEquals("No nodes are reachable from here", ofMembers(DOWN).summary());
+        assertEquals(
+                "No response from h:3; if the cluster has other nodes, run this command on one of"
+                        + " them",
+                new Health(List.of(DOWN)).summary());
+    }
+
+    /** Creates a report in which the given nodes are known to be the only members. */
+    private static Health ofMembers(Health.Node... nodes) {
+        return new Health(
+                List.of(nodes), List.of(), Stream.of(nodes).map(HealthTest::member).toList());
+    }
+
+    private static Reply.Member member(Health.Node node) {
+        int id = Integer.parseInt(node.name().substring(1));
+        return new Reply.Member(id, node.address(), "", Reply.MemberKind.VOTER, false);
+    }
+
+    @Test
+    void anUnreachableNodeMayBeTheLeader() {
+        Health.Node first = reporting(1, "follower", 0);
+        assertEquals("No leader among the nodes that responded", ofMembers(first, DOWN).summary());
+        assertEquals(
+                "No leader: writes are rejected, and cached pages are served only while"
+                        + " stale-when-partitioned allows it",
+                ofMembers(first, reporting(2, "follower", 0)).summary());
     }
 
     @Test
