@@ -93,7 +93,7 @@ final class PageAllocator {
     }
 
     private boolean tryReserve(int page, int sizeClass) {
-        int capacity = classes.slots(sizeClass);
+        int capacity = capacity(page, sizeClass);
         while (true) {
             long state = state(page);
             if (classOf(state) != sizeClass || usedOf(state) >= capacity) {
@@ -156,7 +156,18 @@ final class PageAllocator {
         if (row == SizeClasses.UNASSIGNED) {
             return state == 0;
         }
-        return classOf(state) == row && usedOf(state) < classes.slots(row);
+        return classOf(state) == row && usedOf(state) < capacity(page, row);
+    }
+
+    /**
+     * Returns the number of slots up to which a page may be filled. After a file has grown, pages
+     * that are now reserved for descriptors may still hold data. They accept no new data, so that
+     * evictions eventually empty them.
+     */
+    private int capacity(int page, int sizeClass) {
+        return page < geometry.reservedPages && sizeClass != SizeClasses.DESCRIPTOR
+                ? 0
+                : classes.slots(sizeClass);
     }
 
     private long claim(int page, int sizeClass) {

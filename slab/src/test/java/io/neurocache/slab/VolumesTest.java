@@ -417,6 +417,33 @@ class VolumesTest {
         }
     }
 
+    /** Descriptors must be in the first 8 GiB, which a full file has already used for data. */
+    @Test
+    void aFullFileThatGrowsBeyondEightGibibytesFindsRoomForMoreDescriptors() throws IOException {
+        try (Slab slab = open(disk("a", 8192 * MIB))) {
+            for (int i = 0; i < 10; i++) {
+                assertTrue(TestSlab.put(slab, "k" + i, body(i, 1000)));
+            }
+        }
+        int[] oldest = {0};
+        reclaimer = (slab, _) -> slab.remove(bytes("k" + oldest[0]++));
+        try (Slab slab = open(disk("a", 16_384 * MIB))) {
+            // Use up the remaining old pages and descriptors without writing to them.
+            Geometry geometry = TestSlab.store(slab).geometry;
+            PageAllocator pages = TestSlab.store(slab).pages;
+            for (int page = 0; page < geometry.descriptorPages; page++) {
+                var _ = pages.tryClaim(geometry.pageStart(page), geometry.classes.wholePage());
+            }
+            while (pages.allocate(SizeClasses.DESCRIPTOR) != PageAllocator.NONE) {}
+
+            for (int i = 10; i < 100; i++) {
+                assertTrue(TestSlab.put(slab, "k" + i, body(i, 1000)));
+            }
+
+            assertEquals(90, found(slab, 100));
+        }
+    }
+
     @Test
     void aFullFileThatShrinksByAQuarterKeepsMostObjects() throws IOException {
         int before = churn(16 * MIB, 2000);
