@@ -164,12 +164,21 @@ record HeadSlots(MappedMemory mappedMemory, Descriptors descriptors, SizeClasses
     }
 
     byte[] key(long descriptor) {
-        return mappedMemory.copyOut(keyOffset(descriptor), descriptors.keyLength(descriptor));
+        long offset = keyOffset(descriptor);
+        int length = descriptors.keyLength(descriptor);
+        return mappedMemory.contains(offset, length)
+                ? mappedMemory.copyOut(offset, length)
+                : new byte[0];
     }
 
     MemorySegment meta(long descriptor) {
         int length = descriptors.metaLength(descriptor);
-        return mappedMemory.segment().asSlice(metaOffset(descriptor), length).asReadOnly();
+        long offset = metaOffset(descriptor);
+        if (!mappedMemory.contains(offset, length)) {
+            offset = 0;
+            length = 0;
+        }
+        return mappedMemory.segment().asSlice(offset, length).asReadOnly();
     }
 
     /**

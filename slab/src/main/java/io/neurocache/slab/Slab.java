@@ -470,14 +470,17 @@ public final class Slab implements AutoCloseable {
         return store(handle).descriptors.bodyLength(at(handle));
     }
 
-    /** Returns a copy of the key. */
+    /**
+     * Returns a copy of the key, or an empty array if a corrupt descriptor points outside the file.
+     */
     public byte[] key(long handle) {
         return store(handle).headSlots.key(at(handle));
     }
 
     /**
      * Returns a read-only view of an object's metadata, which is valid as long as the caller holds
-     * the reference. Each call allocates a new view.
+     * the reference. Each call allocates a new view. The view is empty if a corrupt descriptor
+     * points outside the file.
      */
     public MemorySegment meta(long handle) {
         return store(handle).headSlots.meta(at(handle));

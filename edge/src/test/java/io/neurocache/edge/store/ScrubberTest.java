@@ -13,6 +13,8 @@ import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.ResponseHead;
 import io.neurocache.edge.http.rules.Freshness;
 import io.neurocache.edge.http.rules.ResponseTimes;
+import io.neurocache.edge.model.coherence.ActivePurges;
+import io.neurocache.edge.model.coherence.Purge;
 import io.neurocache.edge.model.insight.EdgeCounters;
 import io.neurocache.edge.testing.LoopEnvironment;
 import io.neurocache.edge.testing.LruPolicy;
@@ -47,13 +49,14 @@ class ScrubberTest {
     private final EmbeddedChannel channel = new EmbeddedChannel();
     private final EdgeCounters counters = new EdgeCounters();
     private ResponseStore store;
+    private LoopEnvironment environment;
     private Slab slab;
     private Scrubber scrubber;
 
     @BeforeEach
     void open() throws IOException {
         channel.freezeTime();
-        var environment =
+        environment =
                 new LoopEnvironment(
                         channel.eventLoop(), Instant.ofEpochSecond(1_800_000_000), new Random(0));
         SlabConfig config =
@@ -89,6 +92,49 @@ class ScrubberTest {
         assertTrue(isStored("intact"));
         assertFalse(isStored("damaged"));
         assertEquals(1, counters.corrupted.sum());
+    }
+
+    @Test
+    void scanContinuesPastADescriptorThatPointsOutsideTheFile() throws IOException {
+        put("lost", 100);
+        put("damaged", 100);
+        damageEnd("damaged");
+        damageDescriptor("lost");
+        scrubber.start();
+
+        pass(Scrubber.WALK_PAUSE.plusSeconds(1));
+
+        assertFalse(isStored("damaged"));
+    }
+
+    @Test
+    void sweepContinuesPastADescriptorThatPointsOutsideTheFile() throws IOException {
+        put("lost", 100);
+        damageDescriptor("lost");
+        var purges = new ActivePurges(100);
+        try (var objects = new StoredObjects(store, purges, counters, 1, environment)) {
+            objects.apply(1, new Purge(Purge.Target.TAGS, List.of("t"), false));
+
+            pass(Duration.ofSeconds(1));
+
+            assertTrue(purges.isSwept());
+        }
+    }
+
+    @Test
+    void evictionContinuesPastADescriptorThatPointsOutsideTheFile() throws IOException {
+        put("lost", 100);
+        damageDescriptor("lost");
+
+        for (int i = 0; i < 6; i++) {
+            put("k" + i, LARGE);
+        }
+
+        assertTrue(isStored("k5"));
+        assertEquals(1, slab.heldObjects(), "a corrupt object keeps its slots until a restart");
+        scrubber.close();
+        store.close();
+        open();
     }
 
     @Test
@@ -200,9 +246,22 @@ class ScrubberTest {
         int last = slab.extentCount(handle) - 1;
         long end = slab.extentOffset(handle, last) + slab.extentLength(handle, last);
         slab.release(handle);
+        damage(end - 1);
+    }
+
+    /**
+     * Sets a high bit of the head slot's offset, which is in byte 47 of the 128-byte descriptor.
+     */
+    private void damageDescriptor(String key) throws IOException {
+        long handle = slab.acquire(bytes(key));
+        damage(128L * slab.id(handle) + 47);
+        slab.release(handle);
+    }
+
+    private void damage(long offset) throws IOException {
         try (FileChannel file =
                 FileChannel.open(folder.resolve("slab"), StandardOpenOption.WRITE)) {
-            file.write(ByteBuffer.wrap(new byte[] {1}), end - 1);
+            file.write(ByteBuffer.wrap(new byte[] {1}), offset);
         }
     }
 
