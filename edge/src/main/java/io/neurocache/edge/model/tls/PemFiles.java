@@ -107,16 +107,25 @@ public final class PemFiles {
         return authorities;
     }
 
-    /**
-     * Reads a certificate chain, and checks that the leaf has an EC or RSA key and that each
-     * certificate is signed by the next.
-     */
+    /** Reads a certificate chain and {@linkplain #checkChain checks} it. */
     static List<X509Certificate> readChain(Path file) throws IOException {
         List<X509Certificate> chain = readAll(file);
+        checkChain(file.toString(), chain);
+        return chain;
+    }
+
+    /**
+     * Checks that the leaf has an EC or RSA key and that each certificate is signed by the next.
+     *
+     * @param source the start of the error message, which says where the chain came from
+     * @throws InvalidCertificateException if the chain cannot be used
+     */
+    public static void checkChain(String source, List<X509Certificate> chain)
+            throws InvalidCertificateException {
         String algorithm = chain.getFirst().getPublicKey().getAlgorithm();
         if (!algorithm.equals("EC") && !algorithm.equals("RSA")) {
             throw new InvalidCertificateException(
-                    file
+                    source
                             + ": the certificate has a key of type "
                             + algorithm
                             + ", but only EC and RSA keys are supported");
@@ -127,10 +136,9 @@ public final class PemFiles {
                         String.format(
                                 "%s: certificate %d is not signed by certificate %d; put the"
                                         + " server certificate first, then each issuer in order",
-                                file, index + 1, index + 2));
+                                source, index + 1, index + 2));
             }
         }
-        return chain;
     }
 
     private static List<X509Certificate> readAll(Path file) throws IOException {

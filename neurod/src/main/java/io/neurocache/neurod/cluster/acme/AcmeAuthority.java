@@ -267,11 +267,13 @@ final class AcmeAuthority implements AutoCloseable {
         RenewalInfo info =
                 session.login(acme.directory().toURL(), account).bindRenewalInfo(url.toURL());
         Optional<Instant> nextCheck = info.fetch();
-        return Optional.of(
-                new RenewalWindow(
-                        info.getSuggestedWindowStart(),
-                        info.getSuggestedWindowEnd(),
-                        nextCheck.orElse(null)));
+        Instant start = info.getSuggestedWindowStart();
+        Instant end = info.getSuggestedWindowEnd();
+        if (end.isBefore(start) || end.isAfter(certificate.getNotAfter().toInstant())) {
+            throw new AcmeException(
+                    "the renewal window is invalid or ends after the certificate expires");
+        }
+        return Optional.of(new RenewalWindow(start, end, nextCheck.orElse(null)));
     }
 
     /** Aborts requests in progress. */

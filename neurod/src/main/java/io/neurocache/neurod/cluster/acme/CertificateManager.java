@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.neurocache.base.AtomicFiles;
 import io.neurocache.base.Heartbeat;
+import io.neurocache.base.x509.InvalidCertificateException;
 import io.neurocache.cluster.server.ClusterAccess;
 import io.neurocache.edge.model.tls.AcmeCertificates;
 import io.neurocache.edge.model.tls.ChallengeSource;
@@ -90,8 +91,8 @@ public final class CertificateManager implements ChallengeSource, AutoCloseable 
             new Heartbeat("acme", Heartbeat.Role.BACKGROUND, /* timeoutSeconds= */ 3_600);
 
     /**
-     * The error message for each host whose last order failed. The map covers only the orders that
-     * this node placed as the leader.
+     * The error message for each host whose last order failed. Only the leader fills this map, and
+     * it knows the cause of a failure only if it placed the order itself.
      */
     private final Map<String, String> failures = new ConcurrentSkipListMap<>();
 
@@ -243,7 +244,8 @@ public final class CertificateManager implements ChallengeSource, AutoCloseable 
         }
     }
 
-    private void check(Acme acme, String host)
+    /** Orders a host's certificate if this node is the leader and the certificate is due. */
+    void check(Acme acme, String host)
             throws IOException, GeneralSecurityException, InterruptedException {
         if (!cluster.status().role().equals("leader")) {
             failures.remove(host);
@@ -262,8 +264,15 @@ public final class CertificateManager implements ChallengeSource, AutoCloseable 
             if (store.replace(PLAN + host, stored.content(), next.text())) {
                 order(acme, host, next, isIssued && plan.directory().equals(authority));
             }
-        } else if (isIssued && plan.failures() == 0 && isInFile(host, certificate)) {
-            followRenewalInfo(acme, host, stored, plan);
+        } else if (plan.failures() > 0) {
+            failures.putIfAbsent(
+                    host,
+                    host + ": the last order did not succeed; next attempt at " + plan.next());
+        } else {
+            failures.remove(host);
+            if (isInFile(host, certificate)) {
+                followRenewalInfo(acme, host, stored, plan);
+            }
         }
     }
 
@@ -309,10 +318,10 @@ public final class CertificateManager implements ChallengeSource, AutoCloseable 
             X509Certificate replaced =
                     isRenewal && retry.failures() == 1 ? current(host).leaf() : null;
             ServerCertificate certificate = order(acme, host, retry.failures() - 1, replaced);
-            store.write(CERTIFICATE + host, PemFiles.encode(certificate));
-            RenewalPlan next = RenewalPlan.of(certificate.leaf(), acme.directory().toString());
-            store.write(PLAN + host, next.text());
-            renewalChecks.remove(host);
+            RenewalPlan next = install(host, certificate, retry.directory());
+            // After a renewal, wait before requesting the next renewal window. Otherwise, a window
+            // that is always in the past would cause a new order every few seconds.
+            renewalChecks.put(host, isRenewal ? clock.instant().plus(RENEWAL_CHECK) : Instant.MIN);
             issued.increment();
             failures.remove(host);
             LOG.info(
@@ -353,6 +362,32 @@ public final class CertificateManager implements ChallengeSource, AutoCloseable 
         }
     }
 
+    /**
+     * Stores a newly issued certificate in the cluster, and returns the plan for its renewal.
+     *
+     * @throws IOException if the certificate is unusable or cannot be stored. A certificate that is
+     *     already due for renewal is stored but also causes this exception, so that the retry
+     *     delays limit the rate of further orders.
+     */
+    private RenewalPlan install(String host, ServerCertificate certificate, String authority)
+            throws IOException, InterruptedException {
+        PemFiles.checkChain(
+                "the certificate authority sent an unusable chain", certificate.chain());
+        Instant now = clock.instant();
+        if (now.isAfter(certificate.expiresAt())) {
+            throw new IOException(
+                    "the new certificate has already expired; check this node's clock");
+        }
+        store.write(CERTIFICATE + host, PemFiles.encode(certificate));
+        RenewalPlan next = RenewalPlan.of(certificate.leaf(), authority);
+        if (next.isDue(now, authority)) {
+            throw new IOException(
+                    "the new certificate is already due for renewal; check this node's clock");
+        }
+        store.write(PLAN + host, next.text());
+        return next;
+    }
+
     private void reportFailure(String host, RenewalPlan retry, Exception e)
             throws IOException, InterruptedException {
         failed.increment();
@@ -386,7 +421,8 @@ public final class CertificateManager implements ChallengeSource, AutoCloseable 
      * available.
      */
     private static String reason(Throwable failure) {
-        if (failure.getClass() == IOException.class) {
+        if (failure.getClass() == IOException.class
+                || failure instanceof InvalidCertificateException) {
             return String.valueOf(failure.getMessage());
         }
         if (!(failure instanceof AcmeException)) {

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.neurocache.base.x509.CertificateIssuer.Validity;
 import io.neurocache.cluster.protocol.Content;
 import io.neurocache.cluster.protocol.KvRequest;
 import io.neurocache.cluster.protocol.NodeStatus;
@@ -24,6 +25,7 @@ import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -36,6 +38,8 @@ import java.util.function.Consumer;
 import java.util.function.LongFunction;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 final class CertificateManagerTest {
     private static final String HOST = "www.example.com";
@@ -112,6 +116,100 @@ final class CertificateManagerTest {
             assertTrue(System.nanoTime() - end < 0, "timeout");
             LockSupport.parkNanos(Duration.ofMillis(5).toNanos());
         }
+    }
+
+    private static Instant day(int number) {
+        return Instant.parse("2027-01-01T00:00:00Z").plus(Duration.ofDays(number));
+    }
+
+    private static Validity days(int from, int to) {
+        return new Validity(day(from), day(to));
+    }
+
+    /**
+     * Lets a new leader run several checks on the given day, and returns the problem that it
+     * reports.
+     */
+    private String lead(FakeAuthority authority, int today) throws Exception {
+        cluster.role = "leader";
+        var acme =
+                new Acme(
+                        ACME.email(),
+                        authority.directory(),
+                        null,
+                        ACME.hosts(),
+                        ACME.schemes(),
+                        null,
+                        Duration.ZERO,
+                        null);
+        Clock clock = Clock.fixed(day(today), ZoneOffset.UTC);
+        try (var manager = new CertificateManager(cluster, directory, clock)) {
+            for (int i = 0; i < 6; i++) {
+                manager.copy(acme, SharedSecret.of(List.of(OLD)));
+                manager.check(acme, HOST);
+            }
+            return manager.problem();
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, 150, is not signed by", "false, 59, expired"})
+    void anUnusableCertificateDoesNotReplaceTheOldOne(
+            boolean hasWrongIssuer, int lastDay, String reason) throws Exception {
+        try (var authority = new FakeAuthority(HOST, days(0, 90))) {
+            assertEquals("", lead(authority, 0));
+            String old = Files.readString(Acme.file(directory, HOST));
+            authority.validity = days(58, lastDay);
+            authority.sendsWrongIssuer = hasWrongIssuer;
+
+            assertThat(lead(authority, 60)).contains(reason);
+            assertEquals(old, Files.readString(Acme.file(directory, HOST)));
+            assertEquals(2, authority.orders.get());
+        }
+    }
+
+    @Test
+    void aCertificateThatIsAlreadyDueIsUsedButNotReorderedImmediately() throws Exception {
+        try (var authority = new FakeAuthority(HOST, days(0, 90))) {
+            String problem = lead(authority, 70);
+
+            assertEquals(1, authority.orders.get());
+            assertThat(problem).contains("clock");
+            assertThat(Acme.file(directory, HOST)).exists();
+        }
+    }
+
+    @Test
+    void aRenewalWindowThatStaysInThePastCausesOnlyOneImmediateRenewal() throws Exception {
+        try (var authority = new FakeAuthority(HOST, days(0, 90))) {
+            authority.window = days(-2, -1);
+
+            assertEquals("", lead(authority, 0));
+            assertEquals(2, authority.orders.get());
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"70, 71, 1", "100, 101, 2", "100, 50, 2"})
+    void onlyAValidWindowBeforeTheExpiryPostponesARenewal(int start, int end, int orders)
+            throws Exception {
+        try (var authority = new FakeAuthority(HOST, days(0, 90))) {
+            authority.window = days(start, end);
+            assertEquals("", lead(authority, 0));
+            authority.validity = days(60, 150);
+
+            assertEquals("", lead(authority, 60));
+            assertEquals(orders, authority.orders.get());
+        }
+    }
+
+    @Test
+    void aNewLeaderReportsTheFailedOrderOfItsPredecessor() throws Exception {
+        var unreachable = new FakeAuthority(HOST, days(0, 90));
+        unreachable.close();
+
+        assertThat(lead(unreachable, 0)).contains(HOST);
+        assertThat(lead(unreachable, 0)).contains(HOST, "next attempt");
     }
 
     @Test
