@@ -59,7 +59,7 @@ public final class RaftServer implements AutoCloseable {
     private static final long MAX_START_SECONDS = 3600;
 
     private static final long RETRY_LOAD_SECONDS = 2;
-    private static final long RETRY_CHUNK_SECONDS = 1;
+    private static final long SNAPSHOT_DELAY_SECONDS = 1;
     private static final WriteBufferWaterMark WATER_MARK =
             new WriteBufferWaterMark(256 << 10, 1 << 20);
 
@@ -165,7 +165,7 @@ public final class RaftServer implements AutoCloseable {
                 new Snapshots.Executors(
                         this::onFiles,
                         this::onLoop,
-                        task -> onLoopAfter(RETRY_CHUNK_SECONDS, task));
+                        task -> onLoopAfter(SNAPSHOT_DELAY_SECONDS, task));
         var core = new Driver.Core(node, opened, machine);
         Driver assembled = new Driver(config, network, core, executors, application);
         assembled.start();

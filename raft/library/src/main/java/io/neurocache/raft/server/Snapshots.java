@@ -270,10 +270,17 @@ public final class Snapshots {
         waiting.clear();
     }
 
+    /**
+     * Resubmits the deferred requests after a delay, so that clients have time to start downloading
+     * the snapshot that was just completed. A download can continue after its snapshot has been
+     * replaced, but it cannot start then.
+     */
     private void resubmitDeferred() {
-        List<Runnable> tasks = List.copyOf(deferred);
-        deferred.clear();
-        tasks.forEach(Runnable::run);
+        if (!deferred.isEmpty()) {
+            List<Runnable> tasks = List.copyOf(deferred);
+            deferred.clear();
+            later.execute(() -> tasks.forEach(Runnable::run));
+        }
     }
 
     private void confirmWaiting(long index) {

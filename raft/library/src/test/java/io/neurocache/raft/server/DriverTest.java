@@ -154,6 +154,28 @@ class DriverTest {
     }
 
     @Test
+    void downloadCanStartBeforeADeferredRequestReplacesTheSnapshot() {
+        List<Outcome> snapshots = new ArrayList<>();
+        long first = outcomeOf(shell.put("1")).index();
+        shell.setWorkerPaused(true);
+        shell.snapshots().take(0, new Outcome.Request(1, Long.MAX_VALUE, snapshots));
+        putAndCheck("2");
+        shell.snapshots().take(0, new Outcome.Request(2, Long.MAX_VALUE, snapshots));
+        shell.setWorkerPaused(false);
+        shell.awaitWithoutTime(() -> !snapshots.isEmpty());
+
+        List<String> results = new ArrayList<>();
+        shell.snapshots()
+                .read(first, 0, 1, _ -> results.add("read"), e -> results.add(e.message()));
+        shell.await(() -> snapshots.size() == 2);
+        shell.snapshots()
+                .read(first, 1, 1, _ -> results.add("read"), e -> results.add(e.message()));
+        shell.runLoop();
+
+        assertEquals(List.of("read", "read"), results);
+    }
+
+    @Test
     void snapshotForACorruptLogIsTakenOnceItFits() {
         putAndCheck("1");
         shell.disk.fill();

@@ -59,6 +59,10 @@ final class Shell implements StorageListener, AutoCloseable {
     // Also read by the log's writer.
     private final AtomicLong nowNanos = new AtomicLong(1);
     private final Queue<Runnable> workerTasks = new ArrayDeque<>();
+
+    /** The tasks that wait for the clock to advance. */
+    private final List<Runnable> delayed = new ArrayList<>();
+
     private boolean isWorkerPaused;
     private long lastId;
 
@@ -103,7 +107,7 @@ final class Shell implements StorageListener, AutoCloseable {
                         Environment.real().resolver(),
                         nowNanos::get);
         var core = new Driver.Core(node, storage, machine);
-        var executors = new Snapshots.Executors(this::runOnWorker, reported::add, reported::add);
+        var executors = new Snapshots.Executors(this::runOnWorker, reported::add, delayed::add);
         return new Driver(config, network, core, executors, _ -> new Failures(failures));
     }
 
@@ -143,6 +147,8 @@ final class Shell implements StorageListener, AutoCloseable {
     void advance(Duration time) {
         for (long left = time.toNanos(); left > 0; left -= TICK.toNanos()) {
             nowNanos.addAndGet(TICK.toNanos());
+            reported.addAll(delayed);
+            delayed.clear();
             driver.runGuarded(driver::tick);
             runLoop();
         }
