@@ -9,7 +9,7 @@ package io.neurocache.raft;
  *   from     to       cause
  *   READING  SENT     the chunk was read from storage
  *   READING  WAITING  the chunk could not be read
- *   SENT     READING  the follower replied, or the chunk timed out but the follower is responsive
+ *   SENT     READING  the follower replied, or the chunk timed out and is no longer in transit
  *   WAITING  READING  the retry delay has elapsed
  * </pre>
  */
