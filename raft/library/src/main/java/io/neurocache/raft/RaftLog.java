@@ -306,6 +306,28 @@ final class RaftLog {
         return index < compactedIndex || (index <= lastIndex() && term(index) == entry.term());
     }
 
+    /**
+     * Discards the commands of a {@link Recovery} that this server began, if a crash kept the
+     * recovery's configuration from reaching the disk. Their high term would otherwise let this
+     * server win an election in the old cluster without having all committed entries.
+     *
+     * <p>These commands cannot be mistaken for a leader's entries, because a leader never begins
+     * its term with a command. They stay in storage until the next entry replaces them.
+     *
+     * @param self this server's ID
+     */
+    void discardTornRecovery(int self) {
+        if (commitIndex == lastIndex() || configurationTerm() == lastTerm) {
+            return;
+        }
+        long first = firstIndexOfTermAt(lastIndex());
+        if (first > commitIndex
+                && Recovery.isPossibleTerm(lastTerm, term(first - 1), self)
+                && read(first, first, 1).getFirst().payload() instanceof Payload.Command) {
+            truncateFrom(first);
+        }
+    }
+
     private void truncateFrom(long index) {
         Check.invariant(
                 index > commitIndex, "the leader's log conflicts with committed entry", index);

@@ -83,6 +83,7 @@ public final class RaftNode {
         this.roleTransitions = new RoleTransitions(serverState, receiver);
         this.messages = new MessageHandler(serverState, receiver, roleTransitions);
         this.rollbacks = new RollbackRecovery(serverState, receiver, roleTransitions);
+        this.log.discardTornRecovery(id);
     }
 
     /** Processes an event and returns the effects to perform, in order. */

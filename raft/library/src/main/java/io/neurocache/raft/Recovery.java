@@ -60,6 +60,15 @@ public record Recovery(
     }
 
     /**
+     * Returns whether the given server could have chosen {@code term} to recover a log that ended
+     * in {@code forkTerm}.
+     */
+    static boolean isPossibleTerm(long term, long forkTerm, int server) {
+        return term >= termAfter(forkTerm, server)
+                && term % SKIPPED_TERMS == server % SKIPPED_TERMS;
+    }
+
+    /**
      * Returns a copy that omits every lost member whose ID or Raft address appears in {@code
      * members}.
      */
