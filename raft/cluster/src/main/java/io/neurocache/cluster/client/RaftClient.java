@@ -312,7 +312,7 @@ public final class RaftClient implements AutoCloseable {
         // A linearizable read redirects this client to the leader, which then also receives the
         // next request.
         var _ = get(ANY_KEY, Consistency.LINEARIZABLE);
-        return callOnce(Reply.Written.class, ServerRequest.Snapshot::new).index();
+        return callSameServer(Reply.Written.class, ServerRequest.Snapshot::new).index();
     }
 
     /**
@@ -327,7 +327,8 @@ public final class RaftClient implements AutoCloseable {
     public Reply.Piece readSnapshot(long index, long offset) throws IOException {
         // Do not retry on another server, because snapshot files differ between servers even for
         // the same index.
-        return callOnce(Reply.Piece.class, id -> new ServerRequest.ReadSnapshot(id, index, offset));
+        return callSameServer(
+                Reply.Piece.class, id -> new ServerRequest.ReadSnapshot(id, index, offset));
     }
 
     /** Sends a request that may be retried. */
@@ -341,6 +342,11 @@ public final class RaftClient implements AutoCloseable {
         return expect(type, requestExecutor.call(create(request), false));
     }
 
+    private <T extends Reply> T callSameServer(Class<T> type, LongFunction<Request> request)
+            throws IOException {
+        return expect(type, requestExecutor.callSameServer(create(request)));
+    }
+
     /**
      * Creates a request, and reports invalid arguments with the same error that a server would
      * return.
@@ -349,8 +355,7 @@ public final class RaftClient implements AutoCloseable {
         try {
             return request.apply(nextId());
         } catch (IllegalArgumentException e) {
-            throw requestExecutor.unexpected(
-                    new Reply.Failed(ErrorCode.INVALID_REQUEST, String.valueOf(e.getMessage())));
+            throw requestExecutor.invalid(String.valueOf(e.getMessage()));
         }
     }
 

@@ -18,6 +18,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
@@ -48,6 +49,9 @@ final class RequestExecutor implements AutoCloseable {
     private @Nullable Connection connection;
     private Endpoint current;
 
+    /** Whether any attempt of the last call that returned a reply had an unknown outcome. */
+    private boolean lastCallMayHaveHappened;
+
     RequestExecutor(ClientConfig config) {
         this.config = config;
         current = config.endpoints().getFirst();
@@ -61,12 +65,22 @@ final class RequestExecutor implements AutoCloseable {
      * @return the final reply, which may be an error that cannot be retried
      */
     Reply call(Request request, boolean isRetryable) throws IOException {
+        return call(request, isRetryable, config.endpoints());
+    }
+
+    private Reply call(Request request, boolean isRetryable, List<Endpoint> endpoints)
+            throws IOException {
         Round round =
-                new Round(request, isRetryable, System.nanoTime() + config.timeout().toNanos());
+                new Round(
+                        request,
+                        isRetryable,
+                        endpoints,
+                        System.nanoTime() + config.timeout().toNanos());
         long backoffMillis = FIRST_BACKOFF_MILLIS;
         while (true) {
             Reply reply = round.run();
             if (reply != null) {
+                lastCallMayHaveHappened = round.mayHaveHappened;
                 return reply;
             }
             long left = (round.deadline - System.nanoTime()) / 1_000_000;
@@ -79,11 +93,29 @@ final class RequestExecutor implements AutoCloseable {
         }
     }
 
-    /** Converts a reply that the caller did not expect to an exception. */
+    /**
+     * Sends a request that is not safe to send twice to the most recently used server. Unlike
+     * {@link #call(Request, boolean)}, this method does not move on to other endpoints if that
+     * server is busy or unreachable.
+     */
+    Reply callSameServer(Request request) throws IOException {
+        return call(request, false, List.of(current));
+    }
+
+    /** Returns an exception for a request that was not sent because its arguments are invalid. */
+    RaftClientException invalid(String message) {
+        return RaftClientException.of(ErrorCode.INVALID_REQUEST, message, current, false);
+    }
+
+    /** Converts an unexpected reply from the last call to an exception. */
     RaftClientException unexpected(Reply reply) {
         return switch (reply) {
             case Reply.Failed(ErrorCode code, String message) ->
-                    RaftClientException.of(code, message, current, code.mayHaveHappened());
+                    RaftClientException.of(
+                            code,
+                            message,
+                            current,
+                            code.mayHaveHappened() || lastCallMayHaveHappened);
             case Reply.NotLeader(String _, String message) ->
                     RaftClientException.of(ErrorCode.NOT_LEADER, message, current, false);
             default ->
@@ -170,6 +202,7 @@ final class RequestExecutor implements AutoCloseable {
     private final class Round {
         private final Request request;
         private final boolean isRetryable;
+        private final List<Endpoint> endpoints;
         private final long deadline;
         private final Deque<Endpoint> candidates = new ArrayDeque<>();
         private final Set<Endpoint> visited = new HashSet<>();
@@ -205,9 +238,10 @@ final class RequestExecutor implements AutoCloseable {
          */
         private @Nullable RaftClientException serverFailure;
 
-        Round(Request request, boolean isRetryable, long deadline) {
+        Round(Request request, boolean isRetryable, List<Endpoint> endpoints, long deadline) {
             this.request = request;
             this.isRetryable = isRetryable;
+            this.endpoints = endpoints;
             this.deadline = deadline;
         }
 
@@ -218,7 +252,7 @@ final class RequestExecutor implements AutoCloseable {
             candidates.clear();
             visited.clear();
             candidates.add(current);
-            candidates.addAll(config.endpoints());
+            candidates.addAll(endpoints);
             int hops = 0;
             while (!candidates.isEmpty() && System.nanoTime() < deadline) {
                 Endpoint endpoint = candidates.removeFirst();
@@ -379,13 +413,11 @@ final class RequestExecutor implements AutoCloseable {
                 return new RaftClientException(
                         Reason.TIMEOUT, "timed out waiting for a reply", current.toString(), false);
             }
-            if (reached || config.endpoints().size() == 1 || last.reason() == Reason.UNAUTHORIZED) {
+            if (reached || endpoints.size() == 1 || last.reason() == Reason.UNAUTHORIZED) {
                 return last;
             }
             String all =
-                    config.endpoints().stream()
-                            .map(Endpoint::toString)
-                            .collect(Collectors.joining(", "));
+                    endpoints.stream().map(Endpoint::toString).collect(Collectors.joining(", "));
             RaftClientException none =
                     new RaftClientException(
                             Reason.UNREACHABLE,

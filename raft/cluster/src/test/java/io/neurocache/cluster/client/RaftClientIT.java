@@ -22,6 +22,7 @@ import java.net.SocketTimeoutException;
 import java.nio.channels.ClosedByInterruptException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -185,6 +186,42 @@ class RaftClientIT {
             assertThrows(RaftClientException.class, () -> client.put(KEY, KEY));
             client.put(KEY, KEY);
             assertEquals(1, ((KvRequest.Put) server.requests().get(1)).writeId().seq());
+        }
+    }
+
+    @Test
+    void aSnapshotComesFromTheLeaderEvenIfItIsBusy() throws IOException {
+        Reply busy = new Reply.Failed(ErrorCode.OVERLOADED, "too many requests are in flight");
+        Reply piece = new Reply.Piece(KEY, true);
+        Iterator<Reply> replies =
+                List.of(new Reply.Found(KEY, 1), busy, new Reply.Written(99), busy, piece)
+                        .iterator();
+        try (FakeServer leader = new FakeServer(_ -> Optional.of(replies.next()));
+                FakeServer lagging = new FakeServer(RaftClientIT::written);
+                RaftClient client = client(TestTimeouts.MILLIS, leader, lagging)) {
+            assertEquals(99, client.snapshot());
+            assertEquals(piece, client.readSnapshot(99, 0));
+            assertEquals(List.of(), lagging.requests());
+        }
+    }
+
+    @Test
+    void aRejectedRetryDoesNotHideThatTheWriteMayHaveHappened() throws IOException {
+        Reply rejected = new Reply.Failed(ErrorCode.INVALID_REQUEST, "expired client session");
+        AtomicInteger count = new AtomicInteger();
+        try (FakeServer server =
+                        new FakeServer(_ ->
+                                count.getAndIncrement() == 0
+                                        ? Optional.empty()
+                                        : Optional.of(rejected));
+                RaftClient client = client(TestTimeouts.MILLIS, server)) {
+            RaftClientException retried =
+                    assertThrows(RaftClientException.class, () -> client.put(KEY, KEY));
+            assertThat(retried.mayHaveHappened()).isTrue();
+
+            RaftClientException sentOnce =
+                    assertThrows(RaftClientException.class, () -> client.put(KEY, KEY));
+            assertThat(sentOnce.mayHaveHappened()).isFalse();
         }
     }
 
