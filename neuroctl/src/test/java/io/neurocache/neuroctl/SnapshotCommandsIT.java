@@ -127,6 +127,15 @@ class SnapshotCommandsIT {
     }
 
     @Test
+    void restoreAcceptsTheRootOfANewFileSystem() throws Exception {
+        Files.createDirectories(folder.resolve("new/lost+found"));
+        String source = Files.writeString(folder.resolve("other.snap"), "no snapshot").toString();
+        assertEquals(1, run("snapshot", "restore", source, "--data-dir", folder + "/new"));
+        // The command reads the source only after it has accepted the directory.
+        assertThat(err.toString(UTF_8)).contains("not a complete snapshot");
+    }
+
+    @Test
     void saveSaysWhenItHasToWaitForALeader() throws IOException {
         Path file = folder.resolve("backup.snap");
         assertEquals(0, save(file, 0));
