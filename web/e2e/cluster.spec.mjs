@@ -66,7 +66,7 @@ test("the page follows a cluster that loses its leader, then its majority", asyn
     await test.step("without a leader, it says what still works", async () => {
         await cluster.kill(other.id);
         await expect(health).toHaveText(
-            /No leader for .* writes are rejected, but cached objects are still served/,
+            /No leader for .* writes are rejected, but pages are still served/,
         );
         await expectAccessible(page);
         await follow(page, "/ui/overview");

@@ -28,7 +28,7 @@ export function health(state: ClusterState, now: number): Health {
 
 function noLeader(state: ClusterState, now: number): string {
     const since = duration(now - (state.noLeaderSince ?? now));
-    return `No leader for ${since}: writes are rejected, but cached objects are still served`;
+    return `No leader for ${since}: writes are rejected, but pages are still served`;
 }
 
 function degraded(voters: readonly NodeState[], down: readonly NodeState[], now: number): Health {

@@ -25,7 +25,7 @@ describe("a leader that is killed", () => {
         expect(rolesAfter(events)).toEqual({ 1: "follower", 2: "unreachable", 3: "follower" });
         expect(state.leader).toBe(0);
         expect(health(state, state.t + 4_000).summary).toBe(
-            "No leader for 4 s: writes are rejected, but cached objects are still served",
+            "No leader for 4 s: writes are rejected, but pages are still served",
         );
     });
 
