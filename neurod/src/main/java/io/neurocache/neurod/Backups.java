@@ -14,7 +14,6 @@ import java.nio.channels.FileChannel;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.time.LocalDate;
 import java.time.ZoneOffset;
 import java.util.NavigableSet;
@@ -114,7 +113,7 @@ record Backups(Path directory, int node, long reserveBytes) {
         }
         try {
             copy(snapshot, partial);
-            Files.move(partial, file, StandardCopyOption.ATOMIC_MOVE);
+            AtomicFiles.rename(partial, file);
         } finally {
             Files.deleteIfExists(partial);
         }

@@ -48,7 +48,6 @@ public final class AtomicFiles {
     }
 
     private static void write(Path file, byte[] content, FileAttribute<?> mode) throws IOException {
-        Path directory = file.resolveSibling(".");
         Path partial = file.resolveSibling(file.getFileName() + ".tmp");
         Files.deleteIfExists(partial);
 
@@ -58,12 +57,18 @@ public final class AtomicFiles {
             Channels.newOutputStream(channel).write(content);
             channel.force(true);
         }
-        Files.move(partial, file, StandardCopyOption.ATOMIC_MOVE);
-        syncDirectory(directory);
+        rename(partial, file);
     }
 
-    /** Syncs the directory to disk so that the rename survives a crash. */
-    private static void syncDirectory(Path directory) throws IOException {
+    /**
+     * Atomically renames a file or directory, and syncs the target's parent directory so that the
+     * new name survives a power failure. The caller must have synced the content.
+     *
+     * @throws IOException if the rename or the sync fails
+     */
+    public static void rename(Path source, Path target) throws IOException {
+        Files.move(source, target, StandardCopyOption.ATOMIC_MOVE);
+        Path directory = target.resolveSibling(".");
         try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
             channel.force(true);
         }

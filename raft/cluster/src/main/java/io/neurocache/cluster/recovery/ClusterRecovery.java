@@ -1,5 +1,6 @@
 package io.neurocache.cluster.recovery;
 
+import io.neurocache.base.AtomicFiles;
 import io.neurocache.cluster.protocol.EdgeRequest;
 import io.neurocache.cluster.state.KvStateMachine;
 import io.neurocache.cluster.state.PurgeHistory;
@@ -21,7 +22,6 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.security.SecureRandom;
 import java.util.Comparator;
 import java.util.List;
@@ -114,7 +114,7 @@ public final class ClusterRecovery {
             deleteAll(unfinished);
             throw e;
         }
-        Files.move(unfinished, target, StandardCopyOption.ATOMIC_MOVE);
+        AtomicFiles.rename(unfinished, target);
         return restored;
     }
 
