@@ -242,8 +242,7 @@ public final class CacheInspector {
             return best;
         }
         // The parser has only guessed the scheme and port. Past requests are better evidence than
-        // the
-        // listeners, because visitors may connect through a proxy.
+        // the listeners, because visitors may connect through a proxy.
         return names.stream()
                 .filter(CacheKey::isPage)
                 .flatMap(name -> Stream.of(name, withOtherScheme(name)))

@@ -203,8 +203,7 @@ public sealed interface SnapshotCommand extends Action {
             try (Stream<Path> files = Files.list(directory)) {
                 // Ignore the temporary directory left behind by an interrupted restore, because a
                 // container may have no shell with which to delete it. Also ignore lost+found,
-                // which
-                // exists on a newly formatted disk.
+                // which exists on a newly formatted disk.
                 if (files.anyMatch(
                         file -> !file.endsWith(RAFT + ".tmp") && !file.endsWith("lost+found"))) {
                     throw CommandException.failed(
