@@ -1,5 +1,6 @@
 package io.neurocache.neurod.admin;
 
+import io.neurocache.edge.http.UrlText;
 import io.neurocache.predict.warm.Forecast;
 import java.util.List;
 import java.util.Locale;
@@ -24,7 +25,7 @@ record ExplainedForecast(
                 forecast.worth(),
                 forecast.price(),
                 Diagnosis.label(forecast.decision()),
-                forecast.files(),
+                forecast.files().stream().map(UrlText::of).toList(),
                 text(forecast),
                 decisionText(forecast));
     }

@@ -616,6 +616,14 @@ class ExplainTest {
     }
 
     @Test
+    void redactsSecretsInTheFilesThatVisitorsRequestedAfterAPage() {
+        List<String> files = List.of("https://a.example/scan.jpg?w=80&signature=abc");
+        Forecast forecast = new Forecast(600, .25, .3, .5, Forecast.Decision.BELOW_PRICE, files);
+        assertThat(ExplainedForecast.of(forecast).files())
+                .containsExactly("https://a.example/scan.jpg?w=80&signature=REDACTED");
+    }
+
+    @Test
     void explainsAnUncachedRangeByFileSize() throws Exception {
         String all = "HTTP/1.1 200 OK\r\nContent-Length: 200000\r\n" + FRESH + "\r\n\r\n";
         String part =
