@@ -15,7 +15,6 @@ import io.neurocache.neurod.common.http.RequestException;
 import io.neurocache.neurod.common.http.Responses;
 import io.neurocache.neurod.monitoring.metrics.ProcessStatus;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -27,6 +26,7 @@ import java.util.Locale;
 import java.util.Map;
 import jdk.jfr.FlightRecorder;
 import jdk.jfr.Recording;
+import jdk.jfr.consumer.RecordingFile;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -175,14 +175,34 @@ final class DiagnosticsApi {
             recording.start();
             Thread.sleep(duration);
             recording.stop();
-            try (InputStream data = recording.getStream(null, null)) {
-                byte[] file = data == null ? new byte[0] : data.readNBytes(MAX_PROFILE_BYTES + 1);
-                if (file.length == 0 || file.length > MAX_PROFILE_BYTES) {
-                    throw new IOException(
-                            "the recording is empty or too large, at " + file.length + " bytes");
-                }
-                return file;
+            return readAllowedEvents(recording);
+        }
+    }
+
+    /**
+     * Returns the contents of a stopped recording, keeping only the {@link #EVENTS}. Recordings
+     * that run at the same time share their events, so one that an operator has started could
+     * otherwise add the environment variables to this one.
+     */
+    private static byte[] readAllowedEvents(Recording recording) throws IOException {
+        Path directory = Files.createTempDirectory("neurocache-profile");
+        Path all = directory.resolve("all.jfr");
+        Path allowed = directory.resolve("allowed.jfr");
+        try {
+            recording.dump(all);
+            try (RecordingFile file = new RecordingFile(all)) {
+                file.write(allowed, event -> EVENTS.contains(event.getEventType().getName()));
             }
+            long bytes = Files.size(allowed);
+            if (bytes == 0 || bytes > MAX_PROFILE_BYTES) {
+                throw new IOException(
+                        "the recording is empty or too large, at " + bytes + " bytes");
+            }
+            return Files.readAllBytes(allowed);
+        } finally {
+            Files.deleteIfExists(all);
+            Files.deleteIfExists(allowed);
+            Files.delete(directory);
         }
     }
 }

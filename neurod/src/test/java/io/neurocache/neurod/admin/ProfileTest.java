@@ -3,18 +3,32 @@ package io.neurocache.neurod.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
+import jdk.jfr.Recording;
 import jdk.jfr.consumer.RecordedEvent;
 import jdk.jfr.consumer.RecordingFile;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class ProfileTest {
+    @Test
+    void aProfileOmitsTheEventsOfOtherRecordings() throws Exception {
+        try (Recording other = new Recording()) {
+            other.enable("jdk.InitialEnvironmentVariable").with("period", "beginChunk");
+            other.start();
+            String profile =
+                    new String(DiagnosticsApi.record(Duration.ZERO), StandardCharsets.UTF_8);
+            assertFalse(
+                    profile.contains(System.getenv("PATH")), "the profile reveals the environment");
+        }
+    }
+
     @Test
     void aProfileHasStackTracesButNoSettings(@TempDir Path folder) throws Exception {
         AtomicBoolean isOver = new AtomicBoolean();
