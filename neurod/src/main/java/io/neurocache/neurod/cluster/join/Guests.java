@@ -141,7 +141,7 @@ final class Guests implements GuestHandler {
         // Read the secret before checking the invitation. If the secret is rotated in between, the
         // check fails, so an old invitation can never obtain the new secret.
         String secret = joiner.secret().text();
-        String rejection = invitations.check(request.invitation, request.node);
+        String rejection = invitations.check(request.invitation, request.node, request.address);
         if (!rejection.isEmpty()) {
             return Reply.rejecting(rejection, false);
         }

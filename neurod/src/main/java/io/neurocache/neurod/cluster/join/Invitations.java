@@ -43,7 +43,7 @@ record Invitations(ClusterStore store, InstantSource clock, Supplier<String> clu
      * The stored state of an invitation.
      *
      * @param issuer identifies the cluster secret that was in use when the invitation was created
-     * @param nodes the hashed keys of the nodes that have used the invitation
+     * @param nodes a hash of the key and address of each node that has used the invitation
      * @param addresses the Raft addresses of those nodes
      */
     private record Entry(
@@ -125,15 +125,16 @@ record Invitations(ClusterStore store, InstantSource clock, Supplier<String> clu
      * Checks whether a node may use an invitation, without consuming it. Returns an error message,
      * or an empty string if the node may use the invitation.
      */
-    String check(String secret, String node) throws IOException, InterruptedException {
-        return use(parse(store.read(KEY)), secret, node, "");
+    String check(String secret, String node, String address)
+            throws IOException, InterruptedException {
+        return use(parse(store.read(KEY)), secret, node, address);
     }
 
     /**
      * Consumes one use of an invitation.
      *
-     * @param node a key that only the joining node knows, which ensures that retries do not consume
-     *     additional uses
+     * @param node a key that only the joining node knows, which ensures that retries from the same
+     *     address do not consume additional uses
      * @param address the joining node's Raft address, which {@link #list} reports
      * @return an error message, or an empty string on success
      */
@@ -143,20 +144,22 @@ record Invitations(ClusterStore store, InstantSource clock, Supplier<String> clu
     }
 
     private String use(Map<String, Entry> all, String secret, String node, String address) {
+        // The key alone is not enough, because hosts cloned from one disk image share it.
+        String identity = Sha256.hex(node + " " + address);
         @Nullable Entry entry = all.get(keyOf(secret));
         if (entry == null) {
             return "The cluster does not recognize this invitation. It may be mistyped, revoked or"
                     + " expired.";
         } else if (entry.expiresMs <= clock.millis()) {
             return "This invitation has expired. Create a new one with neuroctl invite.";
-        } else if (entry.nodes.contains(Sha256.hex(node))) {
+        } else if (entry.nodes.contains(identity)) {
             return "";
         } else if (entry.nodes.size() >= entry.uses) {
             return "This invitation has reached its usage limit. Create a new one with neuroctl"
                     + " invite.";
         }
         List<String> nodes = new ArrayList<>(entry.nodes);
-        nodes.add(Sha256.hex(node));
+        nodes.add(identity);
         List<String> addresses = new ArrayList<>(entry.addresses);
         addresses.add(address);
         all.put(

@@ -100,12 +100,24 @@ final class InvitationsTest {
     void eachNodeCountsOnce() throws Exception {
         assertEquals("", invitations.add("secret", HOUR, 2));
 
-        assertEquals("", invitations.check("secret", "x"));
+        assertEquals("", invitations.check("secret", "x", "example.com:7000"));
         assertEquals("", redeem("secret", "b"));
         assertEquals("", redeem("secret", "b"));
         assertEquals("", redeem("secret", "c"));
         assertEquals(USED_UP, redeem("secret", "d"));
         assertEquals("", redeem("secret", "b"));
+    }
+
+    @Test
+    void clonesThatShareAKeyCountSeparately() throws Exception {
+        invitations.add("secret", HOUR, 2);
+
+        assertEquals("", invitations.redeem("secret", "clone", "a:7000"));
+        assertEquals("", invitations.redeem("secret", "clone", "b:7000"));
+        assertEquals(USED_UP, invitations.redeem("secret", "clone", "c:7000"));
+        assertEquals("", invitations.redeem("secret", "clone", "b:7000"));
+        assertEquals("", invitations.check("secret", "clone", "b:7000"));
+        assertThat(invitations.list().toString()).contains("[a:7000, b:7000]");
     }
 
     @Test
