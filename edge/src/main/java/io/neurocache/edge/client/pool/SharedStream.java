@@ -194,11 +194,14 @@ abstract class SharedStream extends OriginExchange {
 
     /**
      * Fails an attempt that the server has not processed, in a way that allows the request to be
-     * resent. The connection stops accepting new requests.
+     * resent. The connection stops accepting new requests. If the response has already begun, the
+     * server did process the request, so the response fails as truncated instead.
      */
     void refused(String reason) {
         Transfer current = transfer;
-        if (current != null) {
+        if (!awaitsHead()) {
+            broken(reason);
+        } else if (current != null) {
             connection.retire();
             finish(true);
             current.owner().onFailure(new FailedAttempt(Kind.CLOSED, reason, false, false, true));

@@ -27,6 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests origins that violate HTTP/2 or abuse it to attack the edge. */
 class Http2HostileOriginIT {
@@ -111,6 +112,32 @@ class Http2HostileOriginIT {
             OriginRig.await(
                     "the second response",
                     () -> rig.send(group, OriginRig.get("/")).await().status() == 204);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {Http2Frames.RST_STREAM, Http2Frames.GOAWAY})
+    void doesNotResendARequestThatIsRefusedDuringItsResponse(int frameType) {
+        Act refusesLate =
+                (client, stream) -> {
+                    client.headers(stream, false, OK).data(stream, false, "x");
+                    if (frameType == Http2Frames.GOAWAY) {
+                        client.send(frameType, 0, 0, goAway(0));
+                    } else {
+                        client.send(frameType, 0, stream, number(REFUSED_STREAM));
+                    }
+                };
+        try (FakeOrigin first = origin(refusesLate);
+                FakeOrigin second = responding("204")) {
+            Duration never = TestTimeouts.NEVER;
+            List<OriginAddress> both = List.of(first.address(), second.address());
+            OriginRules rules = OriginRig.rules(OriginRules.Balance.FIRST, Http2.ON);
+            var group = new OriginGroup(both, never, never, "", rules, OriginSite.NONE);
+
+            RecordedCall call = rig.send(group, OriginRig.request("POST", "/")).await();
+
+            assertEquals(Kind.TRUNCATED, call.kind());
+            assertEquals(0, second.connections());
         }
     }
 
