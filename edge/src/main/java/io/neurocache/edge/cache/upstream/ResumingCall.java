@@ -25,7 +25,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>If an upstream fails at byte N of the body, the next upstream is asked for {@code
  *       bytes=N-}. The new response must be for the same object: its strong entity tag or its
  *       digest must match, and neither may differ. The response must also be a 206 that starts at
- *       N, ends where the first response would have ended, and reports the same total length.
+ *       N, ends where the first response would have ended, and reports the same total length and
+ *       content coding.
  *   <li>An upstream that ignores the range can still continue a 200 response by sending the whole
  *       object. The first N bytes are then skipped, and their checksum must match that of the bytes
  *       already delivered.

@@ -17,8 +17,10 @@ import org.jspecify.annotations.Nullable;
  * @param length the length of the whole object in bytes, or {@link #UNKNOWN}
  * @param etag the strong entity tag, or an empty string if there is none
  * @param digest the SHA-256 digest of the whole object, or null if there is none
+ * @param coding the content coding, or an empty string if there is none
  */
-record ServedRange(long from, long end, long length, String etag, @Nullable ReprDigest digest) {
+record ServedRange(
+        long from, long end, long length, String etag, @Nullable ReprDigest digest, String coding) {
     static final long UNKNOWN = -1;
 
     private static final String BYTES = "bytes ";
@@ -36,7 +38,9 @@ record ServedRange(long from, long end, long length, String etag, @Nullable Repr
         String etag = strongTag(head.fields());
         ReprDigest digest = ReprDigest.of(head.fields());
         return switch (head.status()) {
-            case 200 -> new ServedRange(0, bodyLength, bodyLength, etag, digest);
+            case 200 ->
+                    new ServedRange(
+                            0, bodyLength, bodyLength, etag, digest, codingOf(head.fields()));
             case 206 -> part(head.fields(), bodyLength, etag, digest);
             default -> null;
         };
@@ -68,7 +72,13 @@ record ServedRange(long from, long end, long length, String etag, @Nullable Repr
                         && last >= first
                         && (size.equals("*") || length > last)
                         && (bodyLength < 0 || bodyLength == last - first + 1);
-        return valid ? new ServedRange(first, last + 1, length, etag, digest) : null;
+        return valid
+                ? new ServedRange(first, last + 1, length, etag, digest, codingOf(fields))
+                : null;
+    }
+
+    private static String codingOf(Fields fields) {
+        return Objects.requireNonNullElse(fields.combined("Content-Encoding"), "");
     }
 
     private static String strongTag(Fields fields) {
@@ -90,7 +100,8 @@ record ServedRange(long from, long end, long length, String etag, @Nullable Repr
 
     /**
      * Returns whether another range belongs to the same object. The ranges must share an entity tag
-     * or a digest, and must not disagree on the tag, the digest or the total length.
+     * or a digest, and must not disagree on the tag, the digest or the total length. Their content
+     * codings must match as well, because some servers use one tag for all codings.
      */
     boolean isSameObject(ServedRange other) {
         boolean bothTagged = !etag.isEmpty() && !other.etag.isEmpty();
@@ -98,7 +109,11 @@ record ServedRange(long from, long end, long length, String etag, @Nullable Repr
         boolean tagDiffers = bothTagged && !etag.equals(other.etag);
         boolean digestDiffers = bothDigested && !Objects.equals(digest, other.digest);
         boolean lengthDiffers = length != UNKNOWN && other.length != length;
-        return (bothTagged || bothDigested) && !tagDiffers && !digestDiffers && !lengthDiffers;
+        return (bothTagged || bothDigested)
+                && !tagDiffers
+                && !digestDiffers
+                && !lengthDiffers
+                && coding.equals(other.coding);
     }
 
     /**
@@ -111,6 +126,7 @@ record ServedRange(long from, long end, long length, String etag, @Nullable Repr
                 end == UNKNOWN ? other.end : end,
                 length == UNKNOWN ? other.length : length,
                 etag,
-                digest);
+                digest,
+                coding);
     }
 }

@@ -167,7 +167,8 @@ final class HeaderValueFuzzTest {
         for (ByteRanges.Single part : parts) {
             assertThat(served(ByteRanges.contentRange(part, BODY_BYTES)))
                     .isEqualTo(
-                            new ServedRange(part.first(), part.last() + 1, BODY_BYTES, "", null));
+                            new ServedRange(
+                                    part.first(), part.last() + 1, BODY_BYTES, "", null, ""));
             sent.set((int) part.first(), (int) part.last() + 1);
         }
         assertThat(parts.stream().mapToLong(ByteRanges.Single::length).sum())

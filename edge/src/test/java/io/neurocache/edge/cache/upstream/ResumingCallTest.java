@@ -165,6 +165,18 @@ class ResumingCallTest {
         assertEquals(1, other.cancelled);
     }
 
+    /** Some servers compress only full responses, but use the same entity tag for ranges. */
+    @Test
+    void doesNotResumeWithAnotherContentCoding() {
+        Fields gzip = TAG.toBuilder().add("Content-Encoding", "gzip").build();
+        source(Spec.failingUpstreams("a", 4).withoutLength(), BODY, gzip);
+        source(Spec.honest("b"), "not compressed", TAG);
+        source(Spec.honest("c"), BODY, gzip);
+        start();
+        run();
+        assertWhole();
+    }
+
     @Test
     void doesNotResumeWithAWeakEntityTag() {
         source(Spec.failingUpstreams("a", 4), BODY, Fields.of("ETag", "W/\"v1\""));
