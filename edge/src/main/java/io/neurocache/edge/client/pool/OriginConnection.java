@@ -406,19 +406,25 @@ final class OriginConnection extends OriginExchange {
         // request body.
         mayHaveUnreadBody =
                 isReservedFor(Transfer.WITH_BODY) && (!isRequestComplete() || head.status() >= 300);
-        // A faulty origin may follow a 304 with the chunks that it announced, and they would be
-        // mistaken for the next response.
-        boolean maySendChunks = head.status() == 304 && decoder.hasTransferEncoding();
-        keepAlive =
-                keepAlive
-                        && !mayHaveUnreadBody
-                        && !maySendChunks
-                        && framing.keepsConnection(head, http10);
+        mayHaveUnreadBody |= announcesForbiddenBody(head);
+        keepAlive = keepAlive && !mayHaveUnreadBody && framing.keepsConnection(head, http10);
         idleNanos =
                 ResponseFraming.idleNanos(head.fields(), context.limits().idleTimeout().toNanos());
         surelyOpenNanos = ResponseFraming.idleNanos(head.fields(), SURELY_OPEN_NANOS);
         phase = Phase.BODY;
         passHead(current, head, ResponseFraming.bodyLength(current.head().method(), head));
+    }
+
+    /**
+     * Returns whether a response announces a body even though its status does not allow one. A
+     * faulty origin may send that body later, where it would be mistaken for the next response.
+     */
+    private boolean announcesForbiddenBody(ResponseHead head) {
+        if (head.status() != 204 && head.status() != 304) {
+            return false;
+        }
+        String length = head.fields().first("Content-Length");
+        return decoder.hasTransferEncoding() || (length != null && !length.equals("0"));
     }
 
     private void onContent(Transfer current, HttpContent content) {

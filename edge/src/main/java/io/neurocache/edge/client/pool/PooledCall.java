@@ -253,7 +253,7 @@ abstract class PooledCall implements OriginCall, Transfer.Owner {
         if (!transfer.isWanted()) {
             return;
         }
-        if (transfer.isBareNotModified()) {
+        if (transfer.status() == 304) {
             // A 304 has no body, so it normally ends within the current read. Wait for the response
             // to end, because closing now would discard a reusable connection.
             transfer.abandon();

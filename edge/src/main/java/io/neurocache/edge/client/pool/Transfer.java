@@ -156,7 +156,6 @@ final class Transfer implements Slots.Holder {
     private boolean sending;
 
     private int status;
-    private boolean isBareNotModified;
     private boolean waitsForClient;
     private boolean paused;
 
@@ -282,14 +281,6 @@ final class Transfer implements Slots.Holder {
     boolean isServerAtWork() {
         boolean isWritten = sending && exchange != null && exchange.pendingWrites == 0;
         return isWritten && (bodyEnded || bodyBytes == bodyLength) && !hasResponse();
-    }
-
-    /**
-     * Returns whether the response is a 304 that does not announce a body length. A faulty origin
-     * may send an announced body later, where it would be mistaken for the next response.
-     */
-    boolean isBareNotModified() {
-        return isBareNotModified;
     }
 
     /** Returns the status of the accepted response, or 0 if there is none yet. */
@@ -534,11 +525,6 @@ final class Transfer implements Slots.Holder {
     void accept(ResponseHead response) {
         dropSentBody();
         status = response.status();
-        isBareNotModified =
-                status == 304
-                        && Objects.requireNonNullElse(
-                                        response.fields().first("Content-Length"), "0")
-                                .equals("0");
     }
 
     void passInterim(ResponseHead interim) {

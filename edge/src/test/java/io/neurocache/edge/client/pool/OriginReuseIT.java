@@ -17,6 +17,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests when connections are reused, and how calls wait for one. */
 class OriginReuseIT {
@@ -59,6 +61,47 @@ class OriginReuseIT {
                 rig.get(origin.address(), "/");
                 assertEquals(2, origin.connections());
             }
+        }
+    }
+
+    /** The origin holds back the body that it announced until the next request arrives. */
+    @ParameterizedTest
+    @CsvSource({
+        "204, Content-Length: 44",
+        "304, Content-Length: 44",
+        "204, Transfer-Encoding: chunked",
+        "304, Transfer-Encoding: chunked"
+    })
+    void aForbiddenBodyIsNotMistakenForTheNextResponse(int status, String header) {
+        String ok = "HTTP/1.1 200 OK\r\nContent-Length: 6\r\n\r\n";
+        var script =
+                FakeOrigin.each((request, with) -> {
+                    if (request.target().equals("/next")) {
+                        with.send(ok + "honest");
+                        return;
+                    }
+                    with.send("HTTP/1.1 " + status + " Empty\r\n" + header + "\r\n\r\n");
+                    if (with.next() != null) {
+                        with.send(ok + "poison");
+                    }
+                });
+        try (OriginRig rig = rig(new Pooling(1, 1, 8, LONG, LONG, LONG));
+                FakeOrigin origin = FakeOrigin.start(script)) {
+            assertEquals(status, rig.get(origin.address(), "/").status());
+            assertEquals("honest", rig.get(origin.address(), "/next").text());
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"GET, 204, 0", "GET, 304, 0", "HEAD, 200, 44"})
+    void reusesAConnectionAfterAResponseWithoutABody(String method, int status, int length) {
+        String head = "HTTP/1.1 " + status + " Empty\r\nContent-Length: " + length + "\r\n\r\n";
+        try (OriginRig rig = rig(new Pooling(1, 1, 8, LONG, LONG, LONG));
+                FakeOrigin origin = FakeOrigin.start(FakeOrigin.always(head))) {
+            OriginGroup group = OriginRig.group(origin.address());
+            rig.send(group, OriginRig.request(method, "/")).await();
+            rig.send(group, OriginRig.request(method, "/")).await();
+            assertEquals(1, origin.connections());
         }
     }
 
