@@ -106,6 +106,19 @@ class OriginFailoverIT {
     }
 
     @Test
+    void retriesAPutOrDeleteWithoutABodyOnTheNextAddress() {
+        for (String method : List.of("PUT", "DELETE")) {
+            try (FakeOrigin first = FakeOrigin.start(Conversation::next);
+                    FakeOrigin second = FakeOrigin.start(FakeOrigin.ok("second"))) {
+                OriginGroup group = OriginRig.group(first.address(), second.address());
+                assertEquals(
+                        "second", rig.send(group, OriginRig.request(method, "/")).await().text());
+                assertEquals(method, first.requests().getFirst().method());
+            }
+        }
+    }
+
+    @Test
     void doesNotRetryOtherRequests() {
         try (FakeOrigin first = FakeOrigin.start(Conversation::next);
                 FakeOrigin second = FakeOrigin.start(FakeOrigin.ok("second"))) {
