@@ -54,7 +54,8 @@ public enum ResponseFraming {
         return isBodyless(method, head) ? 0 : length == null ? -1 : Tokens.length(length);
     }
 
-    private static boolean isBodyless(String method, ResponseHead head) {
+    /** Returns whether a response has no body, whatever its headers say (RFC 9112 §6.3). */
+    public static boolean isBodyless(String method, ResponseHead head) {
         return method.equals("HEAD") || head.status() == 204 || head.status() == 304;
     }
 

@@ -406,7 +406,7 @@ final class OriginConnection extends OriginExchange {
         // request body.
         mayHaveUnreadBody =
                 isReservedFor(Transfer.WITH_BODY) && (!isRequestComplete() || head.status() >= 300);
-        mayHaveUnreadBody |= announcesForbiddenBody(head);
+        mayHaveUnreadBody |= announcesForbiddenBody(current.head().method(), head);
         keepAlive = keepAlive && !mayHaveUnreadBody && framing.keepsConnection(head, http10);
         idleNanos =
                 ResponseFraming.idleNanos(head.fields(), context.limits().idleTimeout().toNanos());
@@ -416,11 +416,12 @@ final class OriginConnection extends OriginExchange {
     }
 
     /**
-     * Returns whether a response announces a body even though its status does not allow one. A
-     * faulty origin may send that body later, where it would be mistaken for the next response.
+     * Returns whether a response announces a body even though its status or the request method does
+     * not allow one. A faulty origin may send that body later, where it would be mistaken for the
+     * next response.
      */
-    private boolean announcesForbiddenBody(ResponseHead head) {
-        if (head.status() != 204 && head.status() != 304) {
+    private boolean announcesForbiddenBody(String method, ResponseHead head) {
+        if (!ResponseFraming.isBodyless(method, head)) {
             return false;
         }
         String length = head.fields().first("Content-Length");

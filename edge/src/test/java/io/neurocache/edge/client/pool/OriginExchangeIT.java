@@ -161,9 +161,8 @@ class OriginExchangeIT {
             assertEquals(0, head.bodyLength());
             assertEquals("99", head.fields().first("Content-Length"));
             assertEquals(204, rig.get(origin.address(), "/204").status());
-            assertEquals(1, origin.connections());
             assertEquals(304, rig.get(origin.address(), "/304").status());
-            assertEquals(2, origin.connections(), "the 204 announced a body");
+            assertEquals(3, origin.connections(), "each response announced a body");
         }
     }
 

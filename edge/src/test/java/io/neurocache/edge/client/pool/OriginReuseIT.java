@@ -67,12 +67,14 @@ class OriginReuseIT {
     /** The origin holds back the body that it announced until the next request arrives. */
     @ParameterizedTest
     @CsvSource({
-        "204, Content-Length: 44",
-        "304, Content-Length: 44",
-        "204, Transfer-Encoding: chunked",
-        "304, Transfer-Encoding: chunked"
+        "GET, 204, Content-Length: 44",
+        "GET, 304, Content-Length: 44",
+        "HEAD, 200, Content-Length: 44",
+        "GET, 204, Transfer-Encoding: chunked",
+        "GET, 304, Transfer-Encoding: chunked",
+        "HEAD, 200, Transfer-Encoding: chunked"
     })
-    void aForbiddenBodyIsNotMistakenForTheNextResponse(int status, String header) {
+    void aForbiddenBodyIsNotMistakenForTheNextResponse(String method, int status, String header) {
         String ok = "HTTP/1.1 200 OK\r\nContent-Length: 6\r\n\r\n";
         var script =
                 FakeOrigin.each((request, with) -> {
@@ -87,13 +89,14 @@ class OriginReuseIT {
                 });
         try (OriginRig rig = rig(new Pooling(1, 1, 8, LONG, LONG, LONG));
                 FakeOrigin origin = FakeOrigin.start(script)) {
-            assertEquals(status, rig.get(origin.address(), "/").status());
+            OriginGroup group = OriginRig.group(origin.address());
+            assertEquals(status, rig.send(group, OriginRig.request(method, "/")).await().status());
             assertEquals("honest", rig.get(origin.address(), "/next").text());
         }
     }
 
     @ParameterizedTest
-    @CsvSource({"GET, 204, 0", "GET, 304, 0", "HEAD, 200, 44"})
+    @CsvSource({"GET, 204, 0", "GET, 304, 0", "HEAD, 200, 0"})
     void reusesAConnectionAfterAResponseWithoutABody(String method, int status, int length) {
         String head = "HTTP/1.1 " + status + " Empty\r\nContent-Length: " + length + "\r\n\r\n";
         try (OriginRig rig = rig(new Pooling(1, 1, 8, LONG, LONG, LONG));
