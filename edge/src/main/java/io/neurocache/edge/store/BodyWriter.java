@@ -52,6 +52,7 @@ public final class BodyWriter {
     private volatile long handle = Slab.NONE;
     private boolean isBusy;
     private boolean isDone;
+    private boolean wasInterrupted;
     private boolean isClosed;
 
     // These fields are written by the disk task and read after it has finished.
@@ -203,6 +204,15 @@ public final class BodyWriter {
      */
     public void stop() {
         result = WriteResult.FULL;
+        wasInterrupted = true;
+    }
+
+    /**
+     * Returns whether this writer was stopped by a slow disk or by {@link #stop}, rather than by a
+     * lack of space. The disk may have recovered since then.
+     */
+    public boolean wasInterrupted() {
+        return wasInterrupted;
     }
 
     /**

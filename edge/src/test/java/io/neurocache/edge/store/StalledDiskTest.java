@@ -194,6 +194,23 @@ class StalledDiskTest {
     }
 
     @Test
+    void aStallThatHasEndedIsNotReportedAsAFullCache() throws Exception {
+        rig.cluster().holdPurges();
+        Call first = rig.begin("PUT", "/cache/a", "first", "If-None-Match", "*");
+        stall();
+        Call second = rig.begin("PUT", "/cache/a", "second", "If-Match", "*");
+        rig.pass(ResponseStore.UPLOAD_WRITE_TIMEOUT);
+        resume();
+
+        var entry = rig.cluster().nextHeld();
+        entry.answer().accept(rig.cluster().applied(entry));
+
+        assertThat(first.get().statusCode()).isEqualTo(201);
+        assertThat(second.get().body()).contains("disk has stalled");
+assertThat(second.get().statusCode()).isEqualTo(503);
+    }
+
+    @Test
     void anUploadFailsAndChangesNothing() throws IOException {
         rig.send("PUT", "/cache/a", "old");
         stall();

@@ -395,7 +395,7 @@ final class PutHandler implements Exchange.BodyReceiver, Exchange.Listener {
     private void notStored() {
         abandon();
         counters.notStored.increment();
-        if (store.isWritable(CacheKey.bytes(key))) {
+        if (!writer.wasInterrupted() && store.isWritable(CacheKey.bytes(key))) {
             responses.text(exchange, 507, "The cache has no space for this object.");
         } else {
             responses.unavailable(

@@ -55,7 +55,7 @@ final class UploadDownload implements OriginListener {
         STORED,
         /** The copy was not stored because there was no space or the {@link Target} declined it. */
         NOT_STORED,
-        /** The peer did not send an intact copy. */
+        /** The peer did not send an intact copy, or this node's disk stalled. */
         FAILED
     }
 
@@ -152,6 +152,8 @@ final class UploadDownload implements OriginListener {
             if (!open.isFull()) {
                 Objects.requireNonNull(call).resume();
             }
+        } else if (open.wasInterrupted()) {
+            finish(Result.FAILED);
         } else if (!open.isDone() || isIntact(open.slabWriter())) {
             finish(isStored ? Result.STORED : Result.NOT_STORED);
         } else {
