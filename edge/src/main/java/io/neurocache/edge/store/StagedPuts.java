@@ -73,6 +73,12 @@ public final class StagedPuts {
          */
         volatile long unlistedIndex = -1;
 
+        /**
+         * Whether the confirmed upload has been handed to a lookup, which discards it if it has
+         * been purged or has expired.
+         */
+        private volatile boolean wasVisible;
+
         volatile boolean isAttended;
         private Result result = Result.STAGED;
 
@@ -222,6 +228,17 @@ public final class StagedPuts {
     }
 
     /**
+     * Records that a lookup is about to use a confirmed upload that has not been published yet. The
+     * upload has then taken effect, so it does not count as lost if it disappears afterward.
+     */
+    public void markVisible(String key, long version) {
+        Staged staged = find(key, version);
+        if (staged != null) {
+            staged.wasVisible = true;
+        }
+    }
+
+    /**
      * Records a hard purge of a key. Call this before removing the key's published objects.
      *
      * @return whether the purge probably matches a committed upload. An upload is assumed to be
@@ -249,7 +266,7 @@ public final class StagedPuts {
                             ? store.acquireIntact(staged.slabKey())
                             : Slab.NONE;
             if (handle == Slab.NONE) {
-                return end(staged, Result.LOST);
+                return end(staged, staged.wasVisible ? Result.SUPERSEDED : Result.LOST);
             }
             try {
                 StoredHead head = store.head(handle);

@@ -207,7 +207,7 @@ class StalledDiskTest {
 
         assertThat(first.get().statusCode()).isEqualTo(201);
         assertThat(second.get().body()).contains("disk has stalled");
-assertThat(second.get().statusCode()).isEqualTo(503);
+        assertThat(second.get().statusCode()).isEqualTo(503);
     }
 
     @Test

@@ -156,6 +156,7 @@ public final class UploadLocator implements Uploads {
                     // that may match it.
                     return new Location.OnPeers();
                 }
+                stagedPuts.markVisible(known.key(), known.version());
                 resolver.publish(known);
                 byte[] meta = head.withIndex(head.freshness(), known.putIndex());
                 return new Location.Here(object.shareWith(StoredHead.of(meta)), seenIndex);

@@ -200,6 +200,24 @@ class OrderedPutTest {
     }
 
     @Test
+    void aPutSucceedsIfAReaderDiscardsItsObjectAfterALaterPurge() throws Exception {
+        rig.cluster().holdPurges();
+        Call put = put("new");
+        FakeCluster.Held held = rig.cluster().nextHeld();
+        Outcome.Committed done = rig.cluster().applied(held);
+        rig.holdWorkers("edge-");
+        held.answer().accept(done);
+        Purge all = new Purge(Purge.Target.ALL, List.of(), false);
+        rig.cluster().beforeNextPurgeCheck(() -> rig.cluster().apply(all));
+
+        assertEquals(404, rig.get(PATH).statusCode());
+        rig.releaseWorkers();
+
+        assertEquals(201, status(put));
+        assertEquals(404, rig.get(PATH).statusCode());
+    }
+
+    @Test
     void aPurgeOfAnotherKeyHasNoEffect() throws Exception {
         rig.cluster().holdPurges();
         Call put = put("new", "Cache-Tag", "t");
