@@ -38,7 +38,7 @@ public interface CacheListener {
 
     /**
      * Returns whether the cache could apply a purge without blocking. While this method returns
-     * false, the server rejects the purge if it comes from a client. A purge that has been
+     * false, the leader rejects the purge if it comes from a client. A purge that has been
      * committed is always applied.
      */
     default boolean hasRoomFor(EdgeRequest.Purge purge) {

@@ -52,14 +52,23 @@ final class PurgePacer {
         this.cache = cache;
     }
 
-    /** Proposes a client's purge in its turn, unless the local cache has no room for it by then. */
+    /**
+     * Queues a client's purge, which is rejected if the leader's cache has no room when its turn
+     * comes.
+     */
     void proposeForClient(EdgeRequest.Purge purge, ByteString command, PendingRequest request) {
-        propose(purge, command, request, () -> cache == null || cache.hasRoomFor(purge));
+        propose(purge, command, request, () -> admits(purge));
+    }
+
+    /** A follower admits every purge, so that the client is redirected to the leader. */
+    private boolean admits(EdgeRequest.Purge purge) {
+        return cache == null
+                || driver.node().leader() != driver.node().id()
+                || cache.hasRoomFor(purge);
     }
 
     /**
-     * Proposes a server's purge in its turn. The cache is not consulted, because edges throttle
-     * their own purges.
+     * Queues a server's purge. The cache is not consulted, because edges throttle their own purges.
      */
     void proposeForServer(EdgeRequest.Purge purge, ByteString command, PendingRequest request) {
         propose(purge, command, request, () -> true);

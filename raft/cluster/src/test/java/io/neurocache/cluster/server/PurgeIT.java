@@ -176,16 +176,18 @@ class PurgeIT {
     @Test
     void aClientCannotPurgeWhileTheCacheHasNoRoom() throws Exception {
         caches.values().forEach(cache -> cache.hasRoom = false);
-        assertThat(purgeAsClient()).matches(reply -> reply.hasCode(ErrorCode.OVERLOADED));
+        assertThat(purgeAsClient(servers.follower())).isInstanceOf(Reply.NotLeader.class);
+        assertThat(purgeAsClient(servers.leader()))
+                .matches(reply -> reply.hasCode(ErrorCode.OVERLOADED));
         assertThat(caches.values()).allMatch(cache -> cache.purges.isEmpty());
         done(purge(1, EdgeRequest.Purge.Target.TAGS, "from-an-edge"));
 
         caches.values().forEach(cache -> cache.hasRoom = true);
-        assertThat(purgeAsClient()).isInstanceOf(Reply.Purged.class);
+        assertThat(purgeAsClient(servers.leader())).isInstanceOf(Reply.Purged.class);
     }
 
-    private Reply purgeAsClient() throws IOException {
-        try (Client client = servers.client(servers.leader())) {
+    private Reply purgeAsClient(int server) throws IOException {
+        try (Client client = servers.client(server)) {
             return client.call(
                     new EdgeRequest.Purge(
                             1,
