@@ -160,9 +160,9 @@ final class PageAllocator {
     }
 
     /**
-     * Returns the number of slots up to which a page may be filled. After a file has grown, pages
-     * that are now reserved for descriptors may still hold data. They accept no new data, so that
-     * evictions eventually empty them.
+     * Returns how many of a page's slots may be used. After a file has grown, pages that are now
+     * reserved for descriptors may still hold data. They accept no new data, so that evictions
+     * eventually empty them.
      */
     private int capacity(int page, int sizeClass) {
         return page < geometry.reservedPages && sizeClass != SizeClasses.DESCRIPTOR

@@ -109,7 +109,10 @@ public final class StagedPuts {
          */
         STAGED,
         PUBLISHED,
-        /** The upload was superseded by a later purge or upload. */
+        /**
+         * The upload was superseded by a later purge or upload, or was removed after it had become
+         * visible.
+         */
         SUPERSEDED,
         /** The upload was dropped or is corrupt. */
         LOST

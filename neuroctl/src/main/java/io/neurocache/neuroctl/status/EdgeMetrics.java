@@ -42,7 +42,7 @@ record EdgeMetrics(
         }
     }
 
-    /** The start of the ID of the warning that a node's HTTP port did not respond. */
+    /** The ID prefix for warnings about an unresponsive HTTP port. */
     private static final String UNREACHABLE = "metrics:";
 
     static final EdgeMetrics NONE = unknown();

@@ -49,7 +49,7 @@ final class RequestExecutor implements AutoCloseable {
     private @Nullable Connection connection;
     private Endpoint current;
 
-    /** Whether any attempt of the last call that returned a reply had an unknown outcome. */
+    /** Whether the most recent reply was preceded by an attempt with an unknown outcome. */
     private boolean lastCallMayHaveHappened;
 
     RequestExecutor(ClientConfig config) {
@@ -94,9 +94,9 @@ final class RequestExecutor implements AutoCloseable {
     }
 
     /**
-     * Sends a request that is not safe to send twice to the most recently used server. Unlike
-     * {@link #call(Request, boolean)}, this method does not move on to other endpoints if that
-     * server is busy or unreachable.
+     * Sends a non-retryable request to the most recently used server. Unlike {@link #call(Request,
+     * boolean)}, this method does not move on to other endpoints if that server is busy or
+     * unreachable.
      */
     Reply callSameServer(Request request) throws IOException {
         return call(request, false, List.of(current));

@@ -52,7 +52,7 @@ public final class Snapshots {
     private final Consumer<Event> finished;
     private final List<Confirmation> waiting = new ArrayList<>();
 
-    /** Tasks that resubmit the requests for which the snapshot in progress is too old. */
+    /** Tasks that resubmit requests that need a newer snapshot than the one being written. */
     private final List<Runnable> deferred = new ArrayList<>();
 
     private StateMachine.@Nullable Frozen inFlight;
