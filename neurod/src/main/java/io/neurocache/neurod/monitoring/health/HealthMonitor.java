@@ -408,8 +408,7 @@ public final class HealthMonitor {
      * failing.
      */
     public @Nullable Problem problemOf(OriginAddress origin) {
-        String id = Finding.id(Kind.ORIGIN_FAILING, origin.toString());
-        return problems().stream().filter(each -> each.id().equals(id)).findFirst().orElse(null);
+        return tracker.find(Finding.id(Kind.ORIGIN_FAILING, origin.toString()));
     }
 
     public Reload reload() {

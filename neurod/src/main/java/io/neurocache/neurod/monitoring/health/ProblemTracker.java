@@ -2,6 +2,7 @@ package io.neurocache.neurod.monitoring.health;
 
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -16,7 +17,8 @@ import org.jspecify.annotations.Nullable;
  * when the finding has been absent for {@link #RESOLVE_MILLIS}, or sooner if a check confirms that
  * it is resolved.
  *
- * <p>Updates must be made from a single thread, but {@link #problems} is thread-safe.
+ * <p>Updates must be made from a single thread, but {@link #problems} and {@link #find} are
+ * thread-safe.
  */
 final class ProblemTracker {
     /** How long a problem must be absent before it ends. */
@@ -26,8 +28,8 @@ final class ProblemTracker {
     static final long REPORT_MILLIS = 10_000;
 
     /**
-     * The limit on tracked problems. Once it is reached, a new finding is ignored unless it is the
-     * first of its kind.
+     * The limit on reported problems. Once it is reached, a new problem is reported only if it is
+     * the first of its kind and severity.
      */
     static final int MAX_PROBLEMS = 100;
 
@@ -44,6 +46,7 @@ final class ProblemTracker {
     private final BiConsumer<Problem, Change> listener;
     private final Map<String, Entry> entries = new LinkedHashMap<>();
     private volatile List<Problem> problems = List.of();
+    private volatile Map<String, Problem> problemsById = Map.of();
 
     /** The state of a tracked finding, which may not have been reported as a problem yet. */
     private static final class Entry {
@@ -88,6 +91,14 @@ final class ProblemTracker {
     }
 
     /**
+     * Returns the current problem with the given ID, or null if there is none. This also finds
+     * problems that {@link #problems} omits because of {@link #MAX_PROBLEMS}.
+     */
+    @Nullable Problem find(String id) {
+        return problemsById.get(id);
+    }
+
+    /**
      * Updates the problems with the latest findings of all checks. Call this method once a second.
      *
      * @param ended the IDs of the problems that are known to be resolved
@@ -96,18 +107,13 @@ final class ProblemTracker {
      */
     void update(List<Finding> findings, Set<String> ended, long nowMillis, long wallMillis) {
         for (Finding finding : findings) {
-            Entry entry = entries.get(finding.id());
-            if (entry == null && hasRoomFor(finding)) {
-                entry = new Entry(finding, nowMillis, wallMillis);
-                entries.put(finding.id(), entry);
-            }
-            if (entry != null) {
-                entry.finding = finding;
-                entry.lastMillis = nowMillis;
-                entry.count += finding.events();
-            }
+            Entry entry =
+                    entries.computeIfAbsent(
+                            finding.id(), _ -> new Entry(finding, nowMillis, wallMillis));
+            entry.finding = finding;
+            entry.lastMillis = nowMillis;
+            entry.count += finding.events();
         }
-        List<Problem> current = new ArrayList<>();
         for (Iterator<Entry> each = entries.values().iterator(); each.hasNext(); ) {
             Entry entry = each.next();
             long absentMillis = nowMillis - entry.lastMillis;
@@ -117,20 +123,39 @@ final class ProblemTracker {
                 if (entry.reported != null) {
                     listener.accept(entry.problem(), Change.ENDED);
                 }
-            } else if (entry.reported != null
-                    || nowMillis - entry.firstMillis >= entry.finding.kind().toleratedMillis) {
-                report(entry, nowMillis);
-                current.add(entry.problem());
             }
         }
-        current.sort(WORST_FIRST);
-        problems = List.copyOf(current);
+        publish(nowMillis);
     }
 
-    private boolean hasRoomFor(Finding finding) {
-        return entries.size() < MAX_PROBLEMS
-                || entries.values().stream()
-                        .noneMatch(each -> each.finding.kind() == finding.kind());
+    private void publish(long nowMillis) {
+        List<Finding> admitted = new ArrayList<>();
+        List<Problem> listed = new ArrayList<>();
+        Map<String, Problem> byId = new HashMap<>();
+        for (Entry entry : entries.values()) {
+            boolean hasRoom = entry.reported != null || hasRoomFor(entry.finding, admitted);
+            if (hasRoom) {
+                admitted.add(entry.finding);
+            }
+            if (nowMillis - entry.firstMillis >= entry.finding.kind().toleratedMillis) {
+                Problem problem = entry.problem();
+                byId.put(problem.id(), problem);
+                if (hasRoom) {
+                    report(entry, nowMillis);
+                    listed.add(problem);
+                }
+            }
+        }
+        listed.sort(WORST_FIRST);
+        problemsById = byId;
+        problems = List.copyOf(listed);
+    }
+
+    private static boolean hasRoomFor(Finding finding, List<Finding> admitted) {
+        return admitted.size() < MAX_PROBLEMS
+                || admitted.stream()
+                        .filter(each -> each.kind() == finding.kind())
+                        .noneMatch(each -> each.severity() == finding.severity());
     }
 
     private void report(Entry entry, long nowMillis) {

@@ -123,4 +123,41 @@ class ProblemTrackerTest {
                 .contains("disk-stalled")
                 .hasSize(ProblemTracker.MAX_PROBLEMS + 1);
     }
+
+    private static List<Finding> failingOrigins(Severity severity) {
+        List<Finding> found = new ArrayList<>();
+        for (int id = 0; id < ProblemTracker.MAX_PROBLEMS; id++) {
+            found.add(Kind.ORIGIN_FAILING.about("http://app" + id, "", "").as(severity));
+        }
+        return found;
+    }
+
+    @Test
+    void problemBeyondTheLimitIsFoundAndListedOnceThereIsRoom() {
+        Finding last = origin(1, "a");
+        List<Finding> found = failingOrigins(Severity.ERROR);
+        found.add(last);
+        update(found.toArray(Finding[]::new));
+        update(found.toArray(Finding[]::new));
+
+        assertThat(tracker.find(last.id())).isNotNull();
+        assertThat(tracker.problems()).hasSize(ProblemTracker.MAX_PROBLEMS);
+        assertThat(reports).hasSize(ProblemTracker.MAX_PROBLEMS);
+
+        for (int i = 0; i < 11; i++) {
+            update(last);
+        }
+        assertThat(tracker.problems()).extracting(Problem::id).containsExactly(last.id());
+        assertThat(tracker.find(found.getFirst().id())).isNull();
+    }
+
+    @Test
+    void manyWarningsDoNotHideAnErrorOfTheSameKind() {
+        List<Finding> found = failingOrigins(Severity.WARNING);
+        found.add(origin(1, "a"));
+        update(found.toArray(Finding[]::new));
+        update(found.toArray(Finding[]::new));
+
+        assertEquals(Severity.ERROR, tracker.problems().getFirst().severity());
+    }
 }
