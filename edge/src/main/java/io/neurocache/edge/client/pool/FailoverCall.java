@@ -45,6 +45,7 @@ final class FailoverCall extends PooledCall {
 
     private final Context context;
     private final boolean isProbe;
+    private final boolean isSilenceProbe;
     private final OriginGroup group;
 
     /** The servers that have not been tried yet. */
@@ -118,6 +119,7 @@ final class FailoverCall extends PooledCall {
         this.context = context;
         this.createdNanos = loop.ticker().nanoTime();
         this.isProbe = listener instanceof HealthCheck;
+        this.isSilenceProbe = listener instanceof HealthCheck check && check.isForSilence();
         this.group = group;
         this.servers = servers;
         this.server = servers.removeFirst();
@@ -219,6 +221,9 @@ final class FailoverCall extends PooledCall {
     @Override
     public void onConnected() {
         isUncounted = true;
+        if (!isProbe) {
+            server.requested(nanoTime());
+        }
         stopWatching();
         if (mayTryNext() && !transfer.caller().isPrefetch()) {
             long period = silenceNanos();
@@ -393,6 +398,10 @@ final class FailoverCall extends PooledCall {
 
     /** Returns whether a failure suggests that the server is unhealthy. */
     private boolean countsAgainstServer(FailedAttempt failedAttempt) {
+        if (isSilenceProbe) {
+            // Any long poll can trigger this check, and some healthy servers drop health checks.
+            return failedAttempt.kind() == Kind.TIMEOUT && !server.hasRespondedSince(startNanos);
+        }
         // A bot filter may drop a prefetch's connection while still serving visitors.
         boolean mayBeFiltered =
                 transfer.caller().isPrefetch()

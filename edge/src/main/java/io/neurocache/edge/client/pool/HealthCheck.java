@@ -59,17 +59,22 @@ final class HealthCheck implements OriginListener {
 
     /**
      * Starts one round of periodic checks for an origin's servers. A server that has failed is
-     * checked even if no health path is configured, so that its recovery is detected.
+     * checked even if no health path is configured, so that its recovery is detected. So is a
+     * server that has gone silent, because its requests never time out if their clients give up
+     * first.
      */
     static void startPeriodic(FailoverCall.Context context, EventLoop loop, Origin origin) {
         OriginGroup group = origin.group();
         boolean hasPath = !group.healthPath().isEmpty();
+        long overdueNanos = loop.ticker().nanoTime() - group.responseTimeout().toNanos() * 2 / 3;
         for (OriginServer server : origin.servers()) {
             if (hasPath) {
                 start(context, loop, server, server.path, group);
             }
             if (hasPath ? server.root.hasFailed() : server.outage() != null) {
                 start(context, loop, server, server.root, group);
+            } else if (!hasPath && server.takeSilenceSince(overdueNanos)) {
+                start(context, loop, server, server.silence, group);
             }
         }
     }
@@ -101,6 +106,11 @@ final class HealthCheck implements OriginListener {
         return status >= 502 && status <= 504;
     }
 
+    /** Returns whether this check only tests whether a silent server is hung. */
+    boolean isForSilence() {
+        return kind.equals(server.silence);
+    }
+
     private RequestHead request() {
         String host = group.site().healthHost();
         return new RequestHead(
@@ -127,7 +137,9 @@ final class HealthCheck implements OriginListener {
         boolean isError =
                 hasPath
                         ? status >= 400
-                        : isUnavailable(status) && server.origin.hasAlternatives(group);
+                        : !isForSilence()
+                                && isUnavailable(status)
+                                && server.origin.hasAlternatives(group);
         String what = hasPath ? "the health check" : "HEAD /";
         kind.end(isError ? what + " returned status " + status : null);
     }
@@ -138,6 +150,7 @@ final class HealthCheck implements OriginListener {
             // Ignore this result, because clients can fill the queue even if the server is healthy.
             kind.cancel();
         } else {
+            server.checkFailed(failure.kind());
             kind.end(hasPath ? failure.detail() : null);
         }
     }

@@ -1,5 +1,6 @@
 package io.neurocache.edge.client.pool;
 
+import io.neurocache.edge.client.OriginFailure;
 import io.neurocache.edge.client.OriginStats.Outage;
 import java.net.InetAddress;
 import java.util.List;
@@ -16,6 +17,8 @@ import org.jspecify.annotations.Nullable;
  * when all servers are failing.
  */
 final class OriginServer {
+    private static final long NOT_SILENT = Long.MAX_VALUE;
+
     final Origin origin;
 
     /**
@@ -38,6 +41,9 @@ final class OriginServer {
      */
     final Check root = new Check();
 
+    /** The health check that sends {@code HEAD /} to find out whether a silent server is hung. */
+    final Check silence = new Check();
+
     /**
      * Whether the server was last observed closing idle connections within a second, as uWSGI does.
      */
@@ -45,6 +51,9 @@ final class OriginServer {
 
     private volatile @Nullable Outage callOutage;
     private volatile boolean isDown;
+
+    /** Whether the server is down and its most recent health check timed out. */
+    private volatile boolean isHung;
 
     /** The time when the server last went down, on the event loops' clock. */
     private volatile long downSinceNanos;
@@ -58,6 +67,12 @@ final class OriginServer {
      */
     private volatile long respondedNanos = Long.MIN_VALUE / 2;
 
+    /**
+     * The time of the first request since the server's most recent response, on the event loops'
+     * clock, or {@link #NOT_SILENT} if there has been no such request.
+     */
+    private final AtomicLong silentSinceNanos = new AtomicLong(NOT_SILENT);
+
     OriginServer(Origin origin, List<InetAddress> ips, Backoff backoff) {
         this.origin = origin;
         this.ips = ips;
@@ -70,12 +85,28 @@ final class OriginServer {
      */
     void responded(long nowNanos) {
         respondedNanos = nowNanos;
+        silentSinceNanos.set(NOT_SILENT);
         if (callOutage != null || backoff.failures() > 0) {
             isDown = false;
+            isHung = false;
             backoff.succeeded();
             callOutage = null;
             origin.reportOutage();
         }
+    }
+
+    /** Records that a request other than a health check is being sent to the server. */
+    void requested(long nowNanos) {
+        silentSinceNanos.compareAndSet(NOT_SILENT, nowNanos);
+    }
+
+    /**
+     * Returns whether the server was sent a request before the given time and has not responded to
+     * any request since. After returning true, this method considers only later requests.
+     */
+    boolean takeSilenceSince(long nanos) {
+        long since = silentSinceNanos.get();
+        return since < nanos && silentSinceNanos.compareAndSet(since, NOT_SILENT);
     }
 
     boolean hasRespondedSince(long nanos) {
@@ -120,6 +151,14 @@ final class OriginServer {
             callOutage = origin.outageBegan(this, reason);
             origin.reportOutage();
         }
+    }
+
+    /**
+     * Records how a health check failed. A hung server is tried last even after its backoff has
+     * ended, because requests that are canceled do not renew the backoff.
+     */
+    void checkFailed(OriginFailure.Kind kind) {
+        isHung = isDown && kind == OriginFailure.Kind.TIMEOUT;
     }
 
     /** The state of one kind of health check: whether it is running, and its most recent result. */
@@ -170,7 +209,7 @@ final class OriginServer {
     long rank(long nowNanos) {
         return backoff.leftNanos(nowNanos)
                 + (path.hasFailed() ? Long.MAX_VALUE / 2 : 0)
-                + (root.hasFailed() ? Long.MAX_VALUE / 4 : 0);
+                + (root.hasFailed() || (isDown && isHung) ? Long.MAX_VALUE / 4 : 0);
     }
 
     /**

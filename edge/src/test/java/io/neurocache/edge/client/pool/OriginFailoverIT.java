@@ -41,6 +41,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -246,6 +247,66 @@ class OriginFailoverIT {
             assertEquals("HEAD", origin.requests().getLast().method());
             assertEquals(1, stats.calls(), "probes do not count");
         }
+    }
+
+    @Test
+    void detectsAHungOriginEvenIfNoRequestTimesOut() {
+        try (FakeOrigin origin = FakeOrigin.start(this::silent)) {
+            OriginServer server = cancelARequest(origin);
+
+            checkUntil(
+                    "the outage",
+                    server,
+                    () -> rig.pool().stats(origin.address()).outage() != null);
+
+            assertTrue(server.isDown());
+            long afterBackoffNanos = rig.loop().ticker().nanoTime() + TimeUnit.HOURS.toNanos(1);
+            OriginRig.await(
+                    "the server to be tried last", () -> server.rank(afterBackoffNanos) > 0);
+        }
+    }
+
+    @Test
+    void canceledRequestCausesNoOutageIfTheOriginDropsHealthChecks() {
+        FakeOrigin.Script script =
+                with -> {
+                    Conversation.Request request = with.next();
+                    if (request != null && request.method().equals("GET")) {
+                        with.awaitEnd();
+                    }
+                };
+        try (FakeOrigin origin = FakeOrigin.start(script)) {
+            OriginServer server = cancelARequest(origin);
+
+            checkUntil("the health check", server, () -> origin.requests().size() > 1);
+            OriginRig.await("the end of the health check", () -> server.active.get() == 0);
+
+            assertThat(server.outage()).isNull();
+        }
+    }
+
+    /** Cancels a request that has reached the origin, and returns the origin's server. */
+    private OriginServer cancelARequest(FakeOrigin origin) {
+        OriginGroup group =
+                OriginRig.group(
+                        List.of(origin.address()), TestTimeouts.NEVER, Duration.ofSeconds(1), "");
+        RecordedCall call = rig.send(group, GET);
+        call.with(OriginCall::waitForClient);
+        OriginRig.await("the request", () -> !origin.requests().isEmpty());
+        call.with(OriginCall::cancel);
+        return rig.server(group, origin.address());
+    }
+
+    /** Runs the periodic health checks until a condition holds. */
+    private void checkUntil(String what, OriginServer server, BooleanSupplier condition) {
+        OriginRig.await(
+                what,
+                () -> {
+                    rig.loop()
+                            .submit(() -> rig.pool().maintain(rig.loop(), server.origin))
+                            .syncUninterruptibly();
+                    return condition.getAsBoolean();
+                });
     }
 
     private static OriginGroup group(OriginRules rules, OriginAddress... addresses) {
