@@ -98,8 +98,10 @@ public final class Damage {
     }
 
     /**
-     * Applies the edits in {@code input} to copies of the intact files, and returns the copies
-     * keyed by file name.
+     * Applies the first 16 edits in {@code input} to copies of the intact files, and returns the
+     * copies keyed by file name.
+     *
+     * @param places the ranges that edits can target; neither the list nor a range may be empty
      */
     public static Map<String, byte[]> apply(
             byte[] input, Map<String, byte[]> intact, List<Place> places) {

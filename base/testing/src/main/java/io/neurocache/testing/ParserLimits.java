@@ -9,7 +9,7 @@ import java.lang.management.ManagementFactory;
  * Checks that a small input cannot make a parser use excessive memory or CPU time.
  *
  * <p>Both costs are measured for the calling thread only, so other load on the machine does not
- * affect the result.
+ * affect the result. The CPU time limit is half a second, regardless of input size.
  *
  * @param fixedBytes the number of heap bytes that the parser may allocate regardless of input size
  * @param bytesPerInputByte the number of additional bytes that it may allocate per byte of input

@@ -68,7 +68,8 @@ public record TestReport(List<Result> results) {
             String message) {
 
         /**
-         * Returns the command that reruns this test, including the failing seed if there is one.
+         * Returns the command that reruns this test. The command includes {@code -Dseed} if the
+         * failure message does.
          *
          * @param isFull whether the test ran with {@code -Pfull}, which selects the longer version
          *     of each test
