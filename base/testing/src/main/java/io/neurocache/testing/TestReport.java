@@ -12,8 +12,10 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import javax.xml.parsers.DocumentBuilderFactory;
 import javax.xml.parsers.ParserConfigurationException;
 import org.w3c.dom.Element;
@@ -31,6 +33,10 @@ import org.xml.sax.SAXException;
 public record TestReport(List<Result> results) {
     private static final Pattern SEED = Pattern.compile("-Dseed=\\d+");
     private static final Pattern METHOD = Pattern.compile("(\\w+)([(\\[{].*)?", Pattern.DOTALL);
+
+    /** A test pattern that consists of an optional package, a class and optional methods. */
+    private static final Pattern CHOICE =
+            Pattern.compile("(?:[\\w.*/]*[./])?([\\w*]+)(?:#([\\w*+]+))?");
 
     /**
      * The pseudo test names under which Surefire reports a failure in class-level setup or
@@ -89,6 +95,28 @@ public record TestReport(List<Result> results) {
                             method.matches() ? "#" + method.group(1) : "",
                             seed.find() ? " " + seed.group() : "");
         }
+
+        /**
+         * Returns whether a Surefire pattern may have selected this test. Packages are ignored,
+         * because ArchUnit's reports omit them. Exclusions and other advanced patterns are assumed
+         * to match.
+         */
+        private boolean mayMatch(String pattern) {
+            Matcher choice = CHOICE.matcher(pattern.replaceFirst("\\.(java|class)(?=#|$)", ""));
+            if (!choice.matches()) {
+                return true;
+            }
+            Matcher method = METHOD.matcher(name);
+            String methods = choice.group(2);
+            return type.matches("(.*\\.)?" + toRegex(choice.group(1)) + "(\\$.*)?")
+                    && (methods == null
+                            || !method.matches()
+                            || method.group(1).matches(toRegex(methods)));
+        }
+
+        private static String toRegex(String glob) {
+            return glob.replace("*", ".*").replace('+', '|');
+        }
     }
 
     /**
@@ -134,22 +162,39 @@ public record TestReport(List<Result> results) {
     }
 
     /**
-     * Returns an error message if {@code -Dtest} or {@code -Dit.test} was given but did not match
-     * any test. Surefire's own check is not usable, because it applies to each module separately
-     * and most modules contain none of the selected tests.
+     * Returns an error message if one of the patterns in {@code -Dtest} or {@code -Dit.test} did
+     * not match any test. Surefire's own check is not usable, because it applies to each module
+     * separately and most modules contain none of the selected tests. {@code -Dtest=None} is
+     * allowed together with {@code -Dit.test}.
      *
      * @param options the properties that were set with {@code -D}
      */
     public Optional<String> unmatchedChoice(Map<?, ?> options) {
-        boolean isIntegration = options.containsKey("it.test");
-        String option = isIntegration ? "it.test" : "test";
-        boolean hasRun = results.stream().anyMatch(test -> test.isIntegration() || !isIntegration);
-        if (hasRun || !options.containsKey(option) || options.containsKey("skipTests")) {
+        if (options.containsKey("skipTests")) {
             return Optional.empty();
         }
-        return Optional.of(
-                "No tests matched -D%s=%s. Check the name, the modules (-pl) and the phase (%s)."
-                        .formatted(option, options.get(option), isIntegration ? "verify" : "test"));
+        Optional<String> integration =
+                unmatched(options, "it.test", "verify", Result::isIntegration);
+        boolean skipsUnitTests =
+                options.containsKey("it.test")
+                        && "None".equalsIgnoreCase(String.valueOf(options.get("test")));
+        return skipsUnitTests
+                ? integration
+                : integration.or(
+                        () -> unmatched(options, "test", "test", test -> !test.isIntegration()));
+    }
+
+    private Optional<String> unmatched(
+            Map<?, ?> options, String option, String phase, Predicate<Result> kind) {
+        return Stream.ofNullable(options.get(option))
+                .flatMap(patterns -> Stream.of(String.valueOf(patterns).split(",")))
+                .map(String::strip)
+                .filter(pattern ->
+                        results.stream().filter(kind).noneMatch(test -> test.mayMatch(pattern)))
+                .findFirst()
+                .map(pattern ->
+                        "No tests matched -D%s=%s. Check the name, the modules (-pl) and the phase (%s)."
+                                .formatted(option, pattern, phase));
     }
 
     /** Returns the results whose outcome is one of the given values. */

@@ -71,6 +71,24 @@ class TestReportTest {
     }
 
     @Test
+    void everyPatternInAListMustMatch() {
+        for (String typo : List.of("Glob", "a.Typo", "GlobTest#typo*", "PeersIT")) {
+            assertThat(report.unmatchedChoice(Map.of("test", "GlobTest," + typo)).orElse(""))
+                    .startsWith("No tests matched -Dtest=" + typo + ".");
+        }
+        assertThat(report.unmatchedChoice(Map.of("test", "Typo", "it.test", "PeersIT")))
+                .isPresent();
+    }
+
+    @Test
+    void acceptsSurefiresPatternSyntax() {
+        String patterns =
+                "a.GlobTest#holds, G*Test#mat*+holds,**/GlobTest.java,a.**,!Other,%regex[.*]";
+
+        assertThat(report.unmatchedChoice(Map.of("test", patterns))).isEmpty();
+    }
+
+    @Test
     void reportsNoMatchingIntegrationTestDespiteUnitTests() {
         TestReport oneUnitTest = new TestReport(report.with(Outcome.FAILURE));
 
