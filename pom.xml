@@ -493,6 +493,34 @@
       </plugins>
     </pluginManagement>
     <plugins>
+      <!-- Delete the files through which an earlier build could fail this one. Maven keeps its copy of a deleted
+           fuzz input, and Failsafe reports its previous result again if a module has no tests to run. -->
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-clean-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>forget-earlier-tests</id>
+            <phase>generate-test-resources</phase>
+            <goals>
+              <goal>clean</goal>
+            </goals>
+            <configuration>
+              <skip>${maven.test.skip}</skip>
+              <excludeDefaultDirectories>true</excludeDefaultDirectories>
+              <filesets>
+                <fileset>
+                  <directory>${project.build.directory}</directory>
+                  <includes>
+                    <include>test-classes/**/*FuzzTestInputs/**/*</include>
+                    <include>failsafe-reports/failsafe-summary.xml</include>
+                  </includes>
+                </fileset>
+              </filesets>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-enforcer-plugin</artifactId>
