@@ -1,4 +1,6 @@
 <configuration>
+  <!-- In the test phase, other modules' copies of this file are on the class path. Do not warn about them. -->
+  <statusListener class="ch.qos.logback.core.status.NopStatusListener"/>
   <appender name="stderr" class="ch.qos.logback.core.ConsoleAppender">
     <target>System.err</target>
     <encoder>
