@@ -34,6 +34,9 @@ public record Endpoint(String host, int port) {
         } else if (host.indexOf(':') >= 0) {
             throw invalidEndpoint(text);
         }
+        if (host.contains("[") || host.contains("]")) {
+            throw invalidEndpoint(text);
+        }
         try {
             return new Endpoint(host, Integer.parseInt(text, colon + 1, text.length(), 10));
         } catch (IllegalArgumentException _) {
