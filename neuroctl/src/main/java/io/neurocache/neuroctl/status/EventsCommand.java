@@ -114,11 +114,9 @@ public final class EventsCommand implements Action.OnEdge {
             throw CommandException.usage(
                     "--types takes a comma-separated list such as incident,purge");
         }
-        long from = since.isEmpty() ? 0 : instant(since).toEpochMilli();
-        long to = until.isEmpty() ? NEVER : instant(until).toEpochMilli();
-        if (to < from && isTimeOfDay(until)) {
-            to += Duration.ofDays(1).toMillis(); // The end time falls on the following day.
-        }
+        ZonedDateTime now = ZonedDateTime.now(ZoneId.systemDefault());
+        long from = since.isEmpty() ? 0 : instant(since, now).toEpochMilli();
+        long to = until.isEmpty() ? NEVER : end(until, from, now).toEpochMilli();
         if (to < from) {
             throw CommandException.usage("--until " + until + " is earlier than --since " + since);
         }
@@ -292,6 +290,17 @@ public final class EventsCommand implements Action.OnEdge {
         return event.path(field).asText("");
     }
 
+    /**
+     * Parses the end of a period. A time of day that would precede the start of the period refers
+     * to the following day.
+     */
+    static Instant end(String text, long startMillis, ZonedDateTime now) throws CommandException {
+        Instant end = instant(text, now);
+        return end.toEpochMilli() < startMillis && isTimeOfDay(text)
+                ? end.atZone(now.getZone()).plusDays(1).toInstant()
+                : end;
+    }
+
     private static boolean isTimeOfDay(String text) {
         return text.contains(":") && text.length() <= "14:05:30".length();
     }
@@ -299,8 +308,7 @@ public final class EventsCommand implements Action.OnEdge {
     /**
      * Parses "now", a time of day, a duration that counts back from now, or an ISO 8601 timestamp.
      */
-    private static Instant instant(String text) throws CommandException {
-        ZonedDateTime now = ZonedDateTime.now(ZoneId.systemDefault());
+    private static Instant instant(String text, ZonedDateTime now) throws CommandException {
         try {
             if (text.equals("now")) {
                 return now.toInstant();
