@@ -93,6 +93,13 @@ class ProcessIT {
     }
 
     @Test
+    void numbersHaveAsciiDigitsInEveryLocale() throws Exception {
+        String persian = "JAVA_TOOL_OPTIONS=-Duser.language=fa ";
+
+        assertThat(shell(persian + program("") + " cluster remove 0").err()).contains("65535");
+    }
+
+    @Test
     void anInterruptExitsWith130() throws Exception {
         CountDownLatch requested = new CountDownLatch(1);
         CountDownLatch finished = new CountDownLatch(1);
