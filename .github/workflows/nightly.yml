@@ -36,11 +36,14 @@ jobs:
           key: fuzz-corpus-${{ github.run_id }}
           restore-keys: fuzz-corpus-
       - run: .ci/${{ matrix.command }} ${{ matrix.time }}
-      - name: Kill and partition real nodes, with new seeds
+      - name: Kill real nodes, with new seeds
         if: ${{ !cancelled() && matrix.command == 'explore' }}
         run: >
           ./mvnw -B -Dquick -DskipWeb -pl neurod -am verify -Dtest=None -Dit.test='*TortureSlowIT'
           -Dtorture.seed=${{ github.run_number }} -Dpurge.seed=${{ github.run_number }}
+      - name: Check that the simulation also finds the rare planted bugs
+        if: ${{ !cancelled() && matrix.command == 'explore' }}
+        run: ./mvnw -B -Dquick -pl raft/library -am verify -Dtest=None -Dit.test=PlantedBugsSlowIT -Dsim.rare=true
       - if: ${{ !cancelled() && matrix.command == 'fuzz' }}
         uses: actions/cache/save@v4
         with:
@@ -61,8 +64,8 @@ jobs:
             target/explore.log
             target/fuzz/*.log
 
-  # This test needs root to create network namespaces and to mount disks.
-  purge-faults:
+  # These tests need root to create network namespaces and to mount disks.
+  faults:
     runs-on: ubuntu-24.04
     timeout-minutes: 60
     steps:
@@ -75,6 +78,11 @@ jobs:
       - run: >
           sudo env "JAVA_HOME=$JAVA_HOME" ./mvnw -B -Dquick -DskipWeb -pl neurod -am verify -Dtest=None
           -Dit.test=PurgeTortureSlowIT -Dpurge.faults='.*' -Dpurge.seed=${{ github.run_number }}
+      - if: ${{ !cancelled() }}
+        run: >
+          sudo env "JAVA_HOME=$JAVA_HOME" ./mvnw -B -Dquick -DskipWeb -pl neurod -am verify -Dtest=None
+          -Dit.test=ClusterTortureSlowIT,FallbacksSlowIT,FrozenDiskSlowIT,FullDiskSlowIT,StartFailuresIT
+          -Dtorture.seed=${{ github.run_number }}
 
   applications:
     runs-on: ubuntu-24.04

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
+import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -75,8 +75,9 @@ class DashboardIT {
 
     @Test
     void servesThePageWithSecurityHeadersAndCacheableAssets() throws Exception {
+        assumeFalse(Boolean.getBoolean("skipWeb"), "the dashboard was not built");
         HttpResponse<byte[]> page = send(request(node, "/ui/"));
-        assumeTrue(page.statusCode() == 200, "this build does not include the dashboard");
+        assertEquals(200, page.statusCode(), () -> text(page));
         assertEquals("text/html; charset=utf-8", field(page, "content-type"));
         assertEquals("no-cache", field(page, "cache-control"));
         assertEquals(
