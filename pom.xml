@@ -149,8 +149,8 @@
          which searches their logs for leaks. Pass -Dleak.records=4 to also log where a buffer was last used. -->
     <leak.detection>simple</leak.detection>
     <leak.records>0</leak.records>
-    <!-- The locale and time zone are fixed so that the results do not depend on the developer's settings. -->
-    <test.argLine>${jazzer.argLine} -Duser.language=en -Duser.country=US -Duser.timezone=UTC --enable-native-access=ALL-UNNAMED -XX:+UseSerialGC -Xms256m -Xmx512m -XX:-UsePerfData -Dtests.full=${tests.full} -Dio.netty.leakDetection.level=${leak.detection} -Dio.netty.leakDetection.targetRecords=${leak.records}</test.argLine>
+    <!-- The locale is fixed so that the results do not depend on the developer's settings. -->
+    <test.argLine>${jazzer.argLine} -Duser.language=en -Duser.country=US --enable-native-access=ALL-UNNAMED -XX:+UseSerialGC -Xms256m -Xmx512m -XX:-UsePerfData -Dtests.full=${tests.full} -Dio.netty.leakDetection.level=${leak.detection} -Dio.netty.leakDetection.targetRecords=${leak.records}</test.argLine>
     <!-- Test output is written to target/*-reports/CLASS-output.txt, so that the console shows only failures. -->
     <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
     <!-- The number of integration test classes that run in parallel. -->
@@ -586,6 +586,7 @@
             <!-- Use a UTF-8 locale, as bin/neurod does, because the JVM corrupts non-ASCII file names in the
                  C locale. -->
             <LC_ALL>C.UTF-8</LC_ALL>
+            <TZ>UTC</TZ>
           </environmentVariables>
           <trimStackTrace>false</trimStackTrace>
           <enableOutErrElements>false</enableOutErrElements>
@@ -608,6 +609,7 @@
             <!-- Use a UTF-8 locale, as bin/neurod does, because the JVM corrupts non-ASCII file names in the
                  C locale. -->
             <LC_ALL>C.UTF-8</LC_ALL>
+            <TZ>UTC</TZ>
           </environmentVariables>
           <trimStackTrace>false</trimStackTrace>
           <enableOutErrElements>false</enableOutErrElements>
