@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import javax.inject.Named;
 import javax.inject.Singleton;
@@ -37,12 +38,14 @@ public final class ReportExtension extends AbstractEventSpy {
     private final Instant start = Instant.now();
     private final List<Path> finishedModules = new CopyOnWriteArrayList<>();
     private boolean isFull;
+    private Map<?, ?> options = Map.of();
     private volatile boolean hasFailed;
 
     @Override
     public void onEvent(Object event) {
         if (event instanceof MavenExecutionRequest request) {
             isFull = request.getActiveProfiles().contains("full");
+            options = request.getUserProperties();
             request.setExecutionListener(new ModuleLogger());
         }
     }
@@ -60,7 +63,7 @@ public final class ReportExtension extends AbstractEventSpy {
             LOG.info("The slowest tests are listed in {}.", SLOW_TESTS);
         }
         all.with(Outcome.FAILURE, Outcome.ERROR).stream()
-                .map(test -> test.command(isFull))
+                .map(test -> test.command(isFull, options))
                 .distinct()
                 .limit(MAX_COMMANDS)
                 .forEach(command -> LOG.error("Repeat a failed test with: {}", command));

@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -15,6 +16,7 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import javax.xml.parsers.DocumentBuilderFactory;
 import javax.xml.parsers.ParserConfigurationException;
@@ -31,8 +33,12 @@ import org.xml.sax.SAXException;
  * @param results one result for each test that ran or was skipped
  */
 public record TestReport(List<Result> results) {
-    private static final Pattern SEED = Pattern.compile("-Dseed=\\d+");
+    private static final Pattern SEED = Pattern.compile("-Dseed=(\\d+)");
     private static final Pattern METHOD = Pattern.compile("(\\w+)([(\\[{].*)?", Pattern.DOTALL);
+
+    /** The options that select tests or control the build, which a rerun does not inherit. */
+    private static final Pattern BUILD_OPTION =
+            Pattern.compile("test|it\\.test|groups|excludedGroups|quick|lint|(explore|maven)\\..*");
 
     /** A test pattern that consists of an optional package, a class and optional methods. */
     private static final Pattern CHOICE =
@@ -74,18 +80,23 @@ public record TestReport(List<Result> results) {
             String message) {
 
         /**
-         * Returns the command that reruns this test. The command includes {@code -Dseed} if the
-         * failure message does.
+         * Returns the command that reruns this test. A seed in the failure message takes precedence
+         * over the build's {@code -Dseed}.
          *
          * @param isFull whether the test ran with {@code -Pfull}, which selects the longer version
          *     of each test
+         * @param options the properties that were set with {@code -D}
          */
-        public String command(boolean isFull) {
+        public String command(boolean isFull, Map<?, ?> options) {
             if (module.equals("web")) {
                 return "npm --prefix web run " + (isIntegration ? "e2e" : "test") + " -- " + type;
             }
             Matcher method = METHOD.matcher(name);
             Matcher seed = SEED.matcher(message);
+            Map<Object, Object> repeated = new HashMap<>(options);
+            if (seed.find()) {
+                repeated.put("seed", seed.group(1));
+            }
             return "./mvnw -Dquick%s -pl %s -am %s='%s%s'%s"
                     .formatted(
                             isFull ? " -Pfull" : "",
@@ -93,7 +104,20 @@ public record TestReport(List<Result> results) {
                             isIntegration ? "verify -Dtest=None -Dit.test" : "test -Dtest",
                             type,
                             method.matches() ? "#" + method.group(1) : "",
-                            seed.find() ? " " + seed.group() : "");
+                            toArguments(repeated));
+        }
+
+        private static String toArguments(Map<?, ?> options) {
+            return options.entrySet().stream()
+                    .filter(option -> !BUILD_OPTION.matcher(option.getKey().toString()).matches())
+                    .map(option ->
+                            " -D" + option.getKey() + "=" + quote(option.getValue().toString()))
+                    .sorted()
+                    .collect(Collectors.joining());
+        }
+
+        private static String quote(String value) {
+            return value.matches("[\\w.,-]+") ? value : "'" + value.replace("'", "'\\''") + "'";
         }
 
         /**

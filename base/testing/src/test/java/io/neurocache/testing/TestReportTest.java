@@ -47,14 +47,31 @@ class TestReportTest {
 
     @Test
     void rerunCommandIncludesMethodAndSeed() {
-        assertThat(report.with(Outcome.FAILURE).getFirst().command(false))
+        assertThat(report.with(Outcome.FAILURE).getFirst().command(false, Map.of()))
                 .isEqualTo("./mvnw -Dquick -pl edge -am test -Dtest='a.GlobTest#holds' -Dseed=42");
+    }
+
+    @Test
+    void rerunCommandKeepsTheOptionsOfTheTest() {
+        Map<String, String> options =
+                Map.of(
+                        "purge.faults",
+                        ".*",
+                        "seed",
+                        "1",
+                        "test",
+                        "G*",
+                        "maven.test.failure.ignore",
+                        "true");
+
+        assertThat(report.with(Outcome.FAILURE).getFirst().command(false, options))
+                .endsWith("-Dtest='a.GlobTest#holds' -Dpurge.faults='.*' -Dseed=42");
     }
 
     @Test
     void classLevelFailureRerunsTheWholeClass() {
         assertThat(report.with(Outcome.ERROR))
-                .extracting(test -> test.command(true))
+                .extracting(test -> test.command(true, Map.of()))
                 .containsOnly(
                         "./mvnw -Dquick -Pfull -pl edge -am verify -Dtest=None"
                                 + " -Dit.test='a.PeersIT'");
