@@ -250,8 +250,8 @@ final class Startup {
         var place = new PeerSet.Place(settings.zone(), settings.slabBytes());
         var membership =
                 new EdgeMembership(raft, settings.id(), place, shields, edge::replacePeers);
-        var tokens = new ClusterTokens(raft, edge.accessControl());
         RaftCluster cluster = foundation.cluster();
+        var tokens = new ClusterTokens(raft, edge.accessControl(), cluster::isRemoved);
         CacheListener updates =
                 cluster.listener(
                         membership,

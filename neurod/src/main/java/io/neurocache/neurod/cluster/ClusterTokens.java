@@ -16,6 +16,7 @@ import io.neurocache.raft.auth.SharedSecret;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /**
@@ -39,6 +40,7 @@ public final class ClusterTokens {
     private final ClusterAccess cluster;
     private final AccessTokens tokens;
     private final BrowserSessions sessions;
+    private final BooleanSupplier isRemoved;
 
     // Guarded by this.
     private Content current = new Content.Absent();
@@ -51,11 +53,14 @@ public final class ClusterTokens {
     /**
      * Creates an instance that updates the tokens and sessions of {@code access}, and starts
      * listening for logouts.
+     *
+     * @param isRemoved returns whether this node has learned that it is no longer a member
      */
-    public ClusterTokens(ClusterAccess cluster, AccessControl access) {
+    public ClusterTokens(ClusterAccess cluster, AccessControl access, BooleanSupplier isRemoved) {
         this.cluster = cluster;
         this.tokens = access.tokens();
         this.sessions = access.sessions();
+        this.isRemoved = isRemoved;
         sessions.watch(this::refresh);
     }
 
@@ -103,8 +108,10 @@ public final class ClusterTokens {
     }
 
     private synchronized void use(Content found) {
-        if (!found.equals(current)) {
-            current = found;
+        // A removed node never hears of later revocations, so it cannot trust its copy of the list.
+        Content trusted = isRemoved.getAsBoolean() ? new Content.Absent() : found;
+        if (!trusted.equals(current)) {
+            current = trusted;
             share();
         }
     }

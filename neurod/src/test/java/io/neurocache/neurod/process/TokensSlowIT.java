@@ -9,6 +9,7 @@ import io.neurocache.cluster.client.RaftClient;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -68,6 +69,25 @@ class TokensSlowIT {
             assertEquals(401, statusWith(pending, leader));
             paused.signal("CONT");
             paused.await(() -> statusWith(pending, paused) == 401, "the token is rejected");
+        }
+    }
+
+    @Test
+    void aRemovedNodeDoesNotAcceptATokenThatIsRevokedLater() throws Exception {
+        try (NeurodCluster cluster = NeurodCluster.start(folder, List.of("voter", "learner"));
+                RaftClient client = cluster.clientOf(0, Duration.ofSeconds(30))) {
+            NeurodProcess leader = cluster.node(cluster.awaitLeader());
+            NeurodProcess removed = cluster.node(1);
+            Path data = folder.resolve("node-1");
+            Token token = create(leader, data);
+            removed.await(() -> statusWith(token, removed) == 200, "the token is accepted");
+
+            client.removeMember(2);
+            removed.await(
+                    () -> removed.log().contains("n2 was removed from the cluster"),
+                    "it is removed");
+            leader.neuroctl(data, 0, "token", "revoke", token.id());
+            removed.await(() -> statusWith(token, removed) == 401, "the token is rejected");
         }
     }
 
