@@ -68,7 +68,7 @@ public final class NodeEvents implements AutoCloseable {
      * Loads the event archive and creates the event bus, without starting its thread.
      *
      * @param directory the directory that holds the archive, which is created if necessary
-     * @throws IOException if the directory cannot be created or the archive cannot be read
+     * @throws IOException if the directory cannot be created
      */
     public NodeEvents(
             ClusterServerConfig config,

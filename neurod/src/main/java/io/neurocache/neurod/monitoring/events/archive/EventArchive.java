@@ -75,7 +75,7 @@ public final class EventArchive {
      * open when it last stopped.
      *
      * @param self this node's ID
-     * @throws IOException if the directory cannot be created or the archive cannot be read
+     * @throws IOException if the directory cannot be created
      */
     public EventArchive(Path directory, int self, InstantSource clock) throws IOException {
         this(directory, self, clock, System::nanoTime);

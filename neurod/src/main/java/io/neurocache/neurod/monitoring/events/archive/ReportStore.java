@@ -75,7 +75,7 @@ public final class ReportStore {
         this.file = Files.createDirectories(directory).resolve("archive.ndjson");
         this.self = self;
         this.retention = retention;
-        String text = Files.exists(file) ? new String(Files.readAllBytes(file), UTF_8) : "";
+        String text = read(file);
         boolean isCorrupt = false;
         for (String line : text.lines().toList()) {
             try {
@@ -90,6 +90,29 @@ public final class ReportStore {
         }
         unsaved.clear();
         needsRewrite = isCorrupt || !text.endsWith("\n");
+    }
+
+    /** Returns the file's text, or an empty string if the file is missing or unreadable. */
+    private static String read(Path file) {
+        try {
+            return Files.exists(file) ? new String(Files.readAllBytes(file), UTF_8) : "";
+        } catch (IOException e) {
+            LOG.warn(
+                    "cannot read {}, starting with an empty event archive: {}", file, e.toString());
+            setAside(file);
+            return "";
+        }
+    }
+
+    /** Renames an unreadable file, so that the next save does not overwrite its reports. */
+    private static void setAside(Path file) {
+        Path aside = file.resolveSibling(file.getFileName() + ".unreadable");
+        try {
+            AtomicFiles.rename(file, aside);
+            LOG.warn("kept the unreadable event archive as {}", aside);
+        } catch (IOException e) {
+            LOG.warn("cannot rename {}: {}", file, e.toString());
+        }
     }
 
     synchronized void report(Archived entry, long nowMillis) {

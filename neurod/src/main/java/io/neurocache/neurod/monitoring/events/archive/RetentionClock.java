@@ -30,7 +30,7 @@ final class RetentionClock {
     private long savedMillis;
     private volatile long millis;
 
-    RetentionClock(Path file, LongSupplier nanoClock, long wallMillis) throws IOException {
+    RetentionClock(Path file, LongSupplier nanoClock, long wallMillis) {
         this.file = file;
         this.nanoClock = nanoClock;
         this.lastNanos = nanoClock.getAsLong();
@@ -42,6 +42,8 @@ final class RetentionClock {
                 millis = savedMillis;
             } catch (NumberFormatException _) {
                 LOG.warn("ignored the corrupt file {}", file);
+            } catch (IOException e) {
+                LOG.warn("ignored the unreadable file {}: {}", file, e.toString());
             }
         }
     }

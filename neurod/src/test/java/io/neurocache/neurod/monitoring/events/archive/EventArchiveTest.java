@@ -312,4 +312,29 @@ class EventArchiveTest {
         assertThat(texts(1, "")).containsExactly("It fails.");
         assertThat(texts(2, "")).containsExactly("It fails.");
     }
+
+    @Test
+    void anUnreadableArchiveIsSetAside() throws Exception {
+        // Not even root can read a directory as a file.
+        Files.createDirectories(file(4).resolve("old"));
+        nodes.start(4);
+        nodes.of(4).add(Kind.DEPLOY, "new", "");
+        nodes.of(4).store().save();
+
+        nodes.start(4);
+        assertEquals(List.of("new"), texts(4, ""));
+        assertThat(folder.resolve("n4/archive.ndjson.unreadable/old")).exists();
+    }
+
+    @Test
+    void anUnreadableRetentionFileIsIgnored() throws Exception {
+        nodes.of(1).add(Kind.DEPLOY, "old", "");
+        nodes.of(1).store().save();
+        Path retention = folder.resolve("n1/retention");
+        Files.delete(retention);
+        Files.createDirectory(retention);
+
+        nodes.start(1);
+        assertEquals(List.of("old"), texts(1, ""));
+    }
 }
