@@ -8,9 +8,11 @@ import io.neurocache.cluster.protocol.Request;
 import io.neurocache.cluster.protocol.WriteId;
 import io.neurocache.cluster.server.ClusterAccess;
 import io.neurocache.raft.ByteString;
+import io.neurocache.raft.wire.ErrorCode;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.TimeUnit;
@@ -53,7 +55,8 @@ public record ClusterStore(ClusterAccess cluster) {
      */
     public void write(String key, ByteString value) throws IOException, InterruptedException {
         ByteString name = ByteString.utf8(key);
-        Reply reply = send(id -> new KvRequest.Put(id, name, value, WriteId.NONE));
+        WriteId write = newWriteId();
+        Reply reply = send(id -> new KvRequest.Put(id, name, value, write));
         if (!(reply instanceof Reply.Written)) {
             throw unconfirmed();
         }
@@ -69,12 +72,13 @@ public record ClusterStore(ClusterAccess cluster) {
     public boolean replace(String key, Content expected, ByteString value)
             throws IOException, InterruptedException {
         ByteString name = ByteString.utf8(key);
-        Reply reply = send(id -> new KvRequest.Cas(id, name, expected, value, WriteId.NONE));
+        WriteId write = newWriteId();
+        Reply reply = send(id -> new KvRequest.Cas(id, name, expected, value, write));
         return switch (reply) {
             case Reply.Written _ -> true;
-            // Finding the new value counts as success, because a request that is retried after a
-            // lost reply sees its own write.
             case Reply.CasFailed failed -> failed.actual().equals(new Content.Value(value));
+            // The reply to a retry omits the actual value if that value is long.
+            case Reply.Failed failed when failed.hasCode(ErrorCode.CAS_FAILED) -> false;
             default -> throw unconfirmed();
         };
     }
@@ -87,7 +91,8 @@ public record ClusterStore(ClusterAccess cluster) {
      */
     public void delete(String key) throws IOException, InterruptedException {
         ByteString name = ByteString.utf8(key);
-        send(id -> new KvRequest.Del(id, name, WriteId.NONE));
+        WriteId write = newWriteId();
+        send(id -> new KvRequest.Del(id, name, write));
     }
 
     /**
@@ -127,6 +132,14 @@ public record ClusterStore(ClusterAccess cluster) {
         if (!(reply instanceof Reply.Purged)) {
             throw unconfirmed();
         }
+    }
+
+    /**
+     * Returns an ID that keeps a write from being applied again when its request is resent. Each
+     * write has its own session, because a shared session could expire between two writes.
+     */
+    private static WriteId newWriteId() {
+        return new WriteId(UUID.randomUUID().toString(), 1);
     }
 
     private Reply send(LongFunction<Request> request) throws IOException, InterruptedException {
