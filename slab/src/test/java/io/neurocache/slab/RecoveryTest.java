@@ -230,6 +230,31 @@ class RecoveryTest {
         }
     }
 
+    /**
+     * A power loss can keep the mark of a new descriptor page but lose the erasure of that page.
+     */
+    @Test
+    void oldBodyBytesInADescriptorPageAreNotTakenForObjects() throws IOException {
+        int slots;
+        try (Slab slab = TestSlab.open(file)) {
+            ObjectStore store = TestSlab.store(slab);
+            int page = store.geometry.descriptorPages - 1;
+            assertEquals(SizeClasses.UNASSIGNED, store.pages.classOfPage(page));
+            slots = store.geometry.pageBytes / Descriptors.BYTES;
+            byte[] old = body(1, store.geometry.pageBytes);
+            store.mappedMemory.copyIn(
+                    ByteBuffer.wrap(old), store.geometry.pageStart(page), old.length);
+            long marks = Geometry.SUPERBLOCK_BYTES + 8L * (page / Long.SIZE);
+            store.mappedMemory.putLong(marks, store.mappedMemory.getLong(marks) | 1L << page);
+        }
+        try (Slab slab = TestSlab.open(file)) {
+            assertEquals(slots, slab.recovery().torn());
+            assertEquals(LENGTHS.length, slab.recovery().objects());
+            assertAllThere(slab);
+            Audit.check(slab);
+        }
+    }
+
     private static void assertOldOrNew(byte[] body, int length) {
         boolean old = java.util.Arrays.equals(body, body(length, length));
         assertTrue(old || java.util.Arrays.equals(body, body(length + 1, length)), "k" + length);
