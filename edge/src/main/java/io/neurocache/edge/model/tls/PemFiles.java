@@ -110,7 +110,10 @@ public final class PemFiles {
     /** Reads a certificate chain and {@linkplain #checkChain checks} it. */
     static List<X509Certificate> readChain(Path file) throws IOException {
         List<X509Certificate> chain = readAll(file);
-        checkChain(file.toString(), chain);
+        checkChain(
+                file.toString(),
+                chain,
+                "put the server certificate first, then each issuer in order");
         return chain;
     }
 
@@ -118,9 +121,10 @@ public final class PemFiles {
      * Checks that the leaf has an EC or RSA key and that each certificate is signed by the next.
      *
      * @param source the start of the error message, which says where the chain came from
+     * @param hint what the operator should do if a certificate is not signed by the next
      * @throws InvalidCertificateException if the chain cannot be used
      */
-    public static void checkChain(String source, List<X509Certificate> chain)
+    public static void checkChain(String source, List<X509Certificate> chain, String hint)
             throws InvalidCertificateException {
         String algorithm = chain.getFirst().getPublicKey().getAlgorithm();
         if (!algorithm.equals("EC") && !algorithm.equals("RSA")) {
@@ -134,9 +138,8 @@ public final class PemFiles {
             if (!Certificates.isSignedBy(chain.get(index), chain.get(index + 1))) {
                 throw new InvalidCertificateException(
                         String.format(
-                                "%s: certificate %d is not signed by certificate %d; put the"
-                                        + " server certificate first, then each issuer in order",
-                                source, index + 1, index + 2));
+                                "%s: certificate %d is not signed by certificate %d; %s",
+                                source, index + 1, index + 2, hint));
             }
         }
     }

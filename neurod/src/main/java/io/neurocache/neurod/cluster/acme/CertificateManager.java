@@ -63,6 +63,13 @@ public final class CertificateManager implements ChallengeSource, AutoCloseable 
 
     private static final int CHECK_SECONDS = 5;
     private static final Duration MAX_ORDER_TIME = Duration.ofMinutes(5);
+
+    /**
+     * How far in the future a new certificate's validity may begin. Some CAs do not backdate their
+     * certificates, and this node's clock may be slightly behind theirs.
+     */
+    private static final Duration MAX_CLOCK_LAG = Duration.ofMinutes(1);
+
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(5);
 
     /**
@@ -372,11 +379,20 @@ public final class CertificateManager implements ChallengeSource, AutoCloseable 
     private RenewalPlan install(String host, ServerCertificate certificate, String authority)
             throws IOException, InterruptedException {
         PemFiles.checkChain(
-                "the certificate authority sent an unusable chain", certificate.chain());
+                "the certificate authority sent an unusable chain",
+                certificate.chain(),
+                "contact the authority if this persists");
         Instant now = clock.instant();
         if (now.isAfter(certificate.expiresAt())) {
             throw new IOException(
                     "the new certificate has already expired; check this node's clock");
+        }
+        Instant start = certificate.leaf().getNotBefore().toInstant();
+        if (start.isAfter(now.plus(MAX_CLOCK_LAG)) && hasValidCertificate(host, now)) {
+            throw new IOException(
+                    "the new certificate is not valid until "
+                            + start
+                            + "; check this node's clock");
         }
         store.write(CERTIFICATE + host, PemFiles.encode(certificate));
         RenewalPlan next = RenewalPlan.of(certificate.leaf(), authority);
@@ -386,6 +402,16 @@ public final class CertificateManager implements ChallengeSource, AutoCloseable 
         }
         store.write(PLAN + host, next.text());
         return next;
+    }
+
+    private boolean hasValidCertificate(String host, Instant now) {
+        try {
+            ServerCertificate certificate = current(host);
+            return !now.isBefore(certificate.leaf().getNotBefore().toInstant())
+                    && now.isBefore(certificate.expiresAt());
+        } catch (IOException _) {
+            return false; // A missing or unreadable certificate is not worth keeping.
+        }
     }
 
     private void reportFailure(String host, RenewalPlan retry, Exception e)

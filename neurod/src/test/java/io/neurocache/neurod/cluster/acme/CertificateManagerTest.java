@@ -153,18 +153,36 @@ final class CertificateManagerTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"true, 150, is not signed by", "false, 59, expired"})
+    @CsvSource({
+        "true, 58, 150, is not signed by",
+        "false, 58, 59, expired",
+        "false, 61, 150, is not valid until"
+    })
     void anUnusableCertificateDoesNotReplaceTheOldOne(
-            boolean hasWrongIssuer, int lastDay, String reason) throws Exception {
+            boolean hasWrongIssuer, int firstDay, int lastDay, String reason) throws Exception {
         try (var authority = new FakeAuthority(HOST, days(0, 90))) {
             assertEquals("", lead(authority, 0));
             String old = Files.readString(Acme.file(directory, HOST));
-            authority.validity = days(58, lastDay);
+            authority.validity = days(firstDay, lastDay);
             authority.sendsWrongIssuer = hasWrongIssuer;
 
-            assertThat(lead(authority, 60)).contains(reason);
+            assertThat(lead(authority, 60)).contains(reason).doesNotContain("put the server");
             assertEquals(old, Files.readString(Acme.file(directory, HOST)));
             assertEquals(2, authority.orders.get());
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"60, PT30S", "91, PT2H"})
+    void anEarlyCertificateIsUsedIfItIsAlmostValidOrNoOtherWorks(int today, Duration early)
+            throws Exception {
+        try (var authority = new FakeAuthority(HOST, days(1, 89))) {
+            assertEquals("", lead(authority, 0));
+            String old = Files.readString(Acme.file(directory, HOST));
+            authority.validity = new Validity(day(today).plus(early), day(180));
+
+            assertEquals("", lead(authority, today));
+            assertThat(Files.readString(Acme.file(directory, HOST))).isNotEqualTo(old);
         }
     }
 
