@@ -10,10 +10,11 @@ import java.util.stream.Stream;
  * Redacts secrets from URLs, request targets and cache keys. All code that logs, records or
  * displays a URL passes it through this class first.
  *
- * <p>The user name and password before the host are always hidden. A parameter's value is hidden if
- * its name suggests a secret, if the value looks random, or if the value contains a nested secret
- * parameter. Parameters are recognized after {@code ?}, {@code ;} and {@code #}. Path segments are
- * normally not redacted, because a secret there cannot be distinguished from an ordinary name.
+ * <p>The user name and password before the host are hidden, even in a nested URL. A parameter's
+ * value is hidden if its name suggests a secret, if the value looks random, or if the value
+ * contains a nested secret parameter. Parameters are recognized after {@code ?}, {@code ;} and
+ * {@code #}. Path segments are normally not redacted, because a secret there cannot be
+ * distinguished from an ordinary name.
  */
 public final class UrlText {
     /** The text that is shown in place of a secret. */
@@ -151,15 +152,33 @@ public final class UrlText {
         return String.join("/", segments) + text.substring(query);
     }
 
+    /** Hides the user name and password of a URL and of every URL that is nested in it. */
     private static String withoutUser(String url) {
-        int slash = url.indexOf('/');
-        if (slash < 1 || !url.startsWith("://", slash - 1)) {
-            return url;
+        StringBuilder shown = null;
+        int copied = 0;
+        int firstSlash = url.indexOf('/');
+        for (int colon = url.indexOf("://"); colon >= 0; colon = url.indexOf("://", colon + 1)) {
+            int user = colon + 3;
+            // A nested URL also ends where the enclosing parameter ends.
+            int at = endOfUser(url, user, colon < firstSlash ? "/?" : "/?&#");
+            if (at >= 0) {
+                shown = shown == null ? new StringBuilder() : shown;
+                shown.append(url, copied, user).append(HIDDEN);
+                copied = at;
+            }
         }
-        int host = slash + 2;
-        int path = Tokens.indexOf(url, '/', host, url.length());
-        int at = url.lastIndexOf('@', Tokens.indexOf(url, '?', host, path));
-        return at < host ? url : url.substring(0, host) + HIDDEN + url.substring(at);
+        return shown == null ? url : shown.append(url, copied, url.length()).toString();
+    }
+
+    /** Returns the index of the last at sign before the next delimiter, or -1 if there is none. */
+    private static int endOfUser(String url, int start, String delimiters) {
+        int at = -1;
+        for (int i = start; i < url.length() && delimiters.indexOf(url.charAt(i)) < 0; i++) {
+            if (url.charAt(i) == '@') {
+                at = i;
+            }
+        }
+        return at;
     }
 
     private static boolean isSecret(String name, String value) {
@@ -167,6 +186,7 @@ public final class UrlText {
         return !value.isEmpty()
                 && (namesSecret(UrlPath.decoded(name))
                         || (!VERSIONS.contains(name) && looksRandom(decoded))
+                        || !withoutUser(decoded).equals(decoded)
                         || (decoded.indexOf('=') >= 0 && namesSecret(decoded)));
     }
 

@@ -22,6 +22,12 @@ class UrlTextTest {
         "/a?9b2f6c1d7e3a4f58, /a?REDACTED",
         "https://example.com/#access_token=abc, https://example.com/#access_token=REDACTED",
         "https://ann:abc@example.com/a@b, https://REDACTED@example.com/a@b",
+        "/a?url=https://ann:abc@example.com/b&c=1, /a?url=https://REDACTED@example.com/b&c=1",
+        "/a?url=ftp%3A%2F%2Fann%3Aabc%40host, /a?url=REDACTED",
+        "/a?url=/b?c=ftp://ann:abc@host, /a?url=/b?c=ftp://REDACTED@host",
+        "/a?url=ftp://ann:a%2Fb@host, /a?url=ftp://REDACTED@host",
+        "/a?ftp://ann:abc@host/?b=1, /a?ftp://REDACTED@host/?b=1",
+        "http://a:b&c@host/ftp://d:e@host, http://REDACTED@host/ftp://REDACTED@host",
     })
     void secretsAreHidden(String url, String shown) {
         assertEquals(shown, UrlText.of(url));
@@ -33,6 +39,8 @@ class UrlTextTest {
             strings = {
                 "",
                 "?",
+                "/a?url=https://example.com&to=ann@example.com",
+                "/a?url=https%3A%2F%2Fexample.com%2F%40ann",
                 "/a?keyword=design&author=ann&zipcode=12345&token=",
                 "/a?utm_campaign=spring_sale_2026_newsletter&q=password",
                 "/app.9b2f6c1d7e3a4f58.js?v=9b2f6c1d7e3a4f58",
