@@ -73,6 +73,10 @@ final class OriginBudget {
     final Deque<KnownObject> queue = new ArrayDeque<>(0);
 
     int running;
+
+    /** The time of the most recent request that was attributed to this origin. */
+    double requestedAt;
+
     private final Set<String> failedPaths = new HashSet<>(0);
     private double lastBudget;
     private double balance;

@@ -531,7 +531,8 @@ public final class Warmer {
             if (origin == null || request.key().length() > Request.MAX_KEY_CHARS) {
                 return null;
             }
-            if (object != null) {
+            // Making room for the new origin may already have dropped the object.
+            if (object != null && objects.containsKey(object.key)) {
                 drop(object);
             }
             long hash = cache.hash(request.key());
@@ -543,19 +544,45 @@ public final class Warmer {
             bytes += object.bytes();
         }
         object.requestedAt = now;
+        object.origin.requestedAt = now;
         object.cost = request.cost();
         objects.putLast(object.key, object);
         return object;
     }
 
     /**
-     * Finds or creates the budget for an origin. Returns null if the origin is new and {@link
-     * #MAX_ORIGINS} has been reached.
+     * Finds or creates the budget for an origin. Returns null if the origin is new and no room can
+     * be made for it.
      */
     private @Nullable OriginBudget origin(String name) {
-        return origins.size() < MAX_ORIGINS
-                ? origins.computeIfAbsent(name, OriginBudget::new)
-                : origins.get(name);
+        if (origins.size() >= MAX_ORIGINS && !origins.containsKey(name) && !dropIdleOrigin()) {
+            return null;
+        }
+        OriginBudget origin = origins.computeIfAbsent(name, OriginBudget::new);
+        origin.requestedAt = now;
+        return origin;
+    }
+
+    /**
+     * Drops the least recently requested origin that has no prefetch in progress, along with its
+     * objects. Returns false if there is no such origin. The linear search is rare, because a
+     * configuration has fewer than {@link #MAX_ORIGINS} routes.
+     */
+    private boolean dropIdleOrigin() {
+        OriginBudget idle =
+                origins.values().stream()
+                        .filter(origin -> origin.running == 0 && origin.queue.isEmpty())
+                        .min(Comparator.comparingDouble(origin -> origin.requestedAt))
+                        .orElse(null);
+        if (idle == null) {
+            return false;
+        }
+        objects.values().stream()
+                .filter(object -> object.origin.equals(idle))
+                .toList()
+                .forEach(this::drop);
+        origins.remove(idle.name);
+        return true;
     }
 
     private void drop(KnownObject object) {

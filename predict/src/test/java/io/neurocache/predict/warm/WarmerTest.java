@@ -484,4 +484,19 @@ class WarmerTest {
         assertThat(forecast("/1").decision()).isEqualTo(Decision.ONE_CLIENT);
         assertThat(forecast("/2").decision()).isNotEqualTo(Decision.ONE_CLIENT);
     }
+
+    @Test
+    void aNewOriginDisplacesTheLeastRecentlyUsedOrigin() {
+        for (int i = 0; i < 1_024; i++) {
+            site.get(new Request("/" + i, "old-" + i, 1, Role.PAGE, false, site.cost));
+            site.pass(1);
+            site.get(new Request("/0", "old-0", 1, Role.PAGE, false, site.cost));
+        }
+
+        visit("/", 200, LIFETIME / 10);
+        assertEquals(0, visit("/", 200, LIFETIME / 10));
+        assertThat(site.warmer().stats()).hasSize(1_024);
+        assertNotNull(site.warmer().forecast("/0", site.now));
+        assertNull(site.warmer().forecast("/1", site.now));
+    }
 }
