@@ -7,13 +7,22 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.neurocache.cluster.client.FakeServer;
+import io.neurocache.cluster.protocol.KvRequest;
 import io.neurocache.cluster.protocol.NodeStatus;
 import io.neurocache.cluster.protocol.Reply;
 import io.neurocache.cluster.protocol.Request;
 import io.neurocache.cluster.protocol.ServerRequest;
+import io.neurocache.cluster.protocol.WriteId;
+import io.neurocache.cluster.recovery.ClusterRecovery;
+import io.neurocache.cluster.state.KvStateMachine;
+import io.neurocache.cluster.state.PurgeHistory;
+import io.neurocache.cluster.state.TreeTable;
 import io.neurocache.neuroctl.command.Io;
 import io.neurocache.raft.ByteString;
+import io.neurocache.raft.Configuration;
 import io.neurocache.raft.HardState;
+import io.neurocache.raft.SnapshotMeta;
+import io.neurocache.raft.server.StateMachine;
 import io.neurocache.raft.wire.ErrorCode;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -26,6 +35,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -128,11 +138,30 @@ class SnapshotCommandsIT {
 
     @Test
     void restoreAcceptsTheRootOfANewFileSystem() throws Exception {
-        Files.createDirectories(folder.resolve("new/lost+found"));
-        String source = Files.writeString(folder.resolve("other.snap"), "no snapshot").toString();
-        assertEquals(1, run("snapshot", "restore", source, "--data-dir", folder + "/new"));
-        // The command reads the source only after it has accepted the directory.
-        assertThat(err.toString(UTF_8)).contains("not a complete snapshot");
+        Path lostAndFound = Files.createDirectories(folder.resolve("new/lost+found"));
+        String source = snapshotOfOneKey().toString();
+
+        assertEquals(0, run("snapshot", "restore", source, "--data-dir", folder + "/new"));
+        assertThat(lostAndFound).isEmptyDirectory();
+        // Read the restored directory back by using it as the source of another restore.
+        assertEquals(
+                1,
+                ClusterRecovery.restore(folder.resolve("new/raft"), folder.resolve("copy"), 1)
+                        .keys());
+    }
+
+    private Path snapshotOfOneKey() throws IOException {
+        Path file = folder.resolve("backup.snap");
+        try (TreeTable table = TreeTable.create(folder.resolve("tree"))) {
+            var machine = new KvStateMachine(table, PurgeHistory.MAX_BYTES, 1);
+            ByteString key = ByteString.utf8("key");
+            machine.apply(1, new KvRequest.Put(1, key, key, WriteId.NONE).encoded());
+            try (StateMachine.Frozen frozen = machine.freeze();
+                    OutputStream out = new GZIPOutputStream(Files.newOutputStream(file))) {
+                frozen.write(new SnapshotMeta(1, 1, Configuration.of(List.of(1))), out);
+            }
+        }
+        return file;
     }
 
     @Test
