@@ -494,7 +494,7 @@
       </plugins>
     </pluginManagement>
     <plugins>
-      <!-- Delete the files through which an earlier build could fail this one. Maven keeps its copy of a deleted
+      <!-- Delete leftovers from earlier builds that could make this one fail. Maven keeps its copy of a deleted
            fuzz input, and Failsafe reports its previous result again if a module has no tests to run. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
