@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.neurocache.base.CFunction;
 import io.neurocache.base.OffHeapTable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
@@ -19,8 +20,9 @@ final class NativeHeapTest {
      */
     @Test
     void cacheTablesDoNotCountAsQuicMemory() {
+        assumeTrue(CFunction.exists("mallinfo2"), "needs glibc 2.33 or later");
         long before = NativeHeap.usedBytes();
-        assumeTrue(before != 0, "needs glibc 2.33 or later");
+        assertThat(before).isNotZero();
 
         var table = new OffHeapTable(TABLE_BYTES / 4_096);
         table.putInt(0, 0, 1);
