@@ -11,6 +11,7 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.EventLoopGroup;
+import io.netty.channel.epoll.Epoll;
 import io.netty.channel.epoll.EpollDatagramChannel;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.DatagramPacket;
@@ -55,7 +56,7 @@ final class QuicListenerIT {
     @Test
     void connectionsAreSpreadOverAllLoops() throws Exception {
         try (TestServer server = server(2)) {
-            assumeTrue(server.threads.epoll());
+            assumeTrue(Epoll.isAvailable());
             for (int i = 0; i < 50 && threads.size() < 2; i++) {
                 get(server.secure("/"));
             }
@@ -78,7 +79,7 @@ final class QuicListenerIT {
                                         .maxNumSegments());
         try (TestServer server = server(1, listener)) {
             assumeTrue(
-                    server.threads.epoll()
+                    Epoll.isAvailable()
                             && EpollDatagramChannel.isSegmentedDatagramPacketSupported());
             get(server.secure("/"));
             assertThat(segments.get(1, TimeUnit.MINUTES)).isGreaterThan(1);
