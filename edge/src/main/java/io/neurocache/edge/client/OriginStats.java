@@ -136,6 +136,17 @@ public final class OriginStats {
         return Stream.of(Result.values()).mapToLong(results::of).sum();
     }
 
+    /**
+     * Returns the number of calls that received a response or failed. Canceled calls are left out,
+     * because they reveal nothing about the origin's health.
+     */
+    public long completedCalls() {
+        return Stream.of(Result.values())
+                .filter(result -> result != Result.CANCELED)
+                .mapToLong(results::of)
+                .sum();
+    }
+
     /** Returns the number of calls that failed. */
     public long errors() {
         return Stream.of(Result.values()).filter(Result::isError).mapToLong(results::of).sum();

@@ -120,7 +120,7 @@ final class TrafficCheck {
                 findings.add(wrongClock(address));
             }
             RecentErrors recent = originErrors.computeIfAbsent(address, _ -> new RecentErrors());
-            recent.add(stats.calls(), stats.errors());
+            recent.add(stats.completedCalls(), stats.errors());
             OriginStats.Outage outage = stats.outage();
             if (outage != null) {
                 down.add(address);

@@ -2,6 +2,8 @@ package io.neurocache.neurod.monitoring.health;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.neurocache.edge.client.OriginStats;
+import io.neurocache.edge.http.address.OriginAddress;
 import io.neurocache.edge.model.coherence.Purge;
 import io.neurocache.edge.model.config.Routes;
 import io.neurocache.edge.model.insight.PersonalizedPage;
@@ -34,6 +36,30 @@ class TrafficCheckTest {
         assertThat(findings.getFirst().message())
                 .contains("https://example.com/account", "no longer shares it", "Other pages")
                 .doesNotContain("hunter2");
+    }
+
+    @Test
+    void canceledCallsDoNotHideAFailingOrigin(@TempDir Path folder) throws IOException {
+        OriginAddress origin = OriginAddress.parse("http://127.0.0.1:1");
+        try (EdgeRig rig = EdgeRig.start(folder, EdgeRig.routes(origin))) {
+            OriginStats stats = rig.edge().originStats(origin);
+            var check = new TrafficCheck(rig.edge());
+            check.run(new ArrayList<>(), new HashSet<>());
+
+            // The errors first raise the error ratio, and later count only as the last three calls.
+            for (int second = 0; second < 20; second++) {
+                if (second < 3) {
+                    stats.ended(OriginStats.Result.SERVER_ERROR);
+                }
+                stats.ended(OriginStats.Result.CANCELED);
+                stats.ended(OriginStats.Result.CANCELED);
+                List<Finding> findings = new ArrayList<>();
+                check.run(findings, new HashSet<>());
+                assertThat(findings)
+                        .extracting(Finding::kind)
+                        .containsExactly(Finding.Kind.ORIGIN_FAILING);
+            }
+        }
     }
 
     @Test
