@@ -7,6 +7,7 @@ import io.neurocache.edge.http.glob.Glob;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /**
  * Determines which parts of a URL go into the cache key. Any parts that are left out of the key are
@@ -35,7 +36,7 @@ public record KeyNormalizer(List<Parameters> parameters, boolean sortsQuery, Str
      * A pattern that marks query parameters as ignored, or exempts them from being ignored.
      *
      * @param names the pattern, which may match a parameter name either as it was sent or after
-     *     percent-decoding
+     *     percent-decoding. A space and a plus sign match each other.
      */
     public record Parameters(Glob names, boolean areIgnored) {
         /**
@@ -85,15 +86,30 @@ public record KeyNormalizer(List<Parameters> parameters, boolean sortsQuery, Str
 
     private boolean isIgnored(String target, int start, int end) {
         String name = target.substring(start, Tokens.indexOf(target, '=', start, end));
-        String decoded = UrlPath.decoded(name);
-        boolean isEncoded = !decoded.equals(name);
+        List<String> spellings = spellings(name);
         for (int index = parameters.size() - 1; index >= 0; index--) {
             Parameters entry = parameters.get(index);
-            if (entry.names().matches(name) || (isEncoded && entry.names().matches(decoded))) {
-                return entry.areIgnored();
+            for (String spelling : spellings) {
+                if (entry.names().matches(spelling)) {
+                    return entry.areIgnored();
+                }
             }
         }
         return false;
+    }
+
+    /**
+     * Returns the spellings of a parameter name that a pattern may match. Purges treat a space and
+     * a plus sign as the same character, so patterns must do so too.
+     */
+    private static List<String> spellings(String name) {
+        if (name.indexOf('%') < 0 && name.indexOf('+') < 0 && name.indexOf(' ') < 0) {
+            return List.of(name);
+        }
+        String decoded = UrlPath.decoded(name);
+        return Stream.of(name, decoded, decoded.replace('+', ' '), decoded.replace(' ', '+'))
+                .distinct()
+                .toList();
     }
 
     /** Sorts parameters by name. Parameters with the same name keep their order. */

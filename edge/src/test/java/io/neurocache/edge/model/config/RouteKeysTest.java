@@ -89,6 +89,15 @@ final class RouteKeysTest {
                 "https://a/?a=2&a=1&a-b=3&b=0", route.pageKey("https", "a", "/?b=0&a=2&a-b=3&a=1"));
     }
 
+    @ParameterizedTest
+    @CsvSource({"a b", "a+b"})
+    void aPatternMatchesEverySpellingOfASpace(String pattern) {
+        String target = "/p?a%20b=1&a+b=2&a%2Bb=3";
+
+        assertEquals("/p?ab", ignoring(false, pattern).target(target + "&ab"));
+        assertEquals(target, ignoring(false, "*", "!" + pattern).target(target + "&ab"));
+    }
+
     @Test
     void aRouteWithConditionsHasItsOwnCopies() {
         Conditions beta = Conditions.of(NamedPattern.Place.COOKIE, "beta=a b");
