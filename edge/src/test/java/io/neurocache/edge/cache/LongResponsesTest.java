@@ -51,7 +51,10 @@ class LongResponsesTest {
             HttpResponse<String> response = rig.send(method, "/poll?t=1", "");
             assertEquals(200, response.statusCode());
             assertEquals("news", response.body());
-            assertEquals(1, origin.requests().size());
+            // The second request checks whether the silent origin is hung.
+            assertEquals(
+                    List.of(method, "HEAD"),
+                    origin.requests().stream().map(Conversation.Request::method).toList());
         }
     }
 
@@ -79,6 +82,10 @@ class LongResponsesTest {
         AtomicInteger runs = new AtomicInteger();
         FakeOrigin.Script script =
                 FakeOrigin.each((request, with) -> {
+                    if (request.method().equals("HEAD")) {
+                        with.send("HTTP/1.1 204 No Content\r\n\r\n");
+                        return;
+                    }
                     int run = runs.incrementAndGet();
                     if (run == 1) {
                         with.await(finish);

@@ -336,7 +336,10 @@ class OutageTest {
             rig.passUntil(() -> rig.edge().activeFills() == 0, () -> "still running");
             rig.edge().prefetch(List.of("b"));
             rig.settle();
-            assertEquals(1, origin.requests().size());
+            // The second request checks whether the silent origin is hung.
+            assertEquals(
+                    List.of("GET", "HEAD"),
+                    origin.requests().stream().map(request -> request.method()).toList());
         }
     }
 
