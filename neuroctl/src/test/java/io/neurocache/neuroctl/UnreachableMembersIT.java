@@ -19,7 +19,9 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -34,6 +36,7 @@ class UnreachableMembersIT {
 
     private final List<Reply.Member> members = new CopyOnWriteArrayList<>();
     private final Map<String, String> reports = new ConcurrentHashMap<>();
+    private final Queue<Reply> recoveryPlans = new ConcurrentLinkedQueue<>();
     private FakeServer leader;
 
     @BeforeEach
@@ -50,6 +53,8 @@ class UnreachableMembersIT {
         return switch (request) {
             case ServerRequest.Members _ -> new Reply.Members(members);
             case ServerRequest.Status _ -> new Reply.Status(HealthTest.status(1, "leader"));
+            case ServerRequest.PlanRecovery _ -> recoveryPlans.remove();
+            case ServerRequest.Recover _ -> new Reply.Done();
             case KvRequest.Get get ->
                     new Reply.Found(ByteString.utf8(reports.getOrDefault(get.key().text(), "")), 1);
             default -> new Reply.Written(1);
@@ -106,6 +111,35 @@ class UnreachableMembersIT {
     void theDoctorDoesNotGuessVersions() {
         addMember(CLOSED, "", 1);
         assertThat(run(7, "doctor").lines()).noneMatch(line -> line.startsWith("ok"));
+    }
+
+    /** Queues one recovery plan for each argument. In all of them, n1 survives n2. */
+    private void planRecoveries(boolean... mayLackPurges) {
+        addMember("", "", 1);
+        addMember(CLOSED, "", 1);
+        for (boolean each : mayLackPurges) {
+            recoveryPlans.add(
+                    new Reply.RecoveryPlan(
+                            List.of(members.getFirst()), List.of(members.getLast()), each));
+        }
+    }
+
+    @Test
+    void recoveryEmptiesTheCachesIfTheLeaseExpiresDuringTheCommand() {
+        planRecoveries(false, true, true);
+
+        assertThat(run(0, "cluster recover --yes")).contains("the caches were emptied");
+        assertThat(leader.requests())
+                .anyMatch(request ->
+                        request instanceof ServerRequest.Recover sent && !sent.keepCaches());
+    }
+
+    @Test
+    void recoveryChangesNothingIfItsPlanKeepsChanging() {
+        planRecoveries(false, true, false, true);
+
+        assertThat(run(4, "cluster recover --yes")).contains("no changes were made");
+        assertThat(leader.requests()).noneMatch(ServerRequest.Recover.class::isInstance);
     }
 
     @Test

@@ -45,6 +45,8 @@ public final class ClusterRecoverCommand implements Action {
      */
     private static final Duration MIN_TIMEOUT = Duration.ofSeconds(30);
 
+    private static final int MAX_CONFIRMATIONS = 3;
+
     @Option(
             names = "--keep-caches",
             description =
@@ -83,13 +85,7 @@ public final class ClusterRecoverCommand implements Action {
                                 given.security(),
                                 given.relay(),
                                 given.fallback()))) {
-            Plan plan = plan(client, io);
-            io.confirm(describe(plan));
-            if (!plan.equals(plan(client, io))) {
-                throw CommandException.tryLater(
-                        "the cluster's state changed after the recovery plan was prepared",
-                        "no changes were made; run the command again");
-            }
+            Plan plan = confirmedPlan(client, io);
             recover(client, plan);
             io.result(
                     plan,
@@ -107,6 +103,26 @@ public final class ClusterRecoverCommand implements Action {
                             + " undone recent token revocations, so run neuroctl token list and"
                             + " revoke any token that should no longer be valid");
         }
+    }
+
+    /**
+     * Returns a plan that the operator has confirmed and that is still current. A plan can change
+     * even if no member does, because the caches can only be kept until the node's lease and its
+     * grace period have expired.
+     */
+    private Plan confirmedPlan(RaftClient client, Io io) throws IOException {
+        Plan plan = plan(client, io);
+        for (int i = 0; i < MAX_CONFIRMATIONS; i++) {
+            io.confirm((i == 0 ? "" : "The plan has changed. ") + describe(plan));
+            Plan current = plan(client, io);
+            if (current.equals(plan)) {
+                return plan;
+            }
+            plan = current;
+        }
+        throw CommandException.tryLater(
+                "the cluster's state keeps changing",
+                "no changes were made; run the command again");
     }
 
     private static void recover(RaftClient client, Plan plan) throws IOException {
