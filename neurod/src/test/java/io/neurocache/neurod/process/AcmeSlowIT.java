@@ -264,6 +264,10 @@ class AcmeSlowIT {
                 cluster.await(
                         () -> nodes.stream().allMatch(node -> isServed(node, trusting)),
                         () -> "all nodes serve the certificate");
+                // The leader logs the order only after it has also stored the renewal plan.
+                cluster.await(
+                        () -> nodes.stream().anyMatch(node -> issued(node) > 0),
+                        () -> "the order is logged");
                 assertEquals(1, nodes.stream().mapToLong(AcmeSlowIT::issued).sum());
 
                 // A node that has never served its sites waits for their certificates before it

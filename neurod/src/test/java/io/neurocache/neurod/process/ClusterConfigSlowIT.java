@@ -50,14 +50,17 @@ class ClusterConfigSlowIT {
                 NeurodProcess node = cluster.node(i);
                 running.add(clients.submit(() -> visit(node, isOver)));
             }
-            apply(cluster.node(2), file(green), 1, 200);
-            for (int i = 0; i < 3; i++) {
-                // Cache the "blue" version of each page for ten minutes.
-                for (int page = 0; page < 10; page++) {
-                    assertEquals("green", page(cluster.node(i), "/page?" + page));
+            try {
+                apply(cluster.node(2), file(green), 1, 200);
+                for (int i = 0; i < 3; i++) {
+                    // Cache the "blue" version of each page for ten minutes.
+                    for (int page = 0; page < 10; page++) {
+                        assertEquals("green", page(cluster.node(i), "/page?" + page));
+                    }
                 }
+            } finally {
+                isOver.set(true);
             }
-            isOver.set(true);
             for (Future<Integer> each : running) {
                 assertThat(each.get()).isPositive();
             }

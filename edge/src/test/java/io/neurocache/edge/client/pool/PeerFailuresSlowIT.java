@@ -38,7 +38,9 @@ class PeerFailuresSlowIT {
 
     @Test
     void refusedConnectionFailsFastAndStartsBackoff() throws IOException {
-        try (PeerRig rig = PeerRig.usual()) {
+        PeerOptions options =
+                ClientOptions.with(PeerRig.patient(), new ClientOptions.BackOff(LONG, LONG));
+        try (PeerRig rig = PeerRig.with(options)) {
             PeerAddress refusing = at(freePort());
             PeerFetch first = rig.fetch(refusing).get("/bytes/1").await();
             assertEquals(Kind.UNREACHABLE, first.failure().kind());
