@@ -119,6 +119,18 @@ public final class Glob {
         return compile(pattern, pattern, GlobElement::parseText, MatchMode.NAME);
     }
 
+    /**
+     * Compiles a pattern for query parameter names that have been percent-decoded and had their
+     * spaces replaced with plus signs. The pattern is normalized in the same way, and otherwise has
+     * the same syntax as in {@link #ofText}.
+     *
+     * @throws IllegalArgumentException if the pattern is empty, too long or malformed
+     */
+    public static Glob ofParameter(String pattern) {
+        String source = decoded(pattern).replace(' ', '+');
+        return compile(pattern, source, GlobElement::parseText, MatchMode.TEXT);
+    }
+
     public String pattern() {
         return pattern;
     }

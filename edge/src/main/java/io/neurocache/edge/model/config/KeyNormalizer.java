@@ -7,7 +7,6 @@ import io.neurocache.edge.http.glob.Glob;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
 
 /**
  * Determines which parts of a URL go into the cache key. Any parts that are left out of the key are
@@ -35,8 +34,7 @@ public record KeyNormalizer(List<Parameters> parameters, boolean sortsQuery, Str
     /**
      * A pattern that marks query parameters as ignored, or exempts them from being ignored.
      *
-     * @param names the pattern, which may match a parameter name either as it was sent or after
-     *     percent-decoding. A space and a plus sign match each other.
+     * @param names the pattern, as compiled by {@link Glob#ofParameter}
      */
     public record Parameters(Glob names, boolean areIgnored) {
         /**
@@ -45,7 +43,8 @@ public record KeyNormalizer(List<Parameters> parameters, boolean sortsQuery, Str
          */
         public static Parameters parse(String text) {
             boolean areIgnored = !text.startsWith("!");
-            return new Parameters(Glob.ofText(areIgnored ? text : text.substring(1)), areIgnored);
+            return new Parameters(
+                    Glob.ofParameter(areIgnored ? text : text.substring(1)), areIgnored);
         }
 
         @Override
@@ -73,8 +72,9 @@ public record KeyNormalizer(List<Parameters> parameters, boolean sortsQuery, Str
         int end;
         for (int start = mark + 1; start < target.length(); start = end + 1) {
             end = Tokens.indexOf(target, '&', start, target.length());
-            if (start < end && !isIgnored(target, start, end)) {
-                kept.add(target.substring(start, end));
+            String parameter = target.substring(start, end);
+            if (!parameter.isEmpty() && !isIgnored(parameter)) {
+                kept.add(parameter);
             }
         }
         if (sortsQuery) {
@@ -84,32 +84,14 @@ public record KeyNormalizer(List<Parameters> parameters, boolean sortsQuery, Str
         return kept.isEmpty() ? path : path + '?' + String.join("&", kept);
     }
 
-    private boolean isIgnored(String target, int start, int end) {
-        String name = target.substring(start, Tokens.indexOf(target, '=', start, end));
-        List<String> spellings = spellings(name);
-        for (int index = parameters.size() - 1; index >= 0; index--) {
-            Parameters entry = parameters.get(index);
-            for (String spelling : spellings) {
-                if (entry.names().matches(spelling)) {
-                    return entry.areIgnored();
-                }
+    private boolean isIgnored(String parameter) {
+        String name = decodedName(parameter);
+        for (Parameters entry : parameters.reversed()) {
+            if (entry.names().matches(name)) {
+                return entry.areIgnored();
             }
         }
         return false;
-    }
-
-    /**
-     * Returns the spellings of a parameter name that a pattern may match. Purges treat a space and
-     * a plus sign as the same character, so patterns must do so too.
-     */
-    private static List<String> spellings(String name) {
-        if (name.indexOf('%') < 0 && name.indexOf('+') < 0 && name.indexOf(' ') < 0) {
-            return List.of(name);
-        }
-        String decoded = UrlPath.decoded(name);
-        return Stream.of(name, decoded, decoded.replace('+', ' '), decoded.replace(' ', '+'))
-                .distinct()
-                .toList();
     }
 
     /** Sorts parameters by name. Parameters with the same name keep their order. */
@@ -122,8 +104,8 @@ public record KeyNormalizer(List<Parameters> parameters, boolean sortsQuery, Str
     }
 
     /**
-     * Returns the name by which a parameter is sorted. All encodings of a URL must end up in the
-     * same order, or a purge of one would miss the others.
+     * Returns the name by which a parameter is matched and sorted. All encodings of a URL must keep
+     * the same parameters in the same order, or a purge of one would miss the others.
      */
     private static String decodedName(String parameter) {
         return UrlPath.decoded(name(parameter)).replace(' ', '+');

@@ -98,6 +98,26 @@ final class RouteKeysTest {
         assertEquals(target, ignoring(false, "*", "!" + pattern).target(target + "&ab"));
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "page%5B*, page[a]=1&page%5Ba%5D=2&page%5ba%5d=3",
+        "a b+c, a+b+c=1&a%20b%20c=2&a%20b%2Bc=3",
+        "%C3%A4, %C3%A4=1&%c3%a4=2",
+        "%2A, *=1&%2a=2",
+        "?, a=1&%61=2",
+    })
+    void aPatternTreatsAllEncodingsOfANameAlike(String pattern, String query) {
+        String target = "/p?" + query;
+
+        assertEquals("/p?ab", ignoring(false, pattern).target(target + "&ab"));
+        assertEquals(target, ignoring(false, "*", "!" + pattern).target(target + "&ab"));
+    }
+
+    @Test
+    void aWildcardDoesNotMatchPartOfAnEscape() {
+        assertEquals("/p?%61=1", ignoring(false, "*1").target("/p?%61=1&%31=2"));
+    }
+
     @Test
     void aRouteWithConditionsHasItsOwnCopies() {
         Conditions beta = Conditions.of(NamedPattern.Place.COOKIE, "beta=a b");
