@@ -42,6 +42,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.ObjLongConsumer;
 import java.util.function.Predicate;
@@ -90,6 +91,9 @@ public final class Refresher implements CacheRefresher {
      * capacity left for client requests.
      */
     private static final int MAX_RUNNING = 8;
+
+    /** The delay before copying from peers again. It exceeds a peer's longest default backoff. */
+    private static final int COPY_RETRY_SECONDS = 20;
 
     /**
      * The placeholder authority for objects under {@code /cache/}, which do not belong to a site.
@@ -393,20 +397,34 @@ public final class Refresher implements CacheRefresher {
 
     @Override
     public void copyFromPeers(List<String> keys) {
-        copy(List.copyOf(keys).iterator());
+        List<String> all = List.copyOf(keys);
+        // One failed connection makes all requests to that peer fail during its backoff, so the
+        // list is tried a second time. Objects that are still fresh are then skipped.
+        Runnable retry = () -> copy(all.iterator(), _ -> {});
+        copy(
+                all.iterator(),
+                loop -> {
+                    var _ = loop.schedule(retry, COPY_RETRY_SECONDS, TimeUnit.SECONDS);
+                });
     }
 
-    private void copy(Iterator<String> keys) {
-        if (keys.hasNext()) {
-            execute(loop -> {
-                CacheRequest request = request(keys.next(), SelectedVariant.NONE.id());
-                if (request == null) {
-                    copy(keys);
-                } else {
-                    refresh(request, toFetch(request).withoutOrigins(), loop, (_, _) -> copy(keys));
-                }
-            });
-        }
+    private void copy(Iterator<String> keys, Consumer<EventLoop> whenDone) {
+        execute(loop -> {
+            if (!keys.hasNext()) {
+                whenDone.accept(loop);
+                return;
+            }
+            CacheRequest request = request(keys.next(), SelectedVariant.NONE.id());
+            if (request == null) {
+                copy(keys, whenDone);
+            } else {
+                refresh(
+                        request,
+                        toFetch(request).withoutOrigins(),
+                        loop,
+                        (_, _) -> copy(keys, whenDone));
+            }
+        });
     }
 
     private FillRequest toFetch(CacheRequest request) {

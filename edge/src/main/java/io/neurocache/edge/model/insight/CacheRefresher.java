@@ -86,6 +86,9 @@ public interface CacheRefresher {
      */
     void refresh(String key, long variant, Consumer<Result> whenDone);
 
-    /** Copies objects from the peers' caches one at a time, without contacting any origin. */
+    /**
+     * Copies objects from the peers' caches one at a time, without contacting any origin. Objects
+     * that could not be copied are tried once more after a short delay.
+     */
     void copyFromPeers(List<String> keys);
 }
