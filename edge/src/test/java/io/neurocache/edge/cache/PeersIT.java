@@ -51,6 +51,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests edges that fetch objects from each other. */
@@ -286,6 +287,57 @@ class PeersIT {
         for (Conversation.Request request : origin.requests()) {
             assertEquals(
                     request.field("Cookie") == null ? ofGuest : alone.fields(), request.fields());
+        }
+    }
+
+    /** HTTP/3's header compression more than doubles the size of all of these except the letter. */
+    @ParameterizedTest
+    @CsvSource({"a, 32600", "\\, 14000", "ÿ, 11000"})
+    void oneVisitorsLargeHeadersDoNotAbortOtherPeerTransfers(String character, int count)
+            throws Exception {
+        CountDownLatch finish = new CountDownLatch(1);
+        try (FakeOrigin slow =
+                FakeOrigin.start(
+                        FakeOrigin.each((request, with) -> {
+                            // Without an ETag, an interrupted transfer cannot be resumed.
+                            with.send(
+                                    FakeOrigin.lines(
+                                            "HTTP/1.1 200 OK",
+                                            "Cache-Control: max-age=600",
+                                            "Content-Length: 4",
+                                            "",
+                                            "ab"));
+                            if (request.field("X-Large") == null) {
+                                finish.await();
+                            }
+                            with.send("cd");
+                        }))) {
+            for (EdgeRig rig : rigs) {
+                rig.edge().replaceRoutes(EdgeRig.routes(slow.address()));
+            }
+            int owner = fetcher("site/a");
+            EdgeRig entry = edge(other(owner));
+            HttpRequest request = HttpRequest.newBuilder(entry.uri("/cache/site/a")).build();
+            var download = entry.client().sendAsync(request, HttpResponse.BodyHandlers.ofString());
+            Await.until(
+                    () -> entry.edge().counters().peerFills.sum() == 1,
+                    () -> "the download has not started");
+
+            // Send several requests, because each event loop has its own connection to the owner.
+            List<String> keys =
+                    IntStream.range(0, 100)
+                            .mapToObj(number -> "site/" + number)
+                            .filter(key -> fetcher(key) == owner)
+                            .limit(4)
+                            .toList();
+            String header = "X-Large: " + character.repeat(count);
+            for (String key : keys) {
+                assertThat(entry.ask("GET", "example.com", "/cache/" + key, header))
+                        .endsWith("abcd");
+            }
+            finish.countDown();
+
+            assertEquals("abcd", download.get(20, TimeUnit.SECONDS).body());
         }
     }
 

@@ -17,6 +17,21 @@ import java.util.List;
  * RFC 9114 §4.3.1).
  */
 public final class RequestSection {
+    /** The number of bytes that each header adds to the size of a section (RFC 9114 §4.2.2). */
+    private static final int LINE_OVERHEAD_BYTES = 32;
+
+    /** The size of the four pseudo-headers, without the values that depend on the request. */
+    private static final int PSEUDO_HEADER_BYTES =
+            4 * LINE_OVERHEAD_BYTES + ":method:scheme:authority:path".length() + "https".length();
+
+    /**
+     * The symbols whose Huffman codes fit into one byte, as those of letters and digits do (RFC
+     * 7541 Appendix B).
+     */
+    private static final String SHORT_SYMBOLS = " %&*,-./:;=_";
+
+    private static final int LONGEST_CODE_BYTES = 4;
+
     private RequestSection() {}
 
     /**
@@ -52,6 +67,39 @@ public final class RequestSection {
             H section, Fields trailers) {
         addFields(section, trailers, RequestWriter.NOT_IN_TRAILERS);
         return section;
+    }
+
+    /**
+     * Returns an upper bound for the size of a bodyless request's HTTP/3 header section, both
+     * before and after compression. Netty always applies Huffman coding, which makes uncommon
+     * characters longer.
+     */
+    public static long maxHttp3Bytes(RequestHead head) {
+        long bytes =
+                PSEUDO_HEADER_BYTES
+                        + maxBytes(head.method())
+                        + maxBytes(head.authority())
+                        + maxBytes(head.target());
+        Fields fields = head.fields();
+        for (int i = 0; i < fields.count(); i++) {
+            bytes +=
+                    LINE_OVERHEAD_BYTES
+                            + maxBytes(fields.name(i))
+                            + maxBytes(fields.line(i).value());
+        }
+        return bytes;
+    }
+
+    private static long maxBytes(String text) {
+        long bytes = 0;
+        for (int i = 0; i < text.length(); i++) {
+            char next = text.charAt(i);
+            boolean isShort =
+                    (next <= 'z' && Character.isLetterOrDigit(next))
+                            || SHORT_SYMBOLS.indexOf(next) >= 0;
+            bytes += isShort ? 1 : LONGEST_CODE_BYTES;
+        }
+        return bytes;
     }
 
     private static void addFields(

@@ -11,6 +11,7 @@ import io.netty.handler.codec.http3.Http3ClientConnectionHandler;
 import io.netty.handler.codec.http3.Http3ErrorCode;
 import io.netty.handler.codec.http3.Http3GoAwayFrame;
 import io.netty.handler.codec.http3.Http3Settings;
+import io.netty.handler.codec.http3.Http3SettingsFrame;
 import io.netty.handler.codec.quic.QuicChannel;
 import io.netty.handler.codec.quic.QuicConnectionCloseEvent;
 import io.netty.handler.codec.quic.QuicStreamChannel;
@@ -18,7 +19,9 @@ import io.netty.handler.codec.quic.QuicStreamLimitChangedEvent;
 import io.netty.handler.codec.quic.QuicStreamType;
 import io.neurocache.edge.client.OriginFailure;
 import io.neurocache.edge.client.transport.PeerSocketMonitor;
+import io.neurocache.edge.model.config.Limit;
 import java.util.List;
+import java.util.Objects;
 
 /**
  * An HTTP/3 connection to a peer (another node in the cluster).
@@ -47,6 +50,7 @@ final class Http3PeerConnection extends SharedConnection {
     private static final String CLOSED_BY_PEER = "the peer closed the connection";
 
     private final QuicChannel channel;
+    private long maxRequestBytes = Limit.MAX_HEADER.defaultValue();
 
     /** Creates a connection and adds its handlers to a channel that is about to connect. */
     Http3PeerConnection(ConnectionOwner owner, ConnectionContext context, QuicChannel channel) {
@@ -71,6 +75,14 @@ final class Http3PeerConnection extends SharedConnection {
         monitor.onReceived(this::received);
         monitor.onRefused(() -> close("connection refused"));
         checkIdle();
+    }
+
+    /**
+     * Returns the peer's limit on the size of a request's header section. The default limit is
+     * assumed until the peer's settings have arrived.
+     */
+    long maxRequestBytes() {
+        return maxRequestBytes;
     }
 
     @Override
@@ -134,7 +146,11 @@ final class Http3PeerConnection extends SharedConnection {
     private final class Control extends SimpleChannelInboundHandler<Object> {
         @Override
         protected void channelRead0(ChannelHandlerContext ctx, Object frame) {
-            if (frame instanceof Http3GoAwayFrame goAway) {
+            if (frame instanceof Http3SettingsFrame announced) {
+                maxRequestBytes =
+                        Objects.requireNonNullElse(
+                                announced.settings().maxFieldSectionSize(), maxRequestBytes);
+            } else if (frame instanceof Http3GoAwayFrame goAway) {
                 retire();
                 for (SharedStream stream : List.copyOf(streams)) {
                     if (stream.channel instanceof QuicStreamChannel quic

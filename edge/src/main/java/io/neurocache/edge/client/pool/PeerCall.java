@@ -6,11 +6,14 @@ import io.neurocache.edge.client.OriginFailure.Kind;
 import io.neurocache.edge.client.OriginListener;
 import io.neurocache.edge.client.PeerAddress;
 import io.neurocache.edge.client.PeerOptions;
+import io.neurocache.edge.client.message.RequestSection;
 import io.neurocache.edge.client.message.ResponseFraming;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.ResponseHead;
+import io.neurocache.edge.model.config.Limit;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A call to a peer (another node in the cluster). Rather than wait for a busy or failing peer, the
@@ -65,6 +68,8 @@ final class PeerCall extends PooledCall {
                     Kind.OVERLOADED,
                     "the connection to this peer is blocked by slow clients or long-running"
                             + " responses");
+        } else if (isTooLarge(connection)) {
+            reject(Kind.MALFORMED, "the request headers are too large for this peer");
         } else if (connections.isQueueFull()) {
             reject(Kind.OVERLOADED, "too many requests are waiting for this peer");
         } else {
@@ -84,6 +89,18 @@ final class PeerCall extends PooledCall {
                         && connection.count(
                                         other -> other.waitsForClient() && other.hasLasted(nanos))
                                 > connection.streams.size() / 2);
+    }
+
+    /**
+     * Returns whether the request may exceed the peer's header limit. The peer would respond by
+     * closing the connection, which would abort the calls of all other clients.
+     */
+    private boolean isTooLarge(@Nullable SharedConnection connection) {
+        long maxBytes =
+                connection instanceof Http3PeerConnection open
+                        ? open.maxRequestBytes()
+                        : Limit.MAX_HEADER.defaultValue();
+        return RequestSection.maxHttp3Bytes(addressedHead()) > maxBytes;
     }
 
     @Override
