@@ -104,6 +104,9 @@ final class SlabFile implements AutoCloseable {
      * is invalid or its layout is unsuitable for the new size. If the file shrinks, recovery later
      * drops the objects that extend past the new end.
      *
+     * <p>The file grows before the superblock is updated and shrinks afterward. A crash therefore
+     * never leaves the file shorter than its superblock says, which would make it unusable.
+     *
      * @param number the index of the volume within its slab
      */
     Mapped map(
@@ -116,7 +119,10 @@ final class SlabFile implements AutoCloseable {
         Outcome outcome = Outcome.RECOVERED;
         String detail = "";
         try {
-            superblock = Superblock.read(this, disk.sizeBytes());
+            Superblock stored = Superblock.read(this);
+            // Remove any excess that an interrupted resize has left at the end of the file.
+            channel.truncate(stored.geometry().sizeBytes);
+            superblock = stored.resizedTo(disk.sizeBytes());
         } catch (Superblock.UnusableException e) {
             detail = DiskAccess.reason(e);
             outcome = detail.isEmpty() ? Outcome.CREATED : Outcome.RECREATED;
@@ -125,9 +131,10 @@ final class SlabFile implements AutoCloseable {
             channel.truncate(0);
         }
         Geometry geometry = superblock.geometry();
-        boolean isChanged = channel.size() != geometry.sizeBytes;
-        channel.truncate(geometry.sizeBytes);
-        if (!disk.isSparse() && !isPrivate()) {
+        long previousBytes = channel.size();
+        boolean shrinks = previousBytes > geometry.sizeBytes;
+        boolean allocates = !disk.isSparse() && !isPrivate();
+        if (allocates && !shrinks) {
             allocate(geometry.sizeBytes);
         }
         MappedMemory tables = memoryOf.apply(VirtualMemory.zeros(geometry.tablesBytes, arena));
@@ -136,8 +143,17 @@ final class SlabFile implements AutoCloseable {
         if (!isPrivate()) {
             memory.writeTo(access);
         }
-        if (isChanged) {
+        if (previousBytes != geometry.sizeBytes) {
+            if (previousBytes > 0) {
+                // The new length must reach the disk before the superblock that refers to it.
+                channel.force(true);
+            }
             superblock.write(memory);
+            channel.truncate(geometry.sizeBytes);
+        }
+        if (allocates && shrinks) {
+            // A file that used to be sparse may need the blocks that were just freed.
+            allocate(geometry.sizeBytes);
         }
         return new Mapped(
                 new ObjectStore(memory, tables, access, superblock, number), outcome, detail);

@@ -56,9 +56,10 @@ record Superblock(Geometry geometry, long seed0, long seed1) {
     }
 
     /**
-     * Reads and validates a file's superblock, and returns it adjusted to the requested file size.
+     * Reads and validates a file's superblock, and returns it. The file may be longer than the
+     * superblock says, because a resize may have been interrupted.
      */
-    static Superblock read(SlabFile file, long wantedBytes) throws IOException, UnusableException {
+    static Superblock read(SlabFile file) throws IOException, UnusableException {
         ByteBuffer bytes = MappedMemory.fields(CRC_OFFSET + 4);
         FileChannel channel = file.channel();
         while (bytes.hasRemaining() && channel.read(bytes, bytes.position()) > 0) {}
@@ -76,19 +77,25 @@ record Superblock(Geometry geometry, long seed0, long seed1) {
             throw new UnusableException("the superblock checksum does not match");
         }
         long size = bytes.getLong(16);
-        Geometry geometry = channel.size() == size ? Geometry.of(size, bytes.getInt(40)) : null;
+        boolean isValidSize = size >= SlabConfig.MIN_SIZE_BYTES && size <= channel.size();
+        Geometry geometry = isValidSize ? Geometry.of(size, bytes.getInt(40)) : null;
         if (geometry == null || bytes.getInt(12) != geometry.pageBytes) {
             throw new UnusableException(
                     "the length or layout of the file does not match its superblock");
         }
+        return new Superblock(geometry, bytes.getLong(24), bytes.getLong(32));
+    }
+
+    /** Returns a superblock with the same page layout and hash seed for another file size. */
+    Superblock resizedTo(long wantedBytes) throws UnusableException {
         Geometry resized = Geometry.of(wantedBytes, geometry.layoutMib);
         if (resized == null) {
             throw new UnusableException(
                     "the size changed too much to keep the page layout; the previous size was "
-                            + size
+                            + geometry.sizeBytes
                             + " bytes");
         }
-        return new Superblock(resized, bytes.getLong(24), bytes.getLong(32));
+        return new Superblock(resized, seed0, seed1);
     }
 
     /**
@@ -128,9 +135,8 @@ record Superblock(Geometry geometry, long seed0, long seed1) {
         bytes.putLong(MAGIC).putInt(FORMAT_VERSION).putInt(geometry.pageBytes);
         bytes.putLong(geometry.sizeBytes).putLong(seed0).putLong(seed1).putInt(geometry.layoutMib);
         bytes.putInt(CRC_OFFSET, Crc32c.of(bytes.slice(0, CRC_OFFSET)));
-        for (int i = 8; i < CRC_OFFSET + 4; i += 8) {
-            mappedMemory.putLong(i, bytes.getLong(i));
-        }
+        // Use a single write, so that a crash cannot separate a new size from its checksum.
+        mappedMemory.copyIn(bytes.position(Long.BYTES), Long.BYTES, bytes.limit() - Long.BYTES);
         mappedMemory.putLong(0, MAGIC);
         // Sync now, because a power loss could otherwise leave objects without a superblock, and
         // the file would no longer be recognized as a slab.
