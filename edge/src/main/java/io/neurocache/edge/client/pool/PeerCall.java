@@ -50,12 +50,13 @@ final class PeerCall extends PooledCall {
 
     @Override
     void acquire(boolean fresh) {
-        ConnectionPool connections = peers.at(loop, peer);
+        PeerLane lane = selectLane();
+        ConnectionPool connections = peers.at(loop, peer, lane);
         if (fresh) {
             connections.counters().repeats.increment();
         }
         SharedConnection connection = connections.accepting();
-        boolean isServed = connection != null || peers.connect(loop, peer);
+        boolean isServed = connection != null || peers.connect(loop, peer, lane);
         if (connection == null && tracker.isSuspect(peer)) {
             long millis = TimeUnit.NANOSECONDS.toMillis(tracker.leftNanos(peer));
             String next = millis > 0 ? "next attempt in " + millis + " ms" : "reconnecting";
@@ -75,6 +76,19 @@ final class PeerCall extends PooledCall {
         } else {
             enter(connections, peers.destination(), fresh);
         }
+    }
+
+    /**
+     * Selects the connection to use. A call leaves the main connection as soon as that has enough
+     * streams to become blocked, because slow readers take some time to detect.
+     */
+    private PeerLane selectLane() {
+        SharedConnection main = peers.at(loop, peer, PeerLane.MAIN).accepting();
+        if (main == null || (main.streams.size() < MAX_PAUSED_STREAMS && main.mayOpenStream())) {
+            return PeerLane.MAIN;
+        }
+        PeerLane own = PeerLane.whenCrowded(transfer.head(), transfer.client());
+        return peers.connect(loop, peer, own) ? own : PeerLane.MAIN;
     }
 
     /**

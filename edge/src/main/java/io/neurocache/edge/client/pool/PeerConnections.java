@@ -9,7 +9,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * Manages the connections to all peers. Each event loop has at most one non-draining connection to
- * each peer, and the total number of connections per loop is limited.
+ * each peer in each {@link PeerLane}, and the total number of connections per loop is limited.
  *
  * <p>This class is thread-safe, but a method that takes an event loop must be called on that loop.
  */
@@ -48,8 +48,8 @@ final class PeerConnections {
     }
 
     /** Returns the pool for a peer, which may not have a connection yet. */
-    ConnectionPool at(EventLoop loop, PeerAddress peer) {
-        return pools.at(loop, new QuicConnector(quic, peer));
+    ConnectionPool at(EventLoop loop, PeerAddress peer, PeerLane lane) {
+        return pools.at(loop, new QuicConnector(quic, peer, lane));
     }
 
     /**
@@ -57,8 +57,8 @@ final class PeerConnections {
      * backoff, or if the event loop has reached its connection limit and has no idle connection to
      * close.
      */
-    boolean connect(EventLoop loop, PeerAddress peer) {
-        ConnectionPool pool = at(loop, peer);
+    boolean connect(EventLoop loop, PeerAddress peer, PeerLane lane) {
+        ConnectionPool pool = at(loop, peer, lane);
         if (pool.isServed()) {
             return true;
         }

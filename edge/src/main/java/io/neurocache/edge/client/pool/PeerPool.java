@@ -24,9 +24,9 @@ import java.util.Set;
  * Fetches objects from peers (the other nodes in the cluster) over pooled HTTP/3 connections.
  *
  * <p>Peers use the same {@link ConnectionPool} as origins, but with a single connection per event
- * loop. Fetching a cached response from a peer is only an optimization, because the origin can also
- * provide the response. Timeouts are therefore short, and after a connection failure, all calls to
- * the peer fail immediately for a backoff period.
+ * loop and {@link PeerLane}. Fetching a cached response from a peer is only an optimization,
+ * because the origin can also provide the response. Timeouts are therefore short, and after a
+ * connection failure, all calls to the peer fail immediately for a backoff period.
  *
  * <p>This class is thread-safe. Each call is confined to the event loop that started it.
  */
@@ -96,7 +96,7 @@ public final class PeerPool implements PeerClient, AutoCloseable {
      */
     public void connect(Collection<PeerAddress> members) {
         for (PeerAddress member : members) {
-            pools.onEachLoop(loop -> connections.connect(loop, member));
+            pools.onEachLoop(loop -> connections.connect(loop, member, PeerLane.MAIN));
         }
     }
 

@@ -31,7 +31,8 @@ import org.slf4j.LoggerFactory;
  * connected, so that an ICMP "port unreachable" error is detected immediately. The timeout is not
  * divided among the host's IP addresses, so an unresponsive address consumes the entire timeout.
  */
-record QuicConnector(QuicConnector.Resources resources, PeerAddress peer) implements Connector {
+record QuicConnector(QuicConnector.Resources resources, PeerAddress peer, PeerLane lane)
+        implements Connector {
     private static final Logger LOG = LoggerFactory.getLogger(QuicConnector.class);
 
     private static final int RECEIVE_BUFFER_BYTES = 1 << 20;

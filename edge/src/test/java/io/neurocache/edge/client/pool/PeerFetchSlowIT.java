@@ -168,6 +168,6 @@ class PeerFetchSlowIT {
         PeerFetch fetch = rig.fetch(address).get("/bytes/" + MIB).await();
         assertEquals(Pattern.sum(Pattern.of(MIB)), fetch.sum(), fetch::toString);
         PeerRig.await("the peer to notice", () -> peer.site.broken.get() == 300);
-        assertEquals(2, rig.pool().counters().connects.sum(), "one per 256 aborted streams");
+        assertEquals(4, rig.pool().counters().connects.sum(), "one per 100 aborted streams");
     }
 }
