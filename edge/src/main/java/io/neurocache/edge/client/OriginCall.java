@@ -47,7 +47,8 @@ public interface OriginCall {
     /**
      * Ends the request body. The call fails if the body is shorter than its declared length.
      *
-     * @param trailers the trailers, if any, to send after the body
+     * @param trailers the trailers, if any, to send after the body. They are discarded if the
+     *     origin uses HTTP/2.
      * @throws IllegalArgumentException if a trailer has an invalid name or value
      */
     default void endBody(Fields trailers) {}

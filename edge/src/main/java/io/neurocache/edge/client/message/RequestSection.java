@@ -11,10 +11,11 @@ import io.neurocache.edge.http.HopByHop;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.Tokens;
 import java.util.List;
+import java.util.function.ToLongFunction;
 
 /**
- * Builds the header and trailer sections of outgoing HTTP/2 and HTTP/3 requests (RFC 9113 §8.3.1,
- * RFC 9114 §4.3.1).
+ * Builds the header sections of outgoing HTTP/2 and HTTP/3 requests (RFC 9113 §8.3.1, RFC 9114
+ * §4.3.1).
  */
 public final class RequestSection {
     /** The number of bytes that each header adds to the size of a section (RFC 9114 §4.2.2). */
@@ -31,6 +32,9 @@ public final class RequestSection {
     private static final String SHORT_SYMBOLS = " %&*,-./:;=_";
 
     private static final int LONGEST_CODE_BYTES = 4;
+
+    /** The headers that the section expresses in another way. */
+    private static final List<String> REPLACED = List.of("host", "content-length");
 
     private RequestSection() {}
 
@@ -49,7 +53,7 @@ public final class RequestSection {
                 PseudoHeaderName.SCHEME.value(), (tls ? HttpScheme.HTTPS : HttpScheme.HTTP).name());
         section.add(PseudoHeaderName.AUTHORITY.value(), new AsciiString(head.authority()));
         section.add(PseudoHeaderName.PATH.value(), new AsciiString(head.target()));
-        addFields(section, head.fields(), List.of("host", "content-length"));
+        addFields(section, head.fields());
         if (HopByHop.acceptsTrailers(head.fields())) {
             section.add(HttpHeaderNames.TE, HttpHeaderValues.TRAILERS);
         }
@@ -59,14 +63,25 @@ public final class RequestSection {
         return section;
     }
 
-    /**
-     * Adds trailers to an empty section, and returns that section. The trailers must have passed
-     * {@link RequestWriter#checkFields}.
-     */
-    public static <H extends Headers<CharSequence, CharSequence, H>> H addTrailers(
-            H section, Fields trailers) {
-        addFields(section, trailers, RequestWriter.NOT_IN_TRAILERS);
-        return section;
+    /** Returns the approximate size of a request's header section before compression. */
+    public static long sizeBytes(RequestHead head) {
+        return sizeBytes(head, String::length);
+    }
+
+    private static long sizeBytes(RequestHead head, ToLongFunction<String> sizeOf) {
+        long bytes =
+                PSEUDO_HEADER_BYTES
+                        + sizeOf.applyAsLong(head.method())
+                        + sizeOf.applyAsLong(head.authority())
+                        + sizeOf.applyAsLong(head.target());
+        Fields fields = head.fields();
+        for (int i = 0; i < fields.count(); i++) {
+            bytes +=
+                    LINE_OVERHEAD_BYTES
+                            + sizeOf.applyAsLong(fields.name(i))
+                            + sizeOf.applyAsLong(fields.line(i).value());
+        }
+        return bytes;
     }
 
     /**
@@ -75,19 +90,7 @@ public final class RequestSection {
      * characters longer.
      */
     public static long maxHttp3Bytes(RequestHead head) {
-        long bytes =
-                PSEUDO_HEADER_BYTES
-                        + maxBytes(head.method())
-                        + maxBytes(head.authority())
-                        + maxBytes(head.target());
-        Fields fields = head.fields();
-        for (int i = 0; i < fields.count(); i++) {
-            bytes +=
-                    LINE_OVERHEAD_BYTES
-                            + maxBytes(fields.name(i))
-                            + maxBytes(fields.line(i).value());
-        }
-        return bytes;
+        return sizeBytes(head, RequestSection::maxBytes);
     }
 
     private static long maxBytes(String text) {
@@ -102,11 +105,10 @@ public final class RequestSection {
         return bytes;
     }
 
-    private static void addFields(
-            Headers<CharSequence, CharSequence, ?> section, Fields fields, List<String> skipped) {
+    private static void addFields(Headers<CharSequence, CharSequence, ?> section, Fields fields) {
         HopByHop.endToEnd(fields)
                 .forEach((name, value) -> {
-                    if (!Tokens.isAmong(name, skipped)) {
+                    if (!Tokens.isAmong(name, REPLACED)) {
                         section.add(
                                 new AsciiString(Tokens.lower(name)),
                                 new AsciiString(Tokens.trim(value)));

@@ -27,7 +27,7 @@ public final class RequestWriter {
      * The headers that are not allowed in trailers, because they could change the meaning of the
      * message.
      */
-    static final List<String> NOT_IN_TRAILERS =
+    private static final List<String> NOT_IN_TRAILERS =
             List.of("host", "content-length", "transfer-encoding", "connection", "trailer");
 
     private RequestWriter() {}

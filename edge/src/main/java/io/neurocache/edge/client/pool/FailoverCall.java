@@ -7,6 +7,7 @@ import io.neurocache.edge.client.OriginFailure.Kind;
 import io.neurocache.edge.client.OriginListener;
 import io.neurocache.edge.client.OriginStats;
 import io.neurocache.edge.client.OriginWork;
+import io.neurocache.edge.client.message.RequestSection;
 import io.neurocache.edge.client.message.RequestWriter;
 import io.neurocache.edge.client.message.ResponseFraming;
 import io.neurocache.edge.client.message.S3Signer;
@@ -40,6 +41,13 @@ import org.jspecify.annotations.Nullable;
  * rotation.
  */
 final class FailoverCall extends PooledCall {
+    /**
+     * The header size above which a request does not share an HTTP/2 connection with ordinary
+     * requests. Servers commonly accept 8 KiB, and nginx closes the whole connection if a header
+     * exceeds its limit. The margin is for the headers that are added when the request is sent.
+     */
+    private static final int LARGE_HEADER_BYTES = 7 << 10;
+
     /** A server is considered alive if it has responded to any request within this time. */
     private static final long ALIVE_NANOS = TimeUnit.SECONDS.toNanos(5);
 
@@ -171,9 +179,11 @@ final class FailoverCall extends PooledCall {
                         server.closesEarly,
                         group.connectTimeout().toNanos(),
                         silenceNanos());
+        boolean http2 = usesHttp2();
+        boolean isLarge = http2 && RequestSection.sizeBytes(transfer.head()) > LARGE_HEADER_BYTES;
         var connector =
                 new TcpConnector(
-                        context.tcp(), address, server.ips, group.site().tls(), usesHttp2());
+                        context.tcp(), address, server.ips, group.site().tls(), http2, isLarge);
         enter(context.pools().at(loop, connector), destination, fresh);
     }
 

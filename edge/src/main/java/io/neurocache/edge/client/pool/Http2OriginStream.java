@@ -101,15 +101,14 @@ final class Http2OriginStream extends SharedStream {
         }
     }
 
+    /**
+     * Ends the body and discards its trailers, as RFC 9110 §6.5.1 allows. If nginx receives request
+     * trailers, it closes the connection, which would abort the requests of other clients.
+     */
     @Override
     void endBody(Fields trailers) {
         bodyEnded = true;
-        Http2Headers section = RequestSection.addTrailers(new DefaultHttp2Headers(false), trailers);
-        Object last =
-                trailers.count() == 0
-                        ? new DefaultHttp2DataFrame(true)
-                        : new DefaultHttp2HeadersFrame(section, true);
-        track(Objects.requireNonNull(channel).writeAndFlush(last));
+        track(Objects.requireNonNull(channel).writeAndFlush(new DefaultHttp2DataFrame(true)));
     }
 
     @Override

@@ -42,13 +42,16 @@ import org.jspecify.annotations.Nullable;
  *
  * @param ips the IP addresses of one server, or an empty list to resolve the host name
  * @param http2 whether to offer HTTP/2 through ALPN or, without TLS, to use it with prior knowledge
+ * @param isForLargeHeaders whether the connections are set aside for requests with unusually large
+ *     headers. This only separates the pools and does not affect how a connection is opened.
  */
 record TcpConnector(
         TcpConnector.Resources resources,
         OriginAddress origin,
         List<InetAddress> ips,
         TlsSettings settings,
-        boolean http2)
+        boolean http2,
+        boolean isForLargeHeaders)
         implements Connector {
     /** The prefix of every failure message that is caused by the TLS handshake. */
     static final String TLS_ERROR = "TLS: ";

@@ -267,7 +267,7 @@ class Http2OriginIT {
     }
 
     @Test
-    void bodiesAndTrailersGoBothWays() {
+    void bodiesGoBothWaysAndResponsesKeepTheirTrailers() {
         OriginGroup group = group(false, Http2.ON);
         RecordedCall open = rig.send(group, OriginRig.get("/open/100000")).await();
         assertEquals(100_000, open.text().length());
@@ -276,13 +276,31 @@ class Http2OriginIT {
 
         RecordedCall sized = rig.send(group, OriginRig.request("POST", "/sum"), 5);
         assertThat(sized.sendAll("12345").await().text()).as(sized::text).endsWith(" 5");
+    }
 
+    /** If nginx receives request trailers, it closes the connection with all of its streams. */
+    @Test
+    void requestTrailersAreDropped() {
+        OriginGroup group = group(false, Http2.ON);
         RecordedCall chunked = rig.send(group, OriginRig.request("POST", "/sum"), -1);
         chunked.with(to -> {
             to.sendBody(RecordedCall.buffer("123"));
             to.endBody(io.neurocache.edge.http.Fields.of("X-Trailer", "t"));
         });
-        assertThat(chunked.await().text()).as(chunked::text).endsWith(" 3 t");
+        assertThat(chunked.await().text()).as(chunked::text).endsWith(" 3");
+    }
+
+    /** The edge cannot rely on an announced limit, because nginx does not announce its own. */
+    @Test
+    void largeHeadersDoNotShareAConnectionWithOrdinaryRequests() {
+        OriginGroup group = group(false, Http2.ON);
+        var ordinary = OriginRig.request("GET", "/x", "Cookie", "a".repeat(4_000));
+        var large = OriginRig.get("/x?" + "a".repeat(4_000)).withFields(ordinary.fields());
+
+        assertEquals(200, rig.send(group, ordinary).await().status());
+        assertEquals(200, rig.send(group, large).await().status());
+
+        assertEquals(2, rig.counters().connects.sum());
     }
 
     @Test

@@ -519,7 +519,8 @@ class OriginFailoverIT {
                         new OriginTls(List.of()),
                         new Semaphore(0),
                         rig.pool()::load);
-        var tcp = new TcpConnector(resources, address, List.of(), TlsSettings.DEFAULT, false);
+        var tcp =
+                new TcpConnector(resources, address, List.of(), TlsSettings.DEFAULT, false, false);
         var context =
                 new ConnectionContext(
                         rig.loop(),
