@@ -155,6 +155,11 @@ final class Http2OriginStream extends SharedStream {
             refused("the origin is shutting down");
         } else if (event instanceof Http2ResetFrame reset) {
             closedByOrigin = true;
+            if (reset.errorCode() == Http2Error.ENHANCE_YOUR_CALM.code()) {
+                // Node.js may reject the following streams too, and closes the connection after
+                // 100 such rejections.
+                connection.retire();
+            }
             if (reset.errorCode() == Http2Error.REFUSED_STREAM.code()) {
                 refused("the origin refused the stream");
             } else if (reset.errorCode() != Http2Error.NO_ERROR.code()) {

@@ -34,6 +34,7 @@ class Http2HostileOriginIT {
     private static final int NO_ERROR = 0;
     private static final int REFUSED_STREAM = 7;
     private static final int CANCEL = 8;
+    private static final int ENHANCE_YOUR_CALM = 11;
     private static final String[] OK = {":status", "200"};
 
     private OriginRig rig = pingingAfter(Duration.ofMinutes(1));
@@ -138,6 +139,25 @@ class Http2HostileOriginIT {
 
             assertEquals(Kind.TRUNCATED, call.kind());
             assertEquals(0, second.connections());
+        }
+    }
+
+    /** Node.js rejects all new streams on a connection that has 10 MB of unsent responses. */
+    @Test
+    void anOverloadedConnectionIsReplaced() {
+        Act overloaded =
+                (client, stream) -> {
+                    client.headers(stream, true, OK);
+                    while (true) {
+                        int next = client.await(Http2Frames.HEADERS).stream();
+                        client.send(Http2Frames.RST_STREAM, 0, next, number(ENHANCE_YOUR_CALM));
+                    }
+                };
+        try (FakeOrigin origin = origin(overloaded)) {
+            assertEquals(200, get(origin).status());
+            rig.send(group(origin, TestTimeouts.NEVER), OriginRig.request("POST", "/")).await();
+
+            assertEquals(200, get(origin).status());
         }
     }
 
