@@ -563,14 +563,16 @@ final class FailoverCall extends PooledCall {
 
     /**
      * Returns whether to use HTTP/2 if the server supports it. WebSockets and connection-based
-     * authentication require HTTP/1.1, whereas gRPC requires HTTP/2.
+     * authentication require HTTP/1.1, whereas gRPC requires HTTP/2. Other requests use HTTP/1.1 by
+     * default, because one client can exhaust the limits that a server applies to a shared
+     * connection.
      */
     private boolean usesHttp2() {
         return !RequestWriter.isUpgrade(transfer.head())
                 && transfer.caller().login() == null
                 && !Caller.authenticatesConnection(transfer.head())
                 && switch (group.rules().http2()) {
-                    case AUTO -> address.tls() || transfer.head().isGrpc();
+                    case AUTO -> transfer.head().isGrpc();
                     case ON -> true;
                     case OFF -> false;
                 };

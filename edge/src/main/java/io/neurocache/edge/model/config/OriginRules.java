@@ -66,7 +66,7 @@ public record OriginRules(
      * HTTP/1.1.
      */
     public enum Http2 {
-        /** Uses HTTP/2 for gRPC, and whenever the origin selects it during the TLS handshake. */
+        /** Uses HTTP/2 only for gRPC. */
         AUTO,
         /**
          * Uses HTTP/2 for all requests, so the origin must support it even on connections without

@@ -92,8 +92,8 @@ class Http2OriginIT {
 
     @ParameterizedTest
     @EnumSource(Http2.class)
-    void protocolIsNegotiatedOverTlsAndOtherwiseConfigured(Http2 http2) {
-        assertEquals(http2 == Http2.OFF ? "HTTP_1_1" : "HTTP_2", protocol(true, http2));
+    void ordinaryRequestsUseHttp2OnlyIfConfigured(Http2 http2) {
+        assertEquals(http2 == Http2.ON ? "HTTP_2" : "HTTP_1_1", protocol(true, http2));
         assertEquals(http2 == Http2.ON ? "HTTP_2" : "HTTP_1_1", protocol(false, http2));
     }
 
@@ -156,6 +156,9 @@ class Http2OriginIT {
         var head = OriginRig.request("POST", "/x", "Content-Type", "application/grpc+proto");
         RecordedCall call = rig.send(group(false, Http2.AUTO), head, -1).sendAll("x").await();
         assertEquals("POST HTTP_2 http site.example /x", call.text());
+
+        RecordedCall secure = rig.send(group(true, Http2.AUTO), head, -1).sendAll("x").await();
+        assertEquals("POST HTTP_2 https site.example /x", secure.text());
     }
 
     private static RecordedCall grpc(OriginRig from, FakeOrigin to) {
@@ -256,7 +259,7 @@ class Http2OriginIT {
         List<RecordedCall> calls = new ArrayList<>();
         for (int round = 0; round < 2; round++) {
             for (int i = 0; i < 150; i++) {
-                calls.add(rig.send(group(true, Http2.AUTO), OriginRig.get("/held")));
+                calls.add(rig.send(group(true, Http2.ON), OriginRig.get("/held")));
             }
             OriginRig.await("all requests", () -> origin.handler.heldCount() == 150);
             origin.handler.release();
@@ -306,7 +309,7 @@ class Http2OriginIT {
     @Test
     void headResponseHasNoBody() {
         RecordedCall call =
-                rig.send(group(true, Http2.AUTO), OriginRig.request("HEAD", "/bytes/9")).await();
+                rig.send(group(true, Http2.ON), OriginRig.request("HEAD", "/bytes/9")).await();
         assertEquals("9", call.fields().first("content-length"));
         assertEquals(0, call.bodyLength());
         assertEquals("", call.text());
@@ -316,13 +319,13 @@ class Http2OriginIT {
     void aBrokenBodyIsTruncated() {
         assertEquals(
                 Kind.TRUNCATED,
-                rig.send(group(true, Http2.AUTO), OriginRig.get("/under")).await().kind());
+                rig.send(group(true, Http2.ON), OriginRig.get("/under")).await().kind());
     }
 
     /** A slow reader delays only its own response. */
     @Test
     void aPausedResponseDoesNotHoldUpOthers() {
-        OriginGroup group = group(true, Http2.AUTO);
+        OriginGroup group = group(true, Http2.ON);
         List<RecordedCall> paused = new ArrayList<>();
         for (int i = 0; i < 5; i++) {
             RecordedCall call = rig.call(group).onData(io.netty.buffer.ByteBuf::release);
@@ -359,7 +362,7 @@ class Http2OriginIT {
         Semaphore readAhead = rig.pool().readAhead;
         int before = readAhead.availablePermits();
         AtomicInteger least = new AtomicInteger(before);
-        RecordedCall call = rig.call(group(true, Http2.AUTO));
+        RecordedCall call = rig.call(group(true, Http2.ON));
         call.onData(data -> {
             data.release();
             least.accumulateAndGet(readAhead.availablePermits(), Math::min);
@@ -410,7 +413,7 @@ class Http2OriginIT {
     @Test
     void uploadHasBackpressure() {
         RecordedCall call =
-                rig.send(group(true, Http2.AUTO), OriginRig.request("POST", "/paused"), -1);
+                rig.send(group(true, Http2.ON), OriginRig.request("POST", "/paused"), -1);
         OriginRig.await("the request", () -> origin.handler.heldCount() == 1);
         int[] sent = {0};
         call.with(to -> {
@@ -435,7 +438,7 @@ class Http2OriginIT {
     @Test
     void canceledCallsDoNotEndOthers() {
         // The first call is held for the whole test, however long that takes.
-        OriginGroup group = group(true, Http2.AUTO, Duration.ofHours(1));
+        OriginGroup group = group(true, Http2.ON, Duration.ofHours(1));
         RecordedCall held = rig.send(group, OriginRig.get("/held"));
         for (int round = 1; round <= 10; round++) {
             int cancelled = 40 * round;

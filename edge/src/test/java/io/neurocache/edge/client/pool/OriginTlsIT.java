@@ -16,6 +16,7 @@ import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.address.OriginAddress;
 import io.neurocache.edge.http.glob.Glob;
 import io.neurocache.edge.model.config.OriginGroup;
+import io.neurocache.edge.model.config.OriginRules;
 import io.neurocache.edge.model.config.OriginSite;
 import io.neurocache.edge.model.config.RedirectHost;
 import io.neurocache.edge.model.config.RouteKey;
@@ -95,6 +96,19 @@ class OriginTlsIT {
             assertEquals("secret", rig.get(origin.address(host), "/").text());
             assertEquals("secret", rig.get(origin.address(host), "/").text());
             assertEquals(1, origin.connections());
+        }
+    }
+
+    @Test
+    void fallsBackToHttp1IfTheOriginDoesNotOfferHttp2() {
+        try (OriginRig rig = OriginRig.with(trusting);
+                FakeOrigin origin = FakeOrigin.startTls(server, FakeOrigin.ok("secret"))) {
+            Duration never = TestTimeouts.NEVER;
+            List<OriginAddress> addresses = List.of(origin.address("localhost"));
+            OriginRules rules = OriginRig.rules(OriginRules.Balance.FIRST, OriginRules.Http2.ON);
+            var group = new OriginGroup(addresses, never, never, "", rules, OriginSite.NONE);
+
+            assertEquals("secret", get(rig, group, "").text());
         }
     }
 
