@@ -239,9 +239,13 @@ final class NeurodProcess implements AutoCloseable {
         return List.copyOf(electionNanos);
     }
 
-    /** Returns warnings, errors and exceptions from the log. */
+    /**
+     * Returns warnings, errors and exceptions from the log. The warning about a slow start is left
+     * out, because it depends on the machine. A start that hangs still fails at its deadline.
+     */
     List<String> complaints() {
         return log.stream()
+                .filter(line -> !line.contains(" is still starting after "))
                 .filter(line ->
                         line.contains(" WARN ")
                                 || line.contains(" ERROR ")
