@@ -24,6 +24,7 @@ import java.io.IOException;
 import java.net.ConnectException;
 import java.net.Socket;
 import java.net.http.HttpResponse;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -135,6 +136,9 @@ class JoinSlowIT {
         String file = Files.writeString(folder.resolve("origins.yaml"), SITES).toString();
         neuroctl(a, 0, "config", "apply", file);
         neuroctl(b, 0, "join", invite(a, "1h"));
+        // A new node registers its grace period up to a second after it has received its routes.
+        // Without one, the cluster stops waiting for the node as soon as its lease expires.
+        b.await(() -> hasGracePeriod("b"), "the lease has a grace period");
         // The cluster cannot tell a killed node from a partitioned node that is still serving.
         b.kill();
         neuroctl(a, 0, "cluster", "remove", "2", "--yes", "--timeout=1m");
@@ -143,6 +147,15 @@ class JoinSlowIT {
 
         neuroctl(a, 0, "cluster", "fence", "2", "--force", "--timeout=1m");
         neuroctl(a, 0, "config", "apply", file);
+    }
+
+    /** Reads a node's saved lease, whose second number is the grace period in nanoseconds. */
+    private boolean hasGracePeriod(String host) {
+        Path file = folder.resolve(host).resolve("raft/lease");
+        return file.toFile().length() > 0
+                && ByteBuffer.wrap(assertDoesNotThrow(() -> Files.readAllBytes(file)))
+                                .getLong(Long.BYTES)
+                        > 0;
     }
 
     @Test
