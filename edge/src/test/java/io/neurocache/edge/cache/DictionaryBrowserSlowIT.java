@@ -42,8 +42,12 @@ class DictionaryBrowserSlowIT {
     private FakeOrigin origin;
     private EdgeRig rig;
 
-    /** Returns a page that loads two scripts in turn and reports how many bytes that took. */
-    private static String page(String before, String after) {
+    /**
+     * Returns a page that loads two scripts in turn and reports how many bytes that took.
+     *
+     * @param probe another URL for which the browser offers the first script as a dictionary
+     */
+    private static String page(String before, String after, String probe) {
         return """
         <!doctype html><title>test</title><script type="module">
         const load = src => new Promise((resolve, reject) => {
@@ -56,8 +60,12 @@ class DictionaryBrowserSlowIT {
         try {
           await load("%s");
           const before = bundleVersion;
-          // The browser stores the dictionary after it has run the script.
-          await new Promise(resolve => setTimeout(resolve, 1000));
+          // The browser stores the dictionary in the background, so poll until it offers it.
+          // A POST request is used because the origin receives all of its headers.
+          let isOffered = false;
+          while (!isOffered) {
+            isOffered = await (await fetch("%s", { method: "POST" })).json();
+          }
           await load("%s");
           fetch(`/result/${before}/${bundleVersion}/${bytes("%s")}/${bytes("%s")}`);
         } catch (error) {
@@ -65,15 +73,23 @@ class DictionaryBrowserSlowIT {
         }
         </script>
         """
-                .formatted(before, after, before, after);
+                .formatted(before, probe, after, before, after);
     }
 
-    private static String responseTo(String target) {
+    private static String responseTo(Conversation.Request request) {
+        if (request.method().equals("POST")) {
+            return DictionaryIT.response(
+                    "text/plain", String.valueOf(request.field("Available-Dictionary") != null));
+        }
+        String target = request.target();
         if (target.contains("app.")) {
             boolean isOld = target.equals(OLD) || target.equals(OLD_BY_QUERY);
             return DictionaryIT.response("text/javascript", DictionaryIT.bundle(isOld ? 1 : 2));
         }
-        String page = target.equals("/query") ? page(OLD_BY_QUERY, NEW_BY_QUERY) : page(OLD, NEW);
+        String page =
+                target.equals("/query")
+                        ? page(OLD_BY_QUERY, NEW_BY_QUERY, "/app.js?probe")
+                        : page(OLD, NEW, "/assets/app.probe.js");
         return DictionaryIT.response("text/html", page);
     }
 
@@ -81,8 +97,7 @@ class DictionaryBrowserSlowIT {
     void start() throws Exception {
         origin =
                 FakeOrigin.start(
-                        FakeOrigin.each(
-                                (request, with) -> with.send(responseTo(request.target()))));
+                        FakeOrigin.each((request, with) -> with.send(responseTo(request))));
         Rule site =
                 Rules.of(Glob.of("**"), List.of(origin.address())).with(RouteKey.COMPRESS, true);
         rig = EdgeRig.start(folder, new Routes(List.of(site)));
