@@ -136,10 +136,10 @@ public record NameParser(Routes routes, List<Integer> ports, boolean areSitePort
                 : stored(names, routes::prefixesOf);
     }
 
-    private static List<String> stored(
-            List<String> names, Function<String, List<String>> equivalents) {
+    private List<String> stored(List<String> names, Function<String, List<String>> equivalents) {
         Stream<String> others =
                 names.stream()
+                        .flatMap(name -> CacheKey.atPorts(name, ports))
                         .flatMap(name -> equivalents.apply(name).stream())
                         .flatMap(name -> CacheKey.keysMatchedBy(name).stream());
         return Stream.concat(names.stream(), others).distinct().toList();

@@ -172,6 +172,18 @@ class NameParserTest {
     }
 
     @Test
+    void aSearchCoversTheSitePortsJustAsAPurgeDoes() {
+        NameParser parser = parser("example.com", 8443);
+        assertThat(parser.storedPrefixes("https://example.com/img/"))
+                .contains("https://example.com:8443/img/");
+        assertThat(parser.storedKeys("https://example.com/a"))
+                .startsWith("https://example.com/a")
+                .contains("https://example.com:8443/a");
+        assertThat(parser.storedKeys("https://example.com:9000/a"))
+                .containsExactly("https://example.com:9000/a", "http://example.com:9000/a");
+    }
+
+    @Test
     void onlyAnExplicitWildcardMatchesAllSites() {
         NameParser parser = parser("example.com");
         assertThat(parser.parsePrefix("https://*")).containsExactly(CacheKey.ALL_PAGES);
