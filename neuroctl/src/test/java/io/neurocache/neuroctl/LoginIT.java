@@ -305,6 +305,16 @@ class LoginIT {
     }
 
     @Test
+    void aDataDirectoryWithoutANodeDoesNotSelectTheDefaultPort() {
+        Path misspelled = folder.resolve("stagign");
+        environment.put("NEURO_DATA_DIR", misspelled.toString());
+        for (String command : List.of("get a", "cache purge --all --dry-run", "status")) {
+            assertThat(run("", command)).as(command).isEqualTo(4);
+            assertThat(out + err).contains("no node was found in " + misspelled);
+        }
+    }
+
+    @Test
     void localNodeNeedsNoOptions() throws IOException {
         environment.put("NEURO_DATA_DIR", folder.toString());
         Files.writeString(folder.resolve("address"), start(HttpServer.create(), "ok") + "\n");

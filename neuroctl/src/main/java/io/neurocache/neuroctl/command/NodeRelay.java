@@ -78,6 +78,13 @@ public final class NodeRelay implements Relay {
         return nodes.isEmpty() ? null : new NodeRelay(nodes);
     }
 
+    /** Returns a relay that sends nothing and fails every request with the given error. */
+    static Relay failingWith(CommandException error) {
+        return (_, _, _) -> {
+            throw notSent(error);
+        };
+    }
+
     /** Returns a client for the node that currently relays requests. */
     EdgeClient node() {
         return node;

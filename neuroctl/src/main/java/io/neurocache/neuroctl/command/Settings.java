@@ -174,7 +174,7 @@ public final class Settings {
     String localAddress() {
         String address = addressInDataDirectory();
         // If the user specified a data directory, never fall back to a different node.
-        if (!address.isEmpty() || !environment.getOrDefault(DATA_VARIABLE, "").isEmpty()) {
+        if (!address.isEmpty() || hasDataDirectory()) {
             return address;
         }
         List<LocalNode> running = localNodes().stream().filter(LocalNode::isRunning).toList();
@@ -205,7 +205,7 @@ public final class Settings {
      */
     boolean mayGuessEdge() throws IOException {
         return !hasEndpoints()
-                && environment.getOrDefault(DATA_VARIABLE, "").isEmpty()
+                && !hasDataDirectory()
                 && !hasToken()
                 && path(Key.SECRET_FILE) == null;
     }
@@ -239,6 +239,10 @@ public final class Settings {
         }
     }
 
+    private boolean hasDataDirectory() {
+        return !environment.getOrDefault(DATA_VARIABLE, "").isEmpty();
+    }
+
     private Path dataDirectory() {
         String directory = environment.getOrDefault(DATA_VARIABLE, "");
         return Path.of(directory.isEmpty() ? PACKAGE_DATA : directory);
@@ -258,12 +262,11 @@ public final class Settings {
      * @throws IOException if a setting is invalid or a credential file cannot be read
      */
     public ClientConfig client() throws IOException {
-
         String endpoints = value(Key.ENDPOINTS).text();
         SecurityFiles security = security();
         Duration time = timeout();
         try {
-            return withFallback(Endpoint.list(endpoints), time, security.read());
+            return withRelays(Endpoint.list(endpoints), time, security.read());
         } catch (IllegalArgumentException e) {
             throw CommandException.usage(
                     String.valueOf(e.getMessage()),
@@ -276,8 +279,18 @@ public final class Settings {
         }
     }
 
-    private ClientConfig withFallback(List<Endpoint> endpoints, Duration time, PortSecurity own)
+    private ClientConfig withRelays(List<Endpoint> endpoints, Duration time, PortSecurity own)
             throws IOException {
+        if (hasDataDirectory() && urls.isEmpty() && !hasEndpoints()) {
+            // The default port may belong to a different node than the one that the user selected.
+            // Fail only when a request is sent, because a command with --edge may not send any.
+            var missing =
+                    CommandException.tryLater(
+                            "no node was found in " + dataDirectory(),
+                            "check NEURO_DATA_DIR, start the node, and run neuroctl as the user who"
+                                    + " started it");
+            return new ClientConfig(endpoints, time, own, NodeRelay.failingWith(missing), null);
+        }
         Relay fallback = own.tls() == null ? NodeRelay.ofLocalNodes(endpoints, this) : null;
         return new ClientConfig(endpoints, time, own, null, fallback);
     }
