@@ -441,7 +441,7 @@ final class FailoverCall extends PooledCall {
     }
 
     private void blame(FailedAttempt failedAttempt) {
-        if (failedAttempt.requestSent()
+        if (followsRequest(failedAttempt)
                 && !isProbe
                 && server.origin.hasAlternatives(group)
                 && server.hasRespondedSince(nanoTime() - ALIVE_NANOS)) {
@@ -452,13 +452,21 @@ final class FailoverCall extends PooledCall {
     }
 
     /**
+     * Returns whether the server may have received a request before the failure. Over HTTP/2, one
+     * request can make the server close the connection and refuse all others that share it.
+     */
+    private boolean followsRequest(FailedAttempt failedAttempt) {
+        return failedAttempt.requestSent() || (failedAttempt.kind() == Kind.CLOSED && usesHttp2());
+    }
+
+    /**
      * Returns whether the failure could be specific to this request, rather than a sign that the
      * server is down. Request filters and crashing worker processes drop individual requests. TLS
      * errors also qualify, because the health check for a wildcard site has no host name to send in
      * its handshake.
      */
     private boolean mayBeRequestSpecific(FailedAttempt failedAttempt) {
-        return failedAttempt.requestSent()
+        return followsRequest(failedAttempt)
                 ? !isProbe
                         && (failedAttempt.kind() == Kind.CLOSED
                                 || server.hasRespondedSince(startNanos))

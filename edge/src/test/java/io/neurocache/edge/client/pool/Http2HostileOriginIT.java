@@ -161,6 +161,17 @@ class Http2HostileOriginIT {
         }
     }
 
+    /** When nginx receives an oversized header, it refuses the requests that follow that one. */
+    @Test
+    void aRefusedRequestDoesNotMarkTheOriginAsDown() {
+        try (FakeOrigin origin =
+                origin((client, _) -> client.send(Http2Frames.GOAWAY, 0, 0, goAway(0)))) {
+            assertEquals(Kind.CLOSED, get(origin).kind());
+
+            assertThat(rig.pool().isFailing(group(origin, TestTimeouts.NEVER))).isFalse();
+        }
+    }
+
     private static byte[] number(int value) {
         return java.nio.ByteBuffer.allocate(4).putInt(value).array();
     }
