@@ -180,7 +180,7 @@ final class FailoverCall extends PooledCall {
                         group.connectTimeout().toNanos(),
                         silenceNanos());
         boolean http2 = usesHttp2();
-        boolean isLarge = http2 && RequestSection.sizeBytes(transfer.head()) > LARGE_HEADER_BYTES;
+        boolean isLarge = http2 && RequestSection.sizeBytes(addressedHead()) > LARGE_HEADER_BYTES;
         var connector =
                 new TcpConnector(
                         context.tcp(), address, server.ips, group.site().tls(), http2, isLarge);

@@ -75,8 +75,13 @@ class Http2OriginIT {
     }
 
     private OriginGroup group(boolean tls, Http2 http2, Duration responseTimeout) {
+        var address = new OriginAddress(tls, "localhost", origin.server.address().getPort(), "");
+        return group(address, http2, responseTimeout);
+    }
+
+    private static OriginGroup group(OriginAddress address, Http2 http2, Duration responseTimeout) {
         return new OriginGroup(
-                List.of(new OriginAddress(tls, "localhost", origin.server.address().getPort(), "")),
+                List.of(address),
                 TestTimeouts.NEVER,
                 responseTimeout,
                 "",
@@ -301,6 +306,19 @@ class Http2OriginIT {
         var large = OriginRig.get("/x?" + "a".repeat(4_000)).withFields(ordinary.fields());
 
         assertEquals(200, rig.send(group, ordinary).await().status());
+        assertEquals(200, rig.send(group, large).await().status());
+
+        assertEquals(2, rig.counters().connects.sum());
+    }
+
+    @Test
+    void headersAreMeasuredAsTheOriginReceivesThem() {
+        int port = origin.server.address().getPort();
+        var address = new OriginAddress(false, "localhost", port, "/" + "a".repeat(4_000));
+        OriginGroup group = group(address, Http2.ON, TestTimeouts.NEVER);
+        var large = OriginRig.request("GET", "/x", "Cookie", "a".repeat(4_000));
+
+        assertEquals(200, rig.send(group, OriginRig.get("/x")).await().status());
         assertEquals(200, rig.send(group, large).await().status());
 
         assertEquals(2, rig.counters().connects.sum());
