@@ -79,16 +79,16 @@ final class PeerCall extends PooledCall {
     }
 
     /**
-     * Selects the connection to use. A call leaves the main connection as soon as that has enough
+     * Selects the connection to use. The main connection counts as crowded as soon as it has enough
      * streams to become blocked, because slow readers take some time to detect.
      */
     private PeerLane selectLane() {
         SharedConnection main = peers.at(loop, peer, PeerLane.MAIN).accepting();
-        if (main == null || (main.streams.size() < MAX_PAUSED_STREAMS && main.mayOpenStream())) {
-            return PeerLane.MAIN;
-        }
-        PeerLane own = PeerLane.whenCrowded(transfer.head(), transfer.client());
-        return peers.connect(loop, peer, own) ? own : PeerLane.MAIN;
+        boolean isCrowded =
+                main != null
+                        && (main.streams.size() >= MAX_PAUSED_STREAMS || !main.mayOpenStream());
+        PeerLane lane = PeerLane.of(transfer.head(), transfer.client(), isCrowded);
+        return lane != PeerLane.MAIN && peers.connect(loop, peer, lane) ? lane : PeerLane.MAIN;
     }
 
     /**

@@ -7,24 +7,38 @@ import io.neurocache.edge.http.UploadStep;
 /**
  * Identifies one of an event loop's connections to a peer.
  *
- * <p>All calls normally share the main connection, which slow visitors can block. Most calls then
- * fall back to the origin. Those that have no origin move to a connection of their own instead.
+ * <p>Most calls share the main connection, and fall back to the origin if slow visitors block it.
+ * Uploaded objects have no origin, and a running call cannot move to another connection, so they
+ * are transferred over separate connections from the start.
  */
 enum PeerLane {
-    /** The connection that all calls use unless it is crowded. */
+    /** The connection for responses that an origin can also provide, and for short messages. */
     MAIN,
 
     /** The connection for visitors who read uploaded objects. */
     UPLOAD_READS,
 
-    /** The connection for replication and health checks, which never wait for a visitor. */
+    /**
+     * The connection for replication. It also carries the edge's short messages, such as health
+     * checks, while the main connection is crowded.
+     */
     INTERNAL;
 
-    /** Returns the lane that a call should use while the main connection is crowded. */
-    static PeerLane whenCrowded(RequestHead request, Object client) {
+    /** Returns the lane that a call should use. */
+    static PeerLane of(RequestHead request, Object client, boolean isMainCrowded) {
+        boolean isTransfer = transfersUpload(request);
         if (client.equals(Caller.EDGE.client())) {
-            return INTERNAL;
+            return isTransfer || isMainCrowded ? INTERNAL : MAIN;
         }
-        return UploadStep.of(request.fields()) == null ? MAIN : UPLOAD_READS;
+        return isTransfer ? UPLOAD_READS : MAIN;
+    }
+
+    private static boolean transfersUpload(RequestHead request) {
+        UploadStep step = UploadStep.of(request.fields());
+        return step != null
+                && switch (step.kind()) {
+                    case READ, READ_STAGED, COPY -> true;
+                    case PUBLISH, DROP -> false;
+                };
     }
 }

@@ -13,6 +13,8 @@ import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that one visitor cannot disrupt the other calls to a peer. */
 @ExtendWith(Leaks.class)
@@ -34,9 +36,12 @@ class PeerIsolationIT {
     }
 
     @Test
-    void allCallsShareOneConnectionWhileItIsNotCrowded() {
+    void pagesAndShortMessagesShareOneConnectionWhileItIsNotCrowded() {
+        String ping = new UploadStep(UploadStep.Kind.DROP, 0, 0).fieldValue();
+
         assertSucceeds(fetch().get("/bytes/1"));
-        assertSucceeds(fetch().get("/bytes/1", UPLOAD_READ));
+        assertSucceeds(
+                fetch().by(Caller.EDGE.client()).get("/bytes/1", PeerRequestInfo.NAME, ping));
         assertSucceeds(fetch().by(Caller.EDGE.client()).get("/bytes/1"));
 
         assertThat(rig.pool().counters().connects.sum()).isEqualTo(1);
@@ -50,11 +55,34 @@ class PeerIsolationIT {
     }
 
     @Test
+    void slowReadersDoNotBlockHealthChecks() {
+        congest();
+
+        assertSucceeds(fetch().by(Caller.EDGE.client()).get("/bytes/1"));
+    }
+
+    @Test
     void slowReadersDoNotBlockReplication() {
         congest();
         congest(UPLOAD_READ);
 
         assertSucceeds(fetch().by(Caller.EDGE.client()).get("/bytes/1", UPLOAD_READ));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void slowReadersDoNotStallARunningTransferOfAnUpload(boolean isReplication) {
+        int length = 4 << 20;
+        PeerFetch running =
+                fetch().by(isReplication ? Caller.EDGE.client() : "another visitor")
+                        .onData(OriginCall::pause)
+                        .get("/bytes/" + length, UPLOAD_READ);
+        PeerRig.await("some bytes", () -> running.received() > 0);
+
+        fillConnectionWindow();
+        running.onData(_ -> {}).with(OriginCall::resume);
+
+        assertThat(running.await().received()).as(running::toString).isEqualTo(length);
     }
 
     @Test
@@ -76,6 +104,19 @@ class PeerIsolationIT {
         }
         assertThat(fetch().get("/bytes/1", fields).await().failure().kind())
                 .isEqualTo(Kind.OVERLOADED);
+    }
+
+    /** Leaves 99 responses unread, whose windows of 256 KiB exceed the connection's 24 MiB. */
+    private void fillConnectionWindow() {
+        Runnable start =
+                () -> {
+                    for (int i = 0; i < 99; i++) {
+                        stalled.add(fetch().onData(OriginCall::pause).get("/bytes/1000000"));
+                    }
+                };
+        // Start all calls in one task, so that none is rejected because the others have paused.
+        rig.loop().submit(start).syncUninterruptibly();
+        PeerRig.await("unread data", () -> peer.site.bytesPassed.get() > 24 << 20);
     }
 
     private PeerFetch stall(String... fields) {
