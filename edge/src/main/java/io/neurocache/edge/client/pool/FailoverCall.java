@@ -77,6 +77,9 @@ final class FailoverCall extends PooledCall {
     /** The time when the first attempt on the current server began. */
     private long startNanos;
 
+    /** Whether the current attempt uses HTTP/2 if the server supports it. */
+    private boolean isHttp2;
+
     /**
      * The timer that triggers health checks while the response is overdue. It is null unless the
      * call could fail over to another server.
@@ -179,11 +182,11 @@ final class FailoverCall extends PooledCall {
                         server.closesEarly,
                         group.connectTimeout().toNanos(),
                         silenceNanos());
-        boolean http2 = usesHttp2();
-        boolean isLarge = http2 && RequestSection.sizeBytes(addressedHead()) > LARGE_HEADER_BYTES;
+        isHttp2 = usesHttp2();
+        boolean isLarge = isHttp2 && RequestSection.sizeBytes(addressedHead()) > LARGE_HEADER_BYTES;
         var connector =
                 new TcpConnector(
-                        context.tcp(), address, server.ips, group.site().tls(), http2, isLarge);
+                        context.tcp(), address, server.ips, group.site().tls(), isHttp2, isLarge);
         enter(context.pools().at(loop, connector), destination, fresh);
     }
 
@@ -311,6 +314,7 @@ final class FailoverCall extends PooledCall {
     @Override
     void responded(ResponseHead response) {
         stopWatching();
+        server.served(isHttp2);
         server.responded(nanoTime());
         if (!isProbe) {
             long tookNanos = nanoTime() - startNanos;
@@ -456,7 +460,7 @@ final class FailoverCall extends PooledCall {
      * request can make the server close the connection and refuse all others that share it.
      */
     private boolean followsRequest(FailedAttempt failedAttempt) {
-        return failedAttempt.requestSent() || (failedAttempt.kind() == Kind.CLOSED && usesHttp2());
+        return failedAttempt.requestSent() || (failedAttempt.kind() == Kind.CLOSED && isHttp2);
     }
 
     /**
@@ -571,16 +575,16 @@ final class FailoverCall extends PooledCall {
 
     /**
      * Returns whether to use HTTP/2 if the server supports it. WebSockets and connection-based
-     * authentication require HTTP/1.1, whereas gRPC requires HTTP/2. Other requests use HTTP/1.1 by
-     * default, because one client can exhaust the limits that a server applies to a shared
-     * connection.
+     * authentication require HTTP/1.1, whereas gRPC calls and the health checks of a gRPC server
+     * require HTTP/2. Other requests use HTTP/1.1 by default, because one client can exhaust the
+     * limits that a server applies to a shared connection.
      */
     private boolean usesHttp2() {
         return !RequestWriter.isUpgrade(transfer.head())
                 && transfer.caller().login() == null
                 && !Caller.authenticatesConnection(transfer.head())
                 && switch (group.rules().http2()) {
-                    case AUTO -> transfer.head().isGrpc();
+                    case AUTO -> isProbe ? server.mayRequireHttp2() : transfer.head().isGrpc();
                     case ON -> true;
                     case OFF -> false;
                 };

@@ -51,6 +51,8 @@ final class OriginServer {
 
     private volatile @Nullable Outage callOutage;
     private volatile boolean isDown;
+    private volatile boolean hasServedHttp1;
+    private volatile boolean hasServedHttp2;
 
     /** Whether the server is down and its most recent health check timed out. */
     private volatile boolean isHung;
@@ -93,6 +95,23 @@ final class OriginServer {
             callOutage = null;
             origin.reportOutage();
         }
+    }
+
+    /** Records which protocol the edge asked for in a request that the server responded to. */
+    void served(boolean isHttp2) {
+        if (isHttp2) {
+            hasServedHttp2 = true;
+        } else {
+            hasServedHttp1 = true;
+        }
+    }
+
+    /**
+     * Returns whether the server has responded over HTTP/2 but never over HTTP/1.1, which is
+     * typical of a gRPC server.
+     */
+    boolean mayRequireHttp2() {
+        return hasServedHttp2 && !hasServedHttp1;
     }
 
     /** Records that a request other than a health check is being sent to the server. */

@@ -172,6 +172,21 @@ class Http2HostileOriginIT {
         }
     }
 
+    @Test
+    void detectsTheRecoveryOfAGrpcServerThatSpeaksOnlyHttp2() {
+        try (FakeOrigin origin = responding("200")) {
+            OriginGroup group = OriginRig.group(origin.address());
+            var call = OriginRig.request("POST", "/", "Content-Type", "application/grpc");
+            assertEquals(200, rig.send(group, call).await().status());
+            OriginServer server = rig.server(group, origin.address());
+            server.failed("connection refused", false, rig.loop().ticker().nanoTime());
+
+            rig.loop().execute(() -> rig.pool().maintain(rig.loop(), server.origin));
+
+            OriginRig.await("the end of the outage", () -> server.outage() == null);
+        }
+    }
+
     private static byte[] number(int value) {
         return java.nio.ByteBuffer.allocate(4).putInt(value).array();
     }

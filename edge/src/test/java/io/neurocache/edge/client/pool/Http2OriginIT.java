@@ -258,6 +258,17 @@ class Http2OriginIT {
         }
     }
 
+    @Test
+    void aGrpcCallDoesNotChangeHowAWebServerIsChecked() {
+        OriginGroup group = group(true, Http2.AUTO);
+        var call = OriginRig.request("POST", "/x", "Content-Type", "application/grpc");
+
+        assertEquals(200, rig.send(group, OriginRig.get("/x")).await().status());
+        assertEquals(200, rig.send(group, call).await().status());
+
+        assertFalse(rig.server(group, group.addresses().getFirst()).mayRequireHttp2());
+    }
+
     /** All calls start before it is known that the origin speaks HTTP/2. */
     @Test
     void manyCallsShareAFewConnections() {
