@@ -80,6 +80,9 @@ final class FailoverCall extends PooledCall {
     /** Whether the current attempt uses HTTP/2 if the server supports it. */
     private boolean isHttp2;
 
+    /** Whether the current attempt uses a connection that is set aside for large headers. */
+    private boolean isLarge;
+
     /**
      * The timer that triggers health checks while the response is overdue. It is null unless the
      * call could fail over to another server.
@@ -183,7 +186,7 @@ final class FailoverCall extends PooledCall {
                         group.connectTimeout().toNanos(),
                         silenceNanos());
         isHttp2 = usesHttp2();
-        boolean isLarge = isHttp2 && RequestSection.sizeBytes(addressedHead()) > LARGE_HEADER_BYTES;
+        isLarge = isHttp2 && RequestSection.sizeBytes(addressedHead()) > LARGE_HEADER_BYTES;
         var connector =
                 new TcpConnector(
                         context.tcp(), address, server.ips, group.site().tls(), isHttp2, isLarge);
@@ -272,7 +275,7 @@ final class FailoverCall extends PooledCall {
     public void onFailure(FailedAttempt failure) {
         // An origin never reads a request that arrives while it is closing an idle connection.
         if (failure.requestSent() && !failure.mayHaveBeenStale()) {
-            countWork(true);
+            countWork(!mayBeTooLarge(failure));
         }
         isUncounted = false;
         super.onFailure(failure);
@@ -341,11 +344,15 @@ final class FailoverCall extends PooledCall {
 
     @Override
     boolean failOver(FailedAttempt failedAttempt) {
-        if (countsAgainstServer(failedAttempt)) {
+        boolean isClientError = mayBeTooLarge(failedAttempt);
+        if (!isClientError && countsAgainstServer(failedAttempt)) {
             blame(failedAttempt);
         }
         boolean mayTryNext = prepareRetry(failedAttempt);
-        attemptEnded(OriginStats.Result.of(failedAttempt.kind()));
+        attemptEnded(
+                isClientError
+                        ? OriginStats.Result.CLIENT_ERROR
+                        : OriginStats.Result.of(failedAttempt.kind()));
         if (mayTryNext) {
             next();
         }
@@ -408,6 +415,14 @@ final class FailoverCall extends PooledCall {
         servers.addAll(selectServers());
         next();
         acquire(false);
+    }
+
+    /**
+     * Returns whether the failure may only mean that a client's headers exceeded the server's
+     * limit. Over HTTP/1.1, the server would have responded with 400 or 431 instead.
+     */
+    private boolean mayBeTooLarge(FailedAttempt failedAttempt) {
+        return isLarge && !isProbe && failedAttempt.kind() == Kind.CLOSED;
     }
 
     /** Returns whether a failure suggests that the server is unhealthy. */

@@ -161,6 +161,23 @@ class Http2HostileOriginIT {
         }
     }
 
+    @Test
+    void anOversizedHeaderDoesNotCountAgainstTheOrigin() {
+        Act closes =
+                (_, _) -> {
+                    throw new IOException("the header is too large");
+                };
+        try (FakeOrigin origin = origin(closes)) {
+            var large = OriginRig.request("POST", "/", "Cookie", "a".repeat(9_000));
+
+            RecordedCall call = rig.send(group(origin, TestTimeouts.NEVER), large).await();
+
+            assertEquals(Kind.CLOSED, call.kind());
+            assertThat(rig.pool().stats(origin.address()).outage()).isNull();
+            assertThat(rig.pool().stats(origin.address()).errors()).isZero();
+        }
+    }
+
     /** When nginx receives an oversized header, it refuses the requests that follow that one. */
     @Test
     void aRefusedRequestDoesNotMarkTheOriginAsDown() {
