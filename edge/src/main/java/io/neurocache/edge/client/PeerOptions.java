@@ -8,8 +8,9 @@ import java.util.List;
 /**
  * The limits and timeouts of a {@code PeerPool}. Each limit applies separately to every event loop.
  *
- * @param pooling the limits for a single peer. All calls to a peer share one connection, so {@code
- *     maxConnections} limits the number of concurrent calls.
+ * @param pooling the limits for a single connection to a peer. Calls share that connection, so
+ *     {@code maxConnections} limits the number of concurrent calls. A call waits for a handshake
+ *     for at most {@code waitTimeout}, even if {@code connect} is longer.
  * @param maxPeers the maximum number of peer connections, including those still being opened; must
  *     be at least 1. At this limit, an idle connection is closed to make room for a new one. If no
  *     connection is idle, the call fails as {@code OVERLOADED}.

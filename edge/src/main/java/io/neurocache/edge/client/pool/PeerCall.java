@@ -80,7 +80,7 @@ final class PeerCall extends PooledCall {
 
     /**
      * Selects the connection to use. The main connection counts as crowded as soon as it has enough
-     * streams to become blocked, because slow readers take some time to detect.
+     * streams to become blocked, because it takes some time to detect slow readers.
      */
     private PeerLane selectLane() {
         SharedConnection main = peers.at(loop, peer, PeerLane.MAIN).accepting();

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.neurocache.edge.client.Caller;
 import io.neurocache.edge.client.OriginCall;
 import io.neurocache.edge.client.OriginFailure.Kind;
+import io.neurocache.edge.client.PeerAddress;
+import io.neurocache.edge.client.PeerOptions;
 import io.neurocache.edge.http.PeerRequestInfo;
 import io.neurocache.edge.http.UploadStep;
 import io.neurocache.edge.server.Leaks;
@@ -83,6 +85,18 @@ class PeerIsolationIT {
         running.onData(_ -> {}).with(OriginCall::resume);
 
         assertThat(running.await().received()).as(running::toString).isEqualTo(length);
+    }
+
+    @Test
+    void anUploadDoesNotWaitForTheConnectTimeoutOfAFrozenPeer() {
+        try (PeerRig defaults = PeerRig.with(PeerOptions.defaults());
+                UdpRelay frozen = new UdpRelay(0)) {
+            var address = new PeerAddress("127.0.0.1", frozen.port(), peer.address().accepted());
+
+            PeerFetch fetch = defaults.fetch(address).get("/bytes/1", UPLOAD_READ).await();
+
+            assertThat(fetch.failure().detail()).endsWith("within 1000 ms");
+        }
     }
 
     @Test
