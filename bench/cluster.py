@@ -28,7 +28,7 @@ sys.dont_write_bytecode = True
 import sites  # noqa: E402
 from sites import CPU, FORWARDED, ORIGIN_PORT, ROOT, URL_NUMBERS, Ratio, Row, Server  # noqa: E402
 
-LOAD = Row("cluster", "fill", "4k", 60, clients=16)
+LOAD = Row("cluster", "fill", "4k", 250, clients=16)
 TIMED_REQUESTS = 50
 # The name of each step, and the index of the node that receives its requests.
 STEPS = [("miss", 0), ("first hit", -1), ("second hit", -1)]
@@ -110,10 +110,8 @@ def measure(nodes, source):
     timed = [next(URL_NUMBERS) for _ in range(TIMED_REQUESTS)]
     results = []
     for _, index in STEPS:
-        before = nodes[0].compiler_seconds()
         costs = sites.measure(load, nodes[index], source)
-        compiling = (nodes[0].compiler_seconds() - before) * 1e6 / (load.requests * load.clients)
-        results.append((costs[CPU] - compiling, first_byte_micros(nodes[index], timed), costs[FORWARDED]))
+        results.append((costs[CPU], first_byte_micros(nodes[index], timed), costs[FORWARDED]))
     return results
 
 
@@ -150,8 +148,8 @@ def main():
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawTextHelpFormatter)
     parser.add_argument("--nodes", type=int, nargs="+", default=[1, 3, 5], help="the cluster sizes (default: 1 3 5)")
     parser.add_argument("--rounds", type=int, default=6, help="the number of rounds (default: 6)")
-    parser.add_argument("--warm-up", type=int, default=100, metavar="ROUNDS",
-                        help="the maximum number of warm-up rounds for NeuroCache (default: 100)")
+    parser.add_argument("--warm-up", type=int, default=30, metavar="ROUNDS",
+                        help="the maximum number of warm-up rounds for NeuroCache (default: 30)")
     options = parser.parse_args()
     if options.rounds < sites.MIN_ROUNDS:
         parser.error(f"--rounds must be at least {sites.MIN_ROUNDS}")

@@ -6,10 +6,12 @@ addresses and send typical browser headers. The server runs on the first core, a
 the origin run on the second, all inside a dedicated network namespace. A minimal Netty server
 (BareNetty.java) shows how much of NeuroCache's cost comes from its network library.
 
-The servers take turns in short rounds, and each ratio is calculated from the pairs of measurements in
-the same round, with a 95% confidence interval. The results are printed as Markdown tables, along
-with counts per request, startup time, idle cost and latency. Counting system calls and instructions
-requires perf and root privileges. A full run takes about half an hour.
+The speed of a shared machine changes from second to second, so the servers take turns every 25 ms
+within each round. Each ratio is calculated from the pairs of measurements in the same round, with a
+95% confidence interval. JIT compilation is reported separately, because it happens in bursts that
+would hide small differences. The results are printed as Markdown tables, along with counts per
+request, startup time, idle cost and latency. Counting system calls and instructions requires perf
+and root privileges. A full run takes about half an hour.
 
 On Debian: apt install nginx varnish hitch caddy nghttp2-client ngtcp2-client openssl iproute2 linux-perf
 """
@@ -86,10 +88,13 @@ ROWS = [
 LATENCY = "p99 of hits at half of the peak rate"
 LATENCY_SECONDS = 3
 CPU = "CPU µs"
+JIT = "JIT µs"
 FORWARDED = "origin requests"
 COUNTS = ["system calls", "wake-ups", "packets", "native calls", "bytes allocated", "instructions"]
 PERF_EVENTS = {"raw_syscalls:sys_enter": "system calls", "instructions": "instructions"}
 MIN_ROUNDS = 3
+TURN_SECONDS = 0.025
+ROUND_TIMEOUT_SECONDS = 300
 SETTLED_COMPILER_SHARE = 0.03
 IDLE_SECONDS = 60
 URL_NUMBERS = itertools.count()
@@ -117,6 +122,7 @@ class Server:
         self.max_rounds = math.inf
         self.agent_port = None
         self.wake_ups_by_thread = {}
+        self.compiler_nanos_by_thread = {}
 
     def file(self, name, text):
         (self.home / name).write_text(text)
@@ -164,10 +170,13 @@ class Server:
         return sum(time.clock_gettime(~pid << 3 | 2) for pid in self.pids())
 
     def compiler_seconds(self):
-        def ticks(stat):
-            name, _, fields = stat.rpartition(")")
-            return sum(map(int, fields.split()[11:13])) if "Compiler" in name else 0
-        return sum(map(ticks, self.read("task/*/stat"))) / os.sysconf("SC_CLK_TCK")
+        """Returns the CPU time of the JIT compiler threads, including those that have since exited."""
+        for stat in self.read("task/*/stat"):
+            if "Compiler" in stat:
+                thread = stat.split()[0]
+                for times in self.read(f"task/{thread}/schedstat"):
+                    self.compiler_nanos_by_thread[thread] = int(times.split()[0])
+        return sum(self.compiler_nanos_by_thread.values()) / 1e9
 
     def wake_ups(self):
         """Returns the number of voluntary context switches, including those of threads that have since exited."""
@@ -178,9 +187,8 @@ class Server:
 
     def counters(self):
         """Returns the current values of the counters that can be read without slowing the server down."""
-        sent, packets = map(int, re.search(r"lo: *(\d+) +(\d+)", Path("/proc/net/dev").read_text()).groups())
-        counters = {CPU: self.cpu_seconds() * 1e6, "bytes sent": sent, "packets": packets,
-                    "wake-ups": self.wake_ups(), "seconds": time.monotonic()}
+        compiling = self.compiler_seconds()
+        counters = {CPU: (self.cpu_seconds() - compiling) * 1e6, JIT: compiling * 1e6, "wake-ups": self.wake_ups()}
         if self.agent_port:
             with socket.create_connection(("127.0.0.1", self.agent_port), timeout=60) as agent:
                 counters["native calls"], counters["bytes allocated"] = map(int, agent.makefile().read().split())
@@ -380,24 +388,86 @@ def client(row, server, number):
             *(f"https://{address}:{server.port}{path}{query}" for query in queries(row, number))]
 
 
-def measure(row, server, source):
-    """Runs one round, and returns the increase in each of the server's counters per request."""
+class Clients:
+    """The clients of one server in one round. They share a process group, and start out suspended."""
+
+    def __init__(self, cleanup, row, server, core):
+        self.row, self.server, self.processes = row, server, []
+        cleanup.callback(self.kill)
+        for number in range(row.clients):
+            self.processes.append(subprocess.Popen(
+                ["taskset", "-c", str(core), "sh", "-c", 'kill -STOP $$; exec "$@"', "sh", *client(row, server, number)],
+                stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True,
+                process_group=self.processes[0].pid if self.processes else 0))
+            os.waitid(os.P_PID, self.processes[-1].pid, os.WSTOPPED)
+
+    def are_done(self):
+        return all(each.poll() is not None for each in self.processes)
+
+    def send(self, signal_number):
+        os.killpg(self.processes[0].pid, signal_number)
+
+    def kill(self):
+        for each in self.processes:
+            each.kill()
+
+    def check(self):
+        for each in self.processes:
+            report = each.communicate()[0]
+            if self.row.protocol != "h3" and f" {self.row.requests} 2xx" not in report:
+                sys.exit(f"{self.server.name}, {self.row.name}: requests failed\n{report}")
+
+
+def shared_counters():
+    """Returns the counters that all servers have in common."""
+    sent, packets = map(int, re.search(r"lo: *(\d+) +(\d+)", Path("/proc/net/dev").read_text()).groups())
+    return {"bytes sent": sent, "packets": packets, "seconds": time.monotonic()}
+
+
+def take_turns(groups):
+    """Runs one group of clients at a time until all of them have finished."""
+    deadline = time.monotonic() + ROUND_TIMEOUT_SECONDS
+    while running := [group for group in groups if not group.are_done()]:
+        if time.monotonic() > deadline:
+            sys.exit(f"{running[0].server.name}, {running[0].row.name}: the round timed out")
+        for group in running:
+            group.send(signal.SIGCONT)
+            time.sleep(TURN_SECONDS)
+            if len(running) > 1:
+                group.send(signal.SIGSTOP)
+
+
+def measure_together(row, servers, source):
+    """Runs one round, and returns the increase in each server's counters per request.
+
+    The shared counters and the number of origin requests are averages over all of the servers.
+    """
+    def increase(before, after, requests):
+        return {name: (value - before[name]) / requests for name, value in after.items()}
+
     log = source.home / "access.log"
     os.truncate(log, 0)
-    total, before = row.requests * row.clients, server.counters()
-    clients = [
-        subprocess.Popen(["timeout", "120", "taskset", "-c", str(source.core), *client(row, server, i)],
-                         stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True)
-        for i in range(row.clients)]
-    reports = [each.communicate()[0] for each in clients]
-    costs = {name: (value - before[name]) / total for name, value in server.counters().items()}
+    requests = row.requests * row.clients
+    with contextlib.ExitStack() as cleanup:
+        groups = [Clients(cleanup, row, server, source.core) for server in servers]
+        own, shared = [server.counters() for server in servers], shared_counters()
+        take_turns(groups)
+        shared = increase(shared, shared_counters(), requests * len(servers))
+        own = [increase(before, server.counters(), requests) for before, server in zip(own, servers)]
+        for group in groups:
+            group.check()
     # Check the number of bytes transferred too, because gtlsclient does not report whether its requests
     # succeeded.
-    failed = [text for text in reports if row.protocol != "h3" and f" {row.requests} 2xx" not in text]
-    if failed or costs["bytes sent"] < SIZES[row.size]:
-        sys.exit(f"{server.name}, {row.name}: requests failed\n{(failed or reports)[0]}")
+    if shared["bytes sent"] < SIZES[row.size]:
+        sys.exit(f"{row.name}: requests failed on {' or '.join(server.name for server in servers)}")
     time.sleep(0.05)  # Wait for the origin to flush its log.
-    return costs | {FORWARDED: log.read_bytes().count(b"\n") / total}
+    shared[FORWARDED] = log.read_bytes().count(b"\n") / (requests * len(servers))
+    return [costs | shared for costs in own]
+
+
+def measure(row, server, source):
+    """Runs one round on a single server, and returns the increase in each counter per request."""
+    return measure_together(row, [server], source)[0]
 
 
 def count(row, server, source):
@@ -464,16 +534,19 @@ def takes_part(row, server):
 
 
 def compare(row, servers, source, rounds):
-    """Returns each server's CPU time per request in each round."""
-    def cpu_micros(server):
-        costs = measure(row, server, source)
-        if abs(costs[FORWARDED] - (row.kind != "hit")) > 0.01:
-            sys.exit(f"{server.name}, {row.name}: an unexpected {costs[FORWARDED]:.0%} of requests reached the origin")
-        return costs[CPU]
-
+    """Returns each server's CPU time per request in each round, and the first server's mean JIT time."""
     for server in servers:  # Fill the caches.
         measure(row if row.urls > 1 else replace(row, clients=1), server, source)
-    return alternate(servers, rounds, cpu_micros)
+    results = {server.name: [] for server in servers}
+    for number in range(rounds):
+        order = [server for server in servers if number < server.max_rounds]
+        random.Random(number).shuffle(order)
+        for server, costs in zip(order, measure_together(row, order, source)):
+            if abs(costs[FORWARDED] - (row.kind != "hit")) > 0.01 / len(order):
+                sys.exit(f"{row.name}: an unexpected {costs[FORWARDED]:.1%} of requests reached the origin")
+            results[server.name].append(costs)
+    return ({name: [costs[CPU] for costs in each] for name, each in results.items()},
+            statistics.mean(costs[JIT] for costs in results[servers[0].name]))
 
 
 def idle_percents(servers):
@@ -513,10 +586,10 @@ def print_row(*cells):
     print("|", " | ".join(cells), "|", flush=True)
 
 
-def print_comparison(title, names, results):
+def print_comparison(title, names, results, compiling=""):
     """Prints the first server's median, followed by its ratio to each of the other servers."""
     ours = results[names[0]]
-    print_row(title, f"{statistics.median(ours):,.0f}",
+    print_row(title, f"{statistics.median(ours):,.0f}", compiling,
               *(str(Ratio.of(ours, results[name])) if name in results else "" for name in names[1:]))
 
 
@@ -600,10 +673,11 @@ def run(options, cleanup):
         warm_up(server, lambda: [measure(row, server, source) for row in mix], options.warm_up)
 
     names, results = [server.name for server in servers], {}
-    print_head("", [f"{names[0]}, µs", *(f"÷ {name}" for name in names[1:])])
+    print_head("", [f"{names[0]}, µs", "plus JIT, µs", *(f"÷ {name}" for name in names[1:])])
     for row in rows:
-        results[row.name] = compare(row, [each for each in servers if takes_part(row, each)], source, options.rounds)
-        print_comparison(row.name, names, results[row.name])
+        participants = [each for each in servers if takes_part(row, each)]
+        results[row.name], compiling = compare(row, participants, source, options.rounds)
+        print_comparison(row.name, names, results[row.name], f"{compiling:.1f}")
     if options.chart:
         options.chart.write_text(chart(results, [name for name in names if name not in ("before", "bare Netty")]))
     rivals = [server for server in servers if server.max_rounds > MIN_ROUNDS]
