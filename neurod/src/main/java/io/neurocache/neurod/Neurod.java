@@ -81,7 +81,7 @@ public record Neurod(PrintStream out, PrintStream err, Daemon.Starter starter) {
             return invalidUsage(e);
         }
         if (options.line().isUsageHelpRequested()) {
-            options.line().usage(out);
+            Options.printHelp(out);
             return OK;
         }
         if (options.line().isVersionHelpRequested()) {

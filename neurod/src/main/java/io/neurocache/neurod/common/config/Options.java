@@ -1,102 +1,123 @@
 package io.neurocache.neurod.common.config;
 
+import java.io.PrintStream;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.EnumMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.SequencedMap;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.ArgGroupSpec;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.Model.PositionalParamSpec;
 import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Parameters;
 
 /**
  * The command-line options of {@code neurod}, combined with the corresponding environment
  * variables. Values are kept as text so that {@link SettingsReader} can validate them and report
  * all errors together. An instance is not modified after {@link #parse} returns.
  */
-@Command(
-        name = "neurod",
-        usageHelpWidth = 100,
-        sortOptions = false,
-        customSynopsis = {
-            "neurod [[HOST=]ORIGIN...] [OPTION...]",
-            "neurod replay FILE... [OPTION...]",
-            "neurod train ACCESS_LOG... [OPTION...]"
-        },
-        description = {
-            "Runs a NeuroCache node, an HTTP cache for your own servers.",
-            "",
-            "Examples:",
-            "  neurod localhost:3000                 cache that server, on 127.0.0.1:8088",
-            "  neurod shop.example=localhost:3000 --acme you@example.com",
-            "                                        serve it with HTTPS",
-            "  neurod localhost:3000 --observe       see what caching would do, without serving"
-                    + " from it",
-            "  neurod --origins origins.yaml         serve the sites defined in a file",
-            "  neurod replay access.log              compare cache policies on your traffic",
-            "",
-            "Every option has an environment variable: --slab-size is NEURO_SLAB_SIZE. Options"
-                    + " override",
-            "variables, which override files. Sizes look like 512MiB or 1g, durations like"
-                    + " 30s.",
-        },
-        footer = {
-            "",
-            "Signals: HUP reloads the configuration. TERM and INT stop gracefully, or immediately"
-                    + " if repeated.",
-            "Exit codes: 0 success, 1 failure, 2 invalid usage or configuration.",
-        })
 public final class Options {
     static final String STATE_IN_HOME = ".local/state/neurocache";
 
     private static final String CHECK = "--check-config";
 
-    @Parameters(hidden = true)
-    List<String> sites = List.of();
-
     private final Map<String, String> environment;
     private final Map<Flag, List<Value>> values = new EnumMap<>(Flag.class);
+    private final PositionalParamSpec sites =
+            PositionalParamSpec.builder().type(String[].class).index("*").arity("0..*").build();
     private final CommandLine line;
 
     /** An option's value, and the name of the flag or environment variable that it came from. */
     record Value(String source, String text) {}
 
+    /** The text that surrounds the options in the help. */
+    @Command(
+            name = "neurod",
+            usageHelpWidth = 100,
+            sortOptions = false,
+            customSynopsis = {
+                "neurod [[HOST=]ORIGIN...] [OPTION...]",
+                "neurod replay FILE... [OPTION...]",
+                "neurod train ACCESS_LOG... [OPTION...]"
+            },
+            description = {
+                "Runs a NeuroCache node, an HTTP cache for your own servers.",
+                "",
+                "Examples:",
+                "  neurod localhost:3000                 cache that server, on 127.0.0.1:8088",
+                "  neurod shop.example=localhost:3000 --acme you@example.com",
+                "                                        serve it with HTTPS",
+                "  neurod localhost:3000 --observe       see what caching would do, without serving"
+                        + " from it",
+                "  neurod --origins origins.yaml         serve the sites defined in a file",
+                "  neurod replay access.log              compare cache policies on your traffic",
+                "",
+                "Every option has an environment variable: --slab-size is NEURO_SLAB_SIZE. Options"
+                        + " override",
+                "variables, which override files. Sizes look like 512MiB or 1g, durations like"
+                        + " 30s.",
+            },
+            footer = {
+                "",
+                "Signals: HUP reloads the configuration. TERM and INT stop gracefully, or"
+                        + " immediately if repeated.",
+                "Exit codes: 0 success, 1 failure, 2 invalid usage or configuration.",
+            })
+    private static final class Help {}
+
     private Options(Map<String, String> environment) {
         this.environment = Map.copyOf(environment);
-        CommandSpec command = CommandSpec.forAnnotatedObject(this);
-        List<ArgGroupSpec.Builder> groups = new ArrayList<>();
+        // Leave annotations and groups to the help, because picocli is slow to process them and
+        // every start would pay for that.
+        CommandSpec command = CommandSpec.create().name("neurod");
+        command.addPositional(sites);
+        sections().values().forEach(section -> section.forEach(command::addOption));
+        line = new CommandLine(command).setExpandAtFiles(false).setOverwrittenOptionsAllowed(true);
+    }
+
+    /** Prints the output of {@code --help}. */
+    public static void printHelp(PrintStream out) {
+        CommandSpec command = CommandSpec.forAnnotatedObject(new Help());
+        sections().forEach((heading, options) -> command.addArgGroup(group(heading, options)));
+        new CommandLine(command).usage(out);
+    }
+
+    /** Returns all options, keyed by their heading in the help. */
+    private static Map<String, List<OptionSpec>> sections() {
+        SequencedMap<String, List<OptionSpec>> sections = new LinkedHashMap<>();
         for (Flag flag : Flag.values()) {
             if (Flag.HEADINGS.containsKey(flag)) {
-                groups.add(group(Flag.HEADINGS.get(flag)));
+                sections.put(Flag.HEADINGS.get(flag), new ArrayList<>());
             }
             var option = option(flag.help, flag.toString()).paramLabel(flag.label);
             if (flag == Flag.LIMIT) {
                 option.type(String[].class).splitRegex(",").hideParamSyntax(true);
             }
-            groups.getLast().addArg(option.arity(flag.label.isEmpty() ? "0" : "1").build());
+            option.arity(flag.label.isEmpty() ? "0" : "1");
+            sections.sequencedValues().getLast().add(option.build());
         }
-        var other = group("Other");
-        other.addArg(
-                option(
-                                "Validate the configuration, then exit with 0 if it is valid or 2"
-                                        + " if it is not.",
-                                CHECK)
-                        .build());
-        other.addArg(option("Print the version.", "--version").versionHelp(true).build());
-        other.addArg(option("Print this help.", "-h", "--help").usageHelp(true).build());
-        groups.add(other);
-        groups.forEach(group -> command.addArgGroup(group.build()));
-        line = new CommandLine(command).setExpandAtFiles(false).setOverwrittenOptionsAllowed(true);
+        String check =
+                "Validate the configuration, then exit with 0 if it is valid or 2 if it is not.";
+        sections.put(
+                "Other",
+                List.of(
+                        option(check, CHECK).build(),
+                        option("Print the version.", "--version").versionHelp(true).build(),
+                        option("Print this help.", "-h", "--help").usageHelp(true).build()));
+        return sections;
     }
 
-    private static ArgGroupSpec.Builder group(String heading) {
-        return ArgGroupSpec.builder().validate(false).heading("%n" + heading + ":%n");
+    private static ArgGroupSpec group(String heading, List<OptionSpec> options) {
+        var group = ArgGroupSpec.builder().validate(false).heading("%n" + heading + ":%n");
+        options.forEach(group::addArg);
+        return group.build();
     }
 
     private static OptionSpec.Builder option(String help, String... names) {
@@ -184,9 +205,14 @@ public final class Options {
                 : Optional.empty();
     }
 
+    /** Returns the sites that were given as command-line arguments. */
+    List<String> sites() {
+        return sites.stringValues();
+    }
+
     /** Returns whether sites were given as command-line arguments. */
     public boolean hasSites() {
-        return !sites.isEmpty();
+        return !sites().isEmpty();
     }
 
     /**

@@ -73,7 +73,7 @@ final class SettingsReader {
         Path dataDirectory = dataDirectory(id);
         Path clusterOrigins = dataDirectory.resolve(Settings.CLUSTER_ORIGINS);
         Path originsFile = value(Flag.ORIGINS, Values::path);
-        CommandLineSites sites = new CommandLineSites(options.sites, errors);
+        CommandLineSites sites = new CommandLineSites(options.sites(), errors);
         String arguments = originsText(sites);
         boolean isShared = originsFile == null && Files.exists(clusterOrigins);
         // Errors in the cluster's origins.yaml must not prevent startup, because only a running
