@@ -66,6 +66,9 @@ public final class JsonRecords {
             JsonMapper.builder(Json.factory(StreamReadConstraints.defaults()))
                     .disable(MapperFeature.AUTO_DETECT_IS_GETTERS)
                     .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
+                    // Inspect a record type only when a value of that type is read. This shortens
+                    // startup, because most of the lists in a snapshot are usually empty.
+                    .disable(DeserializationFeature.EAGER_DESERIALIZER_FETCH)
                     .enable(DeserializationFeature.FAIL_ON_NUMBERS_FOR_ENUMS)
                     // Reject nulls as well as missing fields, which would otherwise default to null
                     // or 0.
