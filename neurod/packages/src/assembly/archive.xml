@@ -29,6 +29,7 @@
              machine. -->
         <exclude>lib/trainer/**</exclude>
         <exclude>*.aot*</exclude>
+        <exclude>*.aot*/**</exclude>
       </excludes>
       <fileMode>0644</fileMode>
       <directoryMode>0755</directoryMode>

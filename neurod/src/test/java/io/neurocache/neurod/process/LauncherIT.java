@@ -107,6 +107,25 @@ class LauncherIT {
         assertEquals(isRequested, options.contains("-XX:+UseTransparentHugePages"), options);
     }
 
+    @Test
+    void savedNativeLibrariesAreUsedUntilAJarChanges() throws Exception {
+        Path jar =
+                Files.createFile(Files.createDirectory(root.resolve("lib")).resolve("neurod.jar"));
+        Files.createFile(Files.createDirectory(root.resolve("jdk/lib")).resolve("modules"));
+        Files.writeString(root.resolve("jdk/bin/java"), "#!/bin/sh\necho \"$@\"\n");
+        Path libraries = Files.createDirectory(root.resolve("neurod.aot.native")).toRealPath();
+        Path cache = Files.writeString(root.resolve("neurod.aot"), "cache");
+        Map<String, String> environment = Map.of("NEURO_AOT", "");
+
+        assertThat(run(0, "neurod", environment)).contains("-Djava.library.path=" + libraries);
+
+        // The file system's clock may not have advanced since the cache was written.
+        do {
+            Files.writeString(jar, "a new version");
+        } while (Files.getLastModifiedTime(jar).equals(Files.getLastModifiedTime(cache)));
+        assertThat(run(0, "neurod", environment)).doesNotContain("java.library.path");
+    }
+
     /** Creates a checkout in which the given script replaces Maven. */
     private void cloneWithMaven(String script) throws IOException {
         Files.createFile(root.resolve("pom.xml"));
