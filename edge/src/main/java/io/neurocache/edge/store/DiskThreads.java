@@ -13,6 +13,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
@@ -140,6 +143,9 @@ final class DiskThreads implements AutoCloseable {
         private final String name;
         private final AtomicInteger lateTasks = new AtomicInteger();
 
+        /** The tasks that each event loop is about to submit. Only that loop uses its list. */
+        private final Map<EventLoop, List<Runnable>> batches = new ConcurrentHashMap<>();
+
         // Guarded by this.
         private final List<Worker> workers = new ArrayList<>();
         private final int[] tasks;
@@ -154,7 +160,11 @@ final class DiskThreads implements AutoCloseable {
 
         /** Runs a task and then runs {@code done} on the event loop, even if the task throws. */
         void execute(Runnable task, EventLoop loop, Runnable done) {
-            execute(() -> {
+            execute(andThen(task, loop, done));
+        }
+
+        private static Runnable andThen(Runnable task, EventLoop loop, Runnable done) {
+            return () -> {
                 try {
                     task.run();
                 } finally {
@@ -162,12 +172,15 @@ final class DiskThreads implements AutoCloseable {
                         loop.execute(done);
                     }
                 }
-            });
+            };
         }
 
         /**
          * Runs a task and then runs {@code done} on the event loop. If the task exceeds the
          * timeout, {@code late} runs first. Must be called on that event loop.
+         *
+         * <p>Tasks that a loop submits together form a batch that wakes each thread at most once,
+         * because waking a thread is expensive compared with a small write.
          */
         void execute(
                 Runnable task, EventLoop loop, Runnable done, Duration timeout, Runnable late) {
@@ -178,15 +191,54 @@ final class DiskThreads implements AutoCloseable {
                         late.run();
                     };
             Future<?> timer = loop.schedule(expire, timeout.toNanos(), TimeUnit.NANOSECONDS);
-            execute(
-                    task,
-                    loop,
+            Runnable finish =
                     () -> {
                         if (!timer.cancel(false)) {
                             lateTasks.decrementAndGet();
                         }
                         done.run();
-                    });
+                    };
+            List<Runnable> batch = batches.computeIfAbsent(loop, _ -> new ArrayList<>());
+            batch.add(andThen(task, loop, finish));
+            if (batch.size() == 1) {
+                loop.execute(() -> submit(batch));
+            }
+        }
+
+        /**
+         * Lets the threads take the tasks of a batch from a shared queue, so that a slow task does
+         * not hold up the others.
+         */
+        private void submit(List<Runnable> batch) {
+            Queue<Runnable> queue = new ConcurrentLinkedQueue<>(batch);
+            int threads = Math.min(batch.size(), tasks.length);
+            batch.clear();
+            for (int i = 0; i < threads && !queue.isEmpty(); i++) {
+                execute(() -> drain(queue));
+            }
+        }
+
+        private void drain(Queue<Runnable> queue) {
+            try {
+                Runnable task;
+                while (!isStopped() && (task = queue.poll()) != null) {
+                    task.run();
+                    recordProgress();
+                }
+            } finally {
+                if (!queue.isEmpty()) {
+                    // A task has thrown an exception, which must not affect the remaining tasks.
+                    execute(() -> drain(queue));
+                }
+            }
+        }
+
+        private synchronized boolean isStopped() {
+            return isStopped;
+        }
+
+        private synchronized void recordProgress() {
+            idleChecks = 0;
         }
 
         /**
@@ -250,7 +302,7 @@ final class DiskThreads implements AutoCloseable {
         private synchronized void ended(int worker) {
             tasks[worker]--;
             waiting--;
-            idleChecks = 0;
+            recordProgress();
         }
 
         synchronized boolean isFull() {
