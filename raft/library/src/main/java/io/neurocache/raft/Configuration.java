@@ -261,6 +261,11 @@ public record Configuration(
         return !outgoing.isEmpty();
     }
 
+    /** Returns whether a single voter is the only member and no change is in progress. */
+    boolean isSingleServer() {
+        return voters.size() == 1 && learners.isEmpty() && !isJoint();
+    }
+
     /** Returns whether the server is a voter in either the old or the new configuration. */
     public boolean isVoter(int id) {
         return voters.contains(id) || outgoing.contains(id);

@@ -46,7 +46,7 @@ final class RaftLog {
      *
      * @param bootstrap the initial members, which are used if storage contains no configuration
      * @param batchBytes the number of bytes to read at a time during the scan
-     * @param cacheBytes the number of bytes of applied entries to keep in memory
+     * @param cacheBytes the number of bytes of applied entries to keep in memory for other members
      */
     RaftLog(StableLog stable, Configuration bootstrap, long batchBytes, long cacheBytes) {
         this.stable = stable;
@@ -391,7 +391,10 @@ final class RaftLog {
         }
         List<Entry> entries = read(lastApplied + 1, to, maxBytes);
         lastApplied += entries.size();
-        logTail.dropThrough(lastApplied, cacheBytes);
+        // Only other members read applied entries. Caching them is not free, because every young
+        // garbage collection has to copy them.
+        boolean isAlone = configuration().isSingleServer();
+        logTail.dropThrough(lastApplied, isAlone ? 0 : cacheBytes);
         return entries;
     }
 

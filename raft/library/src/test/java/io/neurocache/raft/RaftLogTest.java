@@ -43,11 +43,7 @@ class RaftLogTest {
     }
 
     private static RaftLog log(StableLog stable) {
-        return log(stable, 0);
-    }
-
-    private static RaftLog log(StableLog stable, long cacheBytes) {
-        return new RaftLog(stable, MEMBERS, 1_000, cacheBytes);
+        return new RaftLog(stable, MEMBERS, 1_000, 0);
     }
 
     /** Returns a log with a snapshot up to entry 3 and further entries up to 5. */
@@ -188,14 +184,21 @@ class RaftLogTest {
 
     @Test
     void appliedEntriesAreCachedUpToALimit() {
-        assertEquals(1, storageReadsAfterApplying(0));
-        assertEquals(0, storageReadsAfterApplying(1_000));
+        assertEquals(1, storageReadsAfterApplying(MEMBERS, 0));
+        assertEquals(0, storageReadsAfterApplying(MEMBERS, 1_000));
+    }
+
+    @Test
+    void appliedEntriesAreCachedOnlyForOtherMembers() {
+        Configuration alone = Configuration.of(List.of(1));
+        assertEquals(1, storageReadsAfterApplying(alone, 1_000));
+        assertEquals(0, storageReadsAfterApplying(alone.withLearner(2), 1_000));
     }
 
     /** Returns how often storage is read to return three applied entries. */
-    private static int storageReadsAfterApplying(long cacheBytes) {
+    private static int storageReadsAfterApplying(Configuration members, long cacheBytes) {
         MemoryLog stable = new MemoryLog();
-        RaftLog log = log(stable, cacheBytes);
+        RaftLog log = new RaftLog(stable, members, 1_000, cacheBytes);
         append(log, 1, 1, 3);
         stable.write(log.takeUnwritten(1));
         log.persisted(1);
