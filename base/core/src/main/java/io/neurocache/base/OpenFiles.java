@@ -44,6 +44,18 @@ public record OpenFiles(long limit) {
     }
 
     /**
+     * Returns the maximum number of client connections to the Raft port, including the descriptors
+     * that a configured limit on HTTP clients leaves unused. The origins keep their share, because
+     * a single HTTP/2 client may need many connections to them.
+     *
+     * @param maxHttpClients the configured limit on HTTP clients, or 0 if there is none
+     */
+    public int raftClients(int maxHttpClients) {
+        int unused = maxHttpClients == 0 ? 0 : Math.max(0, httpClients() - maxHttpClients);
+        return Math.min(raftClients() + unused, MAX_RAFT_CLIENTS);
+    }
+
+    /**
      * Returns the maximum number of HTTP client connections, which is also the limit on concurrent
      * pass-through requests to origins.
      */

@@ -20,6 +20,18 @@ class OpenFilesTest {
     }
 
     @Test
+    void raftClientsGetOnlyTheDescriptorsThatHttpClientsLeaveUnused() {
+        OpenFiles files = new OpenFiles(20_000);
+        int shared = files.httpClients() + files.raftClients();
+        for (int http = 1; http <= 20_000; http++) {
+            assertEquals(shared, Math.min(http, files.httpClients()) + files.raftClients(http));
+        }
+        assertEquals(2_500, files.raftClients(0));
+        assertEquals(10_094, files.raftClients(400));
+        assertEquals(12_000, new OpenFiles(65_536).raftClients(400));
+    }
+
+    @Test
     void handshakeLimitScalesWithTheFileLimit() {
         assertEquals(64, new OpenFiles(1024).raftHandshakes());
         assertEquals(512, new OpenFiles(524_288).raftHandshakes());

@@ -1,7 +1,9 @@
 package io.neurocache.neurod.cluster;
 
+import io.neurocache.base.OpenFiles;
 import io.neurocache.cluster.server.ClusterServerConfig;
 import io.neurocache.edge.http.address.HostPort;
+import io.neurocache.edge.model.config.Limit;
 import io.neurocache.neurod.common.config.Identity;
 import io.neurocache.neurod.common.config.Nodes;
 import io.neurocache.neurod.common.config.Settings;
@@ -45,8 +47,10 @@ public final class RaftSettings {
                         "see --raft-secret-file and --raft-tls-cert in neurod --help",
                         settings::readSecurity);
         Duration election = settings.timing().electionTimeout();
+        int maxHttpClients = settings.limits().getInt(Limit.MAX_CONNECTIONS);
         RaftServerConfig raft =
-                RaftServerConfig.of(settings.id(), listen, members, directory, security, election);
+                RaftServerConfig.of(settings.id(), listen, members, directory, security, election)
+                        .withMaxClients(OpenFiles.ofProcess().raftClients(maxHttpClients));
         return ClusterServerConfig.of(raft, version, settings.timing().lease());
     }
 

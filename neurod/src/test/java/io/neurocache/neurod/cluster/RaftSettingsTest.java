@@ -2,6 +2,7 @@ package io.neurocache.neurod.cluster;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.neurocache.base.OpenFiles;
 import io.neurocache.cluster.server.ClusterListener;
 import io.neurocache.cluster.server.ClusterServer;
 import io.neurocache.cluster.server.ClusterServerConfig;
@@ -17,13 +18,14 @@ import org.junit.jupiter.api.io.TempDir;
 
 class RaftSettingsTest {
     @Test
-    void theServerUsesTheTimingOfNodesYaml(@TempDir Path directory) throws Exception {
+    void theServerUsesTheTimingAndLimitsOfNodesYaml(@TempDir Path directory) throws Exception {
         Path nodes = directory.resolve("nodes.yaml");
         Files.writeString(
                 nodes,
                 """
                 nodes: { 1: "127.0.0.1:7000" }
                 timing: { election-timeout: 3s, lease: 20s }
+                limits: { max-connections: 10 }
                 """);
         Map<String, List<String>> flags =
                 Map.of(
@@ -36,6 +38,7 @@ class RaftSettingsTest {
                         TestSettings.read(flags, Map.of()), "test", directory.resolve("raft"));
 
         assertEquals(Duration.ofSeconds(20), config.lease());
+        assertEquals(OpenFiles.ofProcess().raftClients(10), config.server().maxClients());
         try (ClusterServer server = new ClusterServer(config)) {
             server.start(
                     new ClusterListener() {

@@ -105,6 +105,7 @@ final class Configs {
                         snapshotBytes,
                         raft.snapshotAge(),
                         raft.memoryBytes(),
+                        raft.maxClients(),
                         security,
                         VersionRange.OF_BUILD));
     }

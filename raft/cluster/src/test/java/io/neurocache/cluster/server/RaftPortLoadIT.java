@@ -234,7 +234,7 @@ class RaftPortLoadIT {
     void servesBusyClientsNextTo10000IdleConnections() throws Exception {
         int silent = 10_000;
         long limit = OpenFiles.ofProcess().limit();
-        // The rest of the port's share is for the busy clients and their requests.
+        // The rest of the port's share is for the busy clients.
         int room = OpenFiles.ofProcess().raftClients() * 5 / 6;
         if (room < silent) {
             silent = room;

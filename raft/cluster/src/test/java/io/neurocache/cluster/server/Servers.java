@@ -1,5 +1,6 @@
 package io.neurocache.cluster.server;
 
+import io.neurocache.base.OpenFiles;
 import io.neurocache.cluster.protocol.MemberRequest;
 import io.neurocache.cluster.protocol.NodeStatus;
 import io.neurocache.cluster.protocol.Reply;
@@ -131,6 +132,7 @@ final class Servers implements AutoCloseable {
                         Duration.ofDays(1),
                         // Use the same memory limit as a daemon with the default heap.
                         32 << 20,
+                        OpenFiles.ofProcess().raftClients(),
                         PortSecurity.NONE,
                         VersionRange.OF_BUILD);
         ClusterServerConfig config =

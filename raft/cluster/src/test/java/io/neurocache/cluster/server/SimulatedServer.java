@@ -144,6 +144,7 @@ public final class SimulatedServer {
                         // Do not derive this limit from the heap size, so that a seed produces the
                         // same run on every machine.
                         32 << 20,
+                        1000,
                         PortSecurity.NONE,
                         versions),
                 "simulated",

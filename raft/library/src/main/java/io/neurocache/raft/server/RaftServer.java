@@ -89,7 +89,9 @@ public final class RaftServer implements AutoCloseable {
         this.security = config.security();
         this.pipelines =
                 new PortPipelines(
-                        () -> security, new LoopBuffers(config.memoryBytes()), handshakes);
+                        () -> security,
+                        new LoopBuffers(config.memoryBytes(), config.maxClients()),
+                        handshakes);
     }
 
     /**

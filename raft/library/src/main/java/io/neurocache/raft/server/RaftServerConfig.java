@@ -1,6 +1,7 @@
 package io.neurocache.raft.server;
 
 import io.neurocache.base.Check;
+import io.neurocache.base.OpenFiles;
 import io.neurocache.raft.Configuration;
 import io.neurocache.raft.RaftConfig;
 import io.neurocache.raft.auth.PortSecurity;
@@ -34,6 +35,7 @@ import java.util.TreeSet;
  * @param memoryBytes the total memory available for all clients' connections, frames, requests and
  *     replies. It must be at least 1 MiB, and at least 22 MiB to accept a frame of the maximum
  *     size.
+ * @param maxClients the maximum number of client connections, not counting cluster members
  * @param security the secret and certificates for incoming and outgoing connections
  * @param versions the cluster versions that this server supports
  */
@@ -50,6 +52,7 @@ public record RaftServerConfig(
         long snapshotBytes,
         Duration snapshotAge,
         long memoryBytes,
+        int maxClients,
         PortSecurity security,
         VersionRange versions) {
 
@@ -82,6 +85,7 @@ public record RaftServerConfig(
         Check.argument(snapshotBytes >= 1, "snapshotBytes must be at least 1");
         Check.argument(!snapshotAge.isNegative(), "snapshotAge must not be negative");
         Check.argument(memoryBytes >= 1 << 20, "memoryBytes must be at least 1 MiB", memoryBytes);
+        Check.argument(maxClients >= 1, "maxClients must be at least 1", maxClients);
     }
 
     /**
@@ -108,8 +112,29 @@ public record RaftServerConfig(
                 DEFAULT_SNAPSHOT_BYTES,
                 Duration.ofDays(1),
                 Runtime.getRuntime().maxMemory() / HEAP_DIVISOR,
+                OpenFiles.ofProcess().raftClients(),
                 security,
                 VersionRange.OF_BUILD);
+    }
+
+    /** Returns a copy of this configuration with a different limit on client connections. */
+    public RaftServerConfig withMaxClients(int limit) {
+        return new RaftServerConfig(
+                id,
+                cluster,
+                listen,
+                members,
+                directory,
+                raft,
+                storage,
+                tick,
+                electionTimeout,
+                snapshotBytes,
+                snapshotAge,
+                memoryBytes,
+                limit,
+                security,
+                versions);
     }
 
     /** Returns the initial configuration, used until the log contains one. */

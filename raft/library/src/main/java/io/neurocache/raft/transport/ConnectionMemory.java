@@ -26,6 +26,9 @@ public final class ConnectionMemory {
      */
     private Budget.@Nullable Account account;
 
+    /** The account for the connection's file descriptor, or null if {@link #account} is null. */
+    private Budget.@Nullable Account socket;
+
     private long heldBytes;
     private long partialBytes;
 
@@ -34,14 +37,21 @@ public final class ConnectionMemory {
     }
 
     /**
-     * Starts charging the connection's memory to the client's address.
+     * Starts charging the connection's memory and file descriptor to the client's address.
      *
      * @param onRevoked closes the connection if the budget cannot accommodate it
      */
     void open(Channel channel, Runnable onRevoked) {
-        account = buffers.budget.open(LoopBuffers.clientOf(channel), onRevoked);
-        if (!hold(Math.max(PortPipelines.bytesOf(channel), buffers.minConnectionBytes))) {
-            onRevoked.run();
+        Object client = LoopBuffers.clientOf(channel);
+        Runnable revoke =
+                () -> {
+                    close();
+                    onRevoked.run();
+                };
+        account = buffers.budget.open(client, revoke);
+        socket = buffers.sockets.open(client, revoke);
+        if (!socket.charge(1) || !hold(PortPipelines.bytesOf(channel))) {
+            revoke.run();
         }
     }
 
@@ -51,12 +61,16 @@ public final class ConnectionMemory {
     public void exempt() {
         close();
         account = null;
+        socket = null;
     }
 
     /** Releases all charged memory. Any later attempt to charge the account fails. */
     void close() {
         if (account != null) {
             account.close();
+        }
+        if (socket != null) {
+            socket.close();
         }
     }
 
@@ -65,6 +79,9 @@ public final class ConnectionMemory {
      * is not enough memory, in which case the request must be rejected.
      */
     public boolean holdRequest(long bytes) {
+        if (socket != null) {
+            socket.touch(); // Idle connections are closed first when the descriptors run out.
+        }
         boolean isHeld = buffers.requestBytes + bytes <= buffers.clientBytes && hold(bytes);
         buffers.requestBytes += isHeld ? bytes : 0;
         return isHeld;

@@ -125,8 +125,8 @@ public abstract class FrameConnection extends ChannelInboundHandlerAdapter {
     /** Closes the connection and frees its memory immediately, without a graceful TLS shutdown. */
     private void revoke() {
         log.debug(
-                "{} closed: the client memory budget is exhausted, and this address uses the most"
-                        + " memory",
+                "{} closed: clients have run out of memory or sockets, and this address uses the"
+                        + " most",
                 this);
         isInputClosed = true;
         isClosed = true;

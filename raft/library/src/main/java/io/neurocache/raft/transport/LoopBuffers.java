@@ -2,7 +2,6 @@ package io.neurocache.raft.transport;
 
 import io.netty.channel.Channel;
 import io.neurocache.base.Budget;
-import io.neurocache.base.OpenFiles;
 import io.neurocache.raft.wire.ByteSink;
 import java.net.InetSocketAddress;
 
@@ -18,18 +17,14 @@ public final class LoopBuffers {
     /** The initial size of the input buffer, chosen to match Netty's largest reads. */
     static final int READ_BYTES = 64 << 10;
 
-    /**
-     * The maximum number of client connections. This limit bounds the number of open files and is
-     * enforced by charging each connection at least the memory budget divided by this number.
-     */
-    private static final int MAX_CONNECTIONS = OpenFiles.ofProcess().raftClients();
-
     private static final int HANDSHAKES_DIVISOR = 4;
 
     final long handshakeBytes;
     final long clientBytes;
-    final long minConnectionBytes;
     final Budget budget;
+
+    /** The file descriptors for clients. Each connection is charged one. */
+    final Budget sockets;
 
     /** The scratch buffer in which outgoing frames are encoded. */
     final ByteSink sink = new ByteSink();
@@ -47,11 +42,12 @@ public final class LoopBuffers {
      *
      * @param memoryBytes the total memory that the server may use on behalf of clients, including
      *     pending handshakes
+     * @param maxClients the maximum number of client connections
      */
-    public LoopBuffers(long memoryBytes) {
+    public LoopBuffers(long memoryBytes, int maxClients) {
         this.handshakeBytes = memoryBytes / HANDSHAKES_DIVISOR;
         this.clientBytes = memoryBytes - handshakeBytes;
-        this.minConnectionBytes = clientBytes / MAX_CONNECTIONS;
+        this.sockets = new Budget(maxClients);
         this.budget = new Budget(clientBytes);
     }
 

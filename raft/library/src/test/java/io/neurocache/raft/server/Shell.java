@@ -82,6 +82,7 @@ final class Shell implements StorageListener, AutoCloseable {
                         1L << 30,
                         Duration.ofDays(1),
                         32 << 20,
+                        1000,
                         PortSecurity.NONE,
                         VersionRange.OF_BUILD);
         driver = driver(config);
@@ -89,7 +90,7 @@ final class Shell implements StorageListener, AutoCloseable {
 
     private Driver driver(RaftServerConfig config) throws IOException {
         RandomGenerator random = RandomGeneratorFactory.of("L64X128MixRandom").create(1);
-        LoopBuffers buffers = new LoopBuffers(config.memoryBytes());
+        LoopBuffers buffers = new LoopBuffers(config.memoryBytes(), config.maxClients());
         RaftNode node =
                 new RaftNode(
                         1,

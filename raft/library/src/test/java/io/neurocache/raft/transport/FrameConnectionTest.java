@@ -54,7 +54,7 @@ class FrameConnectionTest {
         int received;
 
         SlowReceiver(EmbeddedChannel channel) {
-            super(channel, new LoopBuffers(1 << 20));
+            super(channel, new LoopBuffers(1 << 20, 1000));
         }
 
         @Override

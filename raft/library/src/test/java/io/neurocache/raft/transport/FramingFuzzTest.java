@@ -98,7 +98,7 @@ final class FramingFuzzTest {
         private final SplittableRandom random;
 
         Receiver(EmbeddedChannel channel, SplittableRandom random) {
-            super(channel, new LoopBuffers(1 << 20));
+            super(channel, new LoopBuffers(1 << 20, 1000));
             this.random = random;
         }
 

@@ -44,7 +44,8 @@ class PeerLinkTest {
                     return channel;
                 };
         var pipelines =
-                new PortPipelines(() -> PortSecurity.NONE, new LoopBuffers(1 << 20), Runnable::run);
+                new PortPipelines(
+                        () -> PortSecurity.NONE, new LoopBuffers(1 << 20, 1000), Runnable::run);
         var network =
                 new PeerLink.Network(
                         new Bootstrap().channelFactory(sockets),

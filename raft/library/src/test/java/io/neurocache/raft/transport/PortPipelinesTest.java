@@ -43,7 +43,7 @@ class PortPipelinesTest {
 
     private final Queue<Runnable> worker = new ArrayDeque<>();
     private final PortPipelines pipelines =
-            new PortPipelines(() -> SECURITY, new LoopBuffers(2 << 20), worker::add);
+            new PortPipelines(() -> SECURITY, new LoopBuffers(2 << 20, 1000), worker::add);
     private final List<EmbeddedChannel> channels = new ArrayList<>();
     private final ByteBuffer hello = ByteBuffer.allocate(1 << 15);
 
