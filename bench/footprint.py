@@ -7,8 +7,9 @@
 
 The node serves one site with TLS and an access log. It has cached one object before each measurement
 begins. The results are printed as Markdown tables. The script requires Linux and openssl.
-The load measurement also needs a hard limit of 96,000 open files, because a node gives only an eighth
-of that limit to the clients of its key-value store.
+The load measurement also needs a hard limit of 20,000 open files. It lowers max-connections to 400, so
+that the node gives the descriptors that HTTP clients leave unused to the clients of its key-value store.
+During the warm-up, clients skip the puts that they are too late for. During the measurement, they skip none.
 
 To measure a node as the Debian package runs it, build it and create its AOT cache first:
 
@@ -73,7 +74,7 @@ class Node:
             listen: [{{ https: "127.0.0.1:{self.site_port}" }}]""")
 
     @contextlib.contextmanager
-    def running(self, java_options=""):
+    def running(self, *arguments, java_options=""):
         """Starts the node, waits for its first cache hit, and stops it gracefully afterward."""
         log = self.work / "log"
         environment = os.environ | {
@@ -81,7 +82,7 @@ class Node:
             "NEURO_JAVA_OPTS": f"{os.environ.get('NEURO_JAVA_OPTS', '')} {java_options}"}
         command = [self.bin / "neurod", "--origins", self.work / "origins.yaml", "--data-dir", self.work / "data",
                    "--edge-listen", f"127.0.0.1:{self.edge_port}", "--raft-listen", f"127.0.0.1:{self.raft_port}",
-                   "--slab-size", "1g", "--drain-delay", "0s"]
+                   "--slab-size", "1g", "--drain-delay", "0s", *arguments]
         deadline = time.monotonic() + START_TIMEOUT_SECONDS
         with log.open("w") as output, subprocess.Popen(command, stdout=output, stderr=output, env=environment) as process:
             self.pid = process.pid
@@ -171,10 +172,8 @@ def load_generator(node, **settings):
 
 
 def load(node, options):
-    with node.running("-XX:NativeMemoryTracking=summary" if options.owners else ""):
-        # Start with a closed loop, because an open loop would build up a backlog before the JIT compiler has run.
-        subprocess.run(load_generator(node, connections=options.writers, inflight=4, warmup=0, seconds=options.warm_up),
-                       stdout=subprocess.DEVNULL, check=True)
+    with node.running("--limit", "max-connections=400",
+                      java_options="-XX:NativeMemoryTracking=summary" if options.owners else ""):
         command = load_generator(node, connections=options.writers, silent=CLIENTS - options.writers,
                                  rate=options.rate, warmup=options.warm_up, seconds=options.seconds)
         memory, owners = [], ""
@@ -186,7 +185,7 @@ def load(node, options):
                 time.sleep(1)
             result = dict(field.split("=") for field in clients.stdout.read().split())
     if clients.returncode != 0:
-        sys.exit(f"the load generator failed; {CLIENTS} clients need a limit on open files (ulimit -Hn) of 96000")
+        sys.exit(f"the load generator failed; {CLIENTS} clients need a limit on open files (ulimit -Hn) of 20000")
     measured = memory[-options.seconds - 1:-1]
     print_table(["clients", "writing", "puts per second", "errors", "p50, ms", "p99, ms", "CPU per put, µs",
                  "anonymous MB, median", "anonymous MB, most"],
@@ -207,7 +206,7 @@ def main():
     parser.add_argument("--rounds", type=int, default=9, help="restart: the number of restarts (default: 9)")
     parser.add_argument("--rate", type=int, default=101_000, help="load: puts per second (default: 101000)")
     parser.add_argument("--writers", type=int, default=100, help="load: how many of the clients send puts (default: 100)")
-    parser.add_argument("--warm-up", type=int, default=20, metavar="SECONDS", help="load: the length of each of two warm-ups (default: 20)")
+    parser.add_argument("--warm-up", type=int, default=40, metavar="SECONDS", help="load: the length of the warm-up (default: 40)")
     parser.add_argument("--seconds", type=int, default=30, help="load: how many seconds to measure for (default: 30)")
     parser.add_argument("--owners", action="store_true", help="load: break memory usage down by component, which adds some overhead")
     options = parser.parse_args()

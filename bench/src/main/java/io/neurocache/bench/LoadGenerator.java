@@ -44,6 +44,7 @@ public final class LoadGenerator {
     private static final int CONNECT_SECONDS = 30;
     private static final long TICK_MICROS = 1_000;
     private static final int MAX_WARMUP_SECONDS = 60;
+    private static final long MAX_WARMUP_LAG_NANOS = 10_000_000;
     private static final long GRACE_SECONDS = 20;
     private static final int OUT_BYTES = 16 << 10;
     private static final String KEY_PREFIX = "key-";
@@ -62,6 +63,7 @@ public final class LoadGenerator {
             new MultiThreadIoEventLoopGroup(1, EpollIoHandler.newFactory());
     private final Histogram times = new Histogram(STEP_BITS);
     private final AtomicLong errors = new AtomicLong();
+    private volatile boolean isWarmingUp = true;
     private volatile boolean isFinished;
     private volatile @Nullable String failure;
 
@@ -156,6 +158,7 @@ public final class LoadGenerator {
         double serverMicros = cpuMicros(plan.pids);
         double ownMicros = cpuMicros(self);
         long start = System.nanoTime();
+        isWarmingUp = false;
         Histogram before = times.copy();
         errors.set(0);
         TimeUnit.SECONDS.sleep(plan.seconds);
@@ -255,6 +258,9 @@ public final class LoadGenerator {
 
         void sendDue() {
             long now = System.nanoTime();
+            if (isWarmingUp && dueEvery > 0) {
+                skipBacklog(now);
+            }
             while (!isFinished
                     && open < maxOpen
                     && due[KvProtocol.slot(next)] == 0
@@ -274,6 +280,15 @@ public final class LoadGenerator {
                 out = channel.alloc().directBuffer(OUT_BYTES);
                 var _ = channel.writeAndFlush(full);
             }
+        }
+
+        /**
+         * Skips requests if the session has fallen behind. Neither side can keep up until its code
+         * has been compiled, and the resulting backlog would last into the measurement.
+         */
+        private void skipBacklog(long now) {
+            long lagNanos = now - nextDue + open * dueEvery;
+            nextDue += Math.max(0, lagNanos - MAX_WARMUP_LAG_NANOS) / dueEvery * dueEvery;
         }
 
         @Override
