@@ -449,14 +449,13 @@ final class ObjectStore {
             if (pages.classOfPage(page) != SizeClasses.DESCRIPTOR) {
                 continue;
             }
-            long start = geometry.pageStart(page);
-            long end = start + geometry.pageBytes;
-            long at = Math.max(start, Descriptors.offset(from));
-            for (; at < end && !disk.isFailed(); at += Descriptors.BYTES) {
+            long at = pages.nextUsedDescriptor(page, Descriptors.offset(from));
+            while (at != PageAllocator.NONE && !disk.isFailed()) {
                 if (left == 0) {
                     return Descriptors.idAt(at);
                 }
                 left -= visit(at, visitor) ? 1 : 0;
+                at = pages.nextUsedDescriptor(page, at + Descriptors.BYTES);
             }
         }
         return 0;

@@ -239,6 +239,26 @@ final class PageAllocator {
         return slot;
     }
 
+    /**
+     * Returns the offset of the first descriptor slot at or after {@code from} that is in use, or
+     * {@link #NONE} if the rest of the page is free.
+     */
+    long nextUsedDescriptor(int page, long from) {
+        long start = geometry.pageStart(page);
+        int slot = (int) (Math.max(0, from - start) / Descriptors.BYTES);
+        int slots = classes.slots(SizeClasses.DESCRIPTOR);
+        while (slot < slots) {
+            int word = slot / Long.SIZE;
+            long bits =
+                    tables.getLongVolatile(geometry.bitmapWord(page, word)) >>> (slot % Long.SIZE);
+            if (bits != 0) {
+                return start + (long) (slot + Long.numberOfTrailingZeros(bits)) * Descriptors.BYTES;
+            }
+            slot = (word + 1) * Long.SIZE;
+        }
+        return NONE;
+    }
+
     /** Passes the offset of each slot that is currently in use in the page to the visitor. */
     void forEachUsed(int page, LongConsumer visitor) {
         int sizeClass = classOfPage(page);

@@ -346,6 +346,24 @@ class SlabTest {
     }
 
     @Test
+    void aVisitFindsObjectsBetweenLongRunsOfFreeSlots() {
+        List<String> kept = List.of("k63", "k64", "k300", "k999");
+        for (int i = 0; i < 1000; i++) {
+            TestSlab.put(slab, "k" + i, body(i, 10));
+        }
+        for (int i = 0; i < 1000; i++) {
+            assertTrue(kept.contains("k" + i) || slab.remove(bytes("k" + i)));
+        }
+        List<String> seen = new ArrayList<>();
+        int steps = 0;
+        for (int from = 1; from != 0; steps++) {
+            from = slab.visit(from, 1, handle -> seen.add(new String(slab.key(handle), US_ASCII)));
+        }
+        assertThat(seen).containsExactlyInAnyOrderElementsOf(kept);
+        assertThat(steps).isEqualTo(kept.size());
+    }
+
+    @Test
     void incrementalVisitSeesEveryObjectOnce() {
         List<String> keys = new ArrayList<>();
         for (int i = 0; i < 1000; i++) {
