@@ -61,6 +61,11 @@ final class LeaderRequests {
         /** Returns the known leader, or {@link HardState#NONE}. */
         int leader();
 
+        /** Returns whether this server is the leader, so that requests do not leave the process. */
+        default boolean isLocal() {
+            return false;
+        }
+
         /**
          * Sends a request to the given server. Returns false if the server is currently
          * unreachable.
@@ -84,9 +89,14 @@ final class LeaderRequests {
          */
         private int attempts;
 
-        Call(Request request, Consumer<Reply> callback, long deadlineNanos, boolean isRetryable) {
+        Call(
+                Request request,
+                ByteString command,
+                Consumer<Reply> callback,
+                long deadlineNanos,
+                boolean isRetryable) {
             this.request = request;
-            this.command = request.encoded();
+            this.command = command;
             this.callback = callback;
             this.deadlineNanos = deadlineNanos;
             this.isRetryable = isRetryable;
@@ -137,7 +147,13 @@ final class LeaderRequests {
             callback.accept(TOO_MANY);
             return;
         }
-        Call call = new Call(withId, callback, deadlineNanos, isRetryable && !addsHits(withId));
+        Call call =
+                new Call(
+                        withId,
+                        encode(withId, isRetryable),
+                        callback,
+                        deadlineNanos,
+                        isRetryable && !addsHits(withId));
         if (call.command.length() > Frames.MAX_COMMAND_BYTES) {
             callback.accept(new Reply.Failed(ErrorCode.TOO_LARGE, "the request is too large"));
             return;
@@ -148,6 +164,16 @@ final class LeaderRequests {
         if (call.sentTo == HardState.NONE && !call.isRetryable) {
             end(call, NO_LEADER);
         }
+    }
+
+    /**
+     * Encodes a request, unless it is the leader's own lease renewal, which is neither forwarded
+     * nor written to the log.
+     */
+    private ByteString encode(Request request, boolean isRetryable) {
+        boolean isOwnRenewal =
+                request instanceof LeaseRequest.Renew && !isRetryable && transport.isLocal();
+        return isOwnRenewal ? ByteString.EMPTY : request.encoded();
     }
 
     /**

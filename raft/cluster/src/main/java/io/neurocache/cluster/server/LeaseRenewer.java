@@ -295,9 +295,14 @@ final class LeaseRenewer {
 
     private void hold(Lease next, KvStateMachine kv) {
         if (!next.equals(lease)) {
+            // A lease that only ends later can wait to be saved with the next renewal request.
+            // Until then, a restart would resume the previous lease, which is shorter.
+            boolean isExtension = next.atMost(lease.endNanos(), Long.MAX_VALUE).equals(lease);
             lease = next;
             cache.leaseChanged(next);
-            save(kv);
+            if (!isExtension) {
+                save(kv);
+            }
         }
     }
 

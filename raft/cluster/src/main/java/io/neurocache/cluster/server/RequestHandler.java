@@ -403,6 +403,11 @@ final class RequestHandler implements RaftListener {
         }
 
         @Override
+        public boolean isLocal() {
+            return leader() == driver.node().id();
+        }
+
+        @Override
         public boolean send(int leader, Request request, ByteString command) {
             if (leader == driver.node().id()) {
                 // Queue the request as if it came from another server, because this server may only

@@ -52,6 +52,7 @@ public final class SimulatedServer {
                     Consistency.STALE);
 
     private final ClusterServer server;
+    private final MemoryLeaseStore leases;
 
     /** The sources of nondeterminism for one process. */
     public interface Surroundings {
@@ -107,6 +108,12 @@ public final class SimulatedServer {
                                 config.server().directory().resolve("state"),
                                 around.purgeHistoryBytes()),
                         machine.store);
+        leases = machine.store;
+    }
+
+    /** Returns how many times a lease has been saved on this machine. */
+    public int leaseSaves() {
+        return leases.saves();
     }
 
     /** Returns the production limits and timeouts. */

@@ -64,6 +64,13 @@ class IdleServerTest {
     }
 
     @Test
+    void savesItsLeaseOncePerRenewal() {
+        int before = cluster.leaseSaves(id);
+        cluster.run(30);
+        assertThat(cluster.leaseSaves(id) - before).isBetween(11, 13);
+    }
+
+    @Test
     void staysAwakeOnceItHasAnotherMember() {
         cluster.addGuest();
 

@@ -69,6 +69,10 @@ final class LeasedCluster implements AutoCloseable {
         return server(id).appliedIndex();
     }
 
+    int leaseSaves(int id) {
+        return server(id).leaseSaves();
+    }
+
     private SimulatedServer server(int id) {
         return Objects.requireNonNull(simulation.host(id).server());
     }
