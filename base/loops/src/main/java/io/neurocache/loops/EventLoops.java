@@ -7,6 +7,7 @@ import io.netty.channel.SingleThreadIoEventLoop;
 import io.netty.util.concurrent.FastThreadLocalThread;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
@@ -28,6 +29,8 @@ public final class EventLoops extends MultiThreadIoEventLoopGroup {
         return new SingleThreadIoEventLoop(this, executor, io) {
             @Override
             protected void run() {
+                // Netty wakes a loop every second unless the loop has a scheduled task to wait for.
+                var _ = scheduleWithFixedDelay(() -> {}, 1, 1, TimeUnit.HOURS);
                 super.run();
                 // Close any remaining channels. Netty skips this step if the shutdown begins while
                 // the loop is running tasks.

@@ -14,12 +14,18 @@ import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.IoHandle;
+import io.netty.channel.IoHandler;
+import io.netty.channel.IoHandlerContext;
+import io.netty.channel.IoHandlerFactory;
+import io.netty.channel.IoRegistration;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.channel.epoll.Epoll;
 import io.netty.channel.epoll.EpollIoHandler;
 import io.netty.channel.epoll.EpollSocketChannel;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioSocketChannel;
+import io.netty.util.concurrent.Ticker;
 import io.neurocache.testing.TestTimeouts;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -64,6 +70,49 @@ class EventLoopsIT {
                 action.run();
             }
         };
+    }
+
+    @Test
+    void anIdleLoopDoesNotWakeEverySecond() throws Exception {
+        var delay = new CompletableFuture<Long>();
+        IoHandlerFactory io =
+                loop -> new DelayProbe(NioIoHandler.newFactory().newHandler(loop), delay);
+        var loops = new EventLoops(1, () -> "loop", io);
+        try {
+            loops.execute(() -> {});
+            assertTrue(delay.get() > SECONDS.toNanos(60));
+        } finally {
+            loops.shutdownGracefully(0, 30, SECONDS).sync();
+        }
+    }
+
+    /** Reports how long a loop may sleep in its first poll. */
+    private record DelayProbe(IoHandler io, CompletableFuture<Long> delay) implements IoHandler {
+        @Override
+        public int run(IoHandlerContext context) {
+            delay.complete(context.delayNanos(Ticker.systemTicker().nanoTime()));
+            return io.run(context);
+        }
+
+        @Override
+        public IoRegistration register(IoHandle handle) throws Exception {
+            return io.register(handle);
+        }
+
+        @Override
+        public void wakeup() {
+            io.wakeup();
+        }
+
+        @Override
+        public void destroy() {
+            io.destroy();
+        }
+
+        @Override
+        public boolean isCompatible(Class<? extends IoHandle> type) {
+            return io.isCompatible(type);
+        }
     }
 
     @ParameterizedTest

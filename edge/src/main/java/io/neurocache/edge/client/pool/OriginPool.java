@@ -26,6 +26,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import javax.net.ssl.SSLException;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Sends requests to origins over pooled connections.
@@ -50,8 +51,13 @@ public final class OriginPool implements OriginClient, AutoCloseable {
     final Origins origins;
     private final FailoverCall.Context calls;
     final Semaphore readAhead = new Semaphore(MAX_READ_AHEAD_BYTES);
-    private final Future<?> timer;
+    private final EventLoop sweepLoop;
+    private final long sweepNanos;
     private volatile List<OriginGroup> configured = List.of();
+
+    // Guarded by this. The timer runs only while there are origins to maintain.
+    private @Nullable Future<?> timer;
+    private boolean isClosed;
 
     /**
      * Creates a pool that serves all event loops in a group. The caller remains responsible for
@@ -70,7 +76,7 @@ public final class OriginPool implements OriginClient, AutoCloseable {
                 new ConnectionPools(group, options.pooling(), rules.pingAfter(), maxSockets);
         this.tls = new OriginTls(options.authorities());
         this.ticker = group.ticker();
-        this.origins = new Origins(rules, names(), ticker);
+        this.origins = new Origins(rules, names(), ticker, this::startSweeps);
         var tcp = new TcpConnector.Resources(sockets, tls, readAhead, origins::load);
         this.calls =
                 new FailoverCall.Context(
@@ -80,14 +86,28 @@ public final class OriginPool implements OriginClient, AutoCloseable {
                         new FailureLog(),
                         new ConcurrentHashMap<>(),
                         new RestartWaits());
-        EventLoop loop = group.next();
-        long nanos = rules.probeInterval().toNanos();
-        this.timer =
-                loop.scheduleWithFixedDelay(
-                        () -> origins.sweep(configured, origin -> maintain(loop, origin)),
-                        nanos,
-                        nanos,
-                        TimeUnit.NANOSECONDS);
+        this.sweepLoop = group.next();
+        this.sweepNanos = rules.probeInterval().toNanos();
+    }
+
+    private synchronized void startSweeps() {
+        if (timer == null && !isClosed) {
+            timer =
+                    sweepLoop.scheduleWithFixedDelay(
+                            this::sweep, sweepNanos, sweepNanos, TimeUnit.NANOSECONDS);
+        }
+    }
+
+    private void sweep() {
+        origins.sweep(configured, origin -> maintain(sweepLoop, origin));
+        stopUnneededSweeps();
+    }
+
+    private synchronized void stopUnneededSweeps() {
+        if (timer != null && (isClosed || origins.isEmpty())) {
+            timer.cancel(false);
+            timer = null;
+        }
     }
 
     /**
@@ -185,7 +205,10 @@ public final class OriginPool implements OriginClient, AutoCloseable {
      */
     @Override
     public void close() {
-        timer.cancel(false);
+        synchronized (this) {
+            isClosed = true;
+            stopUnneededSweeps();
+        }
         connections.close();
     }
 }

@@ -46,18 +46,39 @@ final class Origins {
     private final OriginOptions.Health rules;
     private final HostResolver names;
     private final Ticker ticker;
+    private final Runnable onAdded;
 
-    Origins(OriginOptions.Health rules, HostResolver names, Ticker ticker) {
+    /** Creates a registry that runs {@code onAdded} after adding an origin. */
+    Origins(OriginOptions.Health rules, HostResolver names, Ticker ticker, Runnable onAdded) {
         this.rules = rules;
         this.names = names;
         this.ticker = ticker;
+        this.onAdded = onAdded;
     }
 
     /** Returns the origin for one of a group's addresses, creating it if necessary. */
     Origin get(OriginGroup group, OriginAddress address) {
-        return origins.computeIfAbsent(
-                new Use(group, address),
-                _ -> new Origin(address, group, rules, names, ticker, () -> load(address).stats));
+        Use use = new Use(group, address);
+        Origin origin = origins.get(use);
+        if (origin == null) {
+            origin =
+                    origins.computeIfAbsent(
+                            use,
+                            _ ->
+                                    new Origin(
+                                            address,
+                                            group,
+                                            rules,
+                                            names,
+                                            ticker,
+                                            () -> load(address).stats));
+            onAdded.run();
+        }
+        return origin;
+    }
+
+    boolean isEmpty() {
+        return origins.isEmpty();
     }
 
     /**
