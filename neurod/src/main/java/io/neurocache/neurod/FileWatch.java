@@ -6,18 +6,28 @@ import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 
 /**
  * Detects when files have changed and are no longer being written. It compares file contents
  * because the kubelet updates a mounted file by swapping a symbolic link to a parent directory.
- * Neither file events nor modification times reveal such a change. This class is not thread-safe.
+ * Neither file events nor modification times reveal such a change. Most polls skip reading a file
+ * whose inode, size and modification time are all unchanged. This class is not thread-safe.
  */
 final class FileWatch {
     private static final int MAX_BYTES = 16 << 20;
+
+    /**
+     * The number of polls after which a file is read again even though its attributes are
+     * unchanged, because a program can overwrite a file and then restore its modification time.
+     */
+    private static final int POLLS_PER_READ = 15;
 
     // Sentinel values for files that have no checksum.
     private static final long EMPTY = -1;
@@ -28,6 +38,14 @@ final class FileWatch {
     private final Map<Path, Long> used = new HashMap<>();
 
     private Map<Path, Long> polled = Map.of();
+
+    /** The most recent reading of each file. */
+    private final Map<Path, Reading> readings = new HashMap<>();
+
+    /**
+     * A file's checksum, and the number of consecutive polls that have seen the same attributes.
+     */
+    private record Reading(List<?> attributes, long polls, long checksum) {}
 
     /** The result of polling the watched files. */
     enum State {
@@ -53,6 +71,7 @@ final class FileWatch {
     /** Replaces the set of watched files. Call this method before reading any newly added file. */
     void watch(Collection<Path> files) {
         used.keySet().retainAll(files);
+        readings.keySet().retainAll(files);
         files.forEach(file -> used.computeIfAbsent(file, FileWatch::checksum));
     }
 
@@ -61,6 +80,7 @@ final class FileWatch {
      * that no change is missed.
      */
     void accept() {
+        readings.clear();
         used.replaceAll((file, _) -> checksum(file));
     }
 
@@ -71,13 +91,42 @@ final class FileWatch {
     State poll() {
         Map<Path, Long> before = polled;
         polled = new HashMap<>(used);
-        polled.replaceAll((file, _) -> checksum(file));
+        polled.replaceAll((file, _) -> currentChecksum(file));
         if (polled.equals(used)) {
             return State.UNCHANGED;
         }
         return polled.equals(before) && !polled.containsValue(EMPTY)
                 ? State.CHANGED
                 : State.CHANGING;
+    }
+
+    private long currentChecksum(Path file) {
+        List<?> attributes = attributes(file);
+        Reading last = readings.get(file);
+        long polls = last != null && last.attributes.equals(attributes) ? last.polls + 1 : 1;
+        // Read a modified file twice, because timestamps are too coarse to reveal a write that
+        // closely follows the first read.
+        boolean isDue = polls <= 2 || polls % POLLS_PER_READ == 0;
+        long sum = isDue || last == null || !isSettled(file, last) ? checksum(file) : last.checksum;
+        readings.put(file, new Reading(attributes, polls, sum));
+        return sum;
+    }
+
+    private boolean isSettled(Path file, Reading reading) {
+        return reading.checksum != UNREADABLE
+                && reading.checksum == used.getOrDefault(file, UNKNOWN);
+    }
+
+    private static List<?> attributes(Path file) {
+        try {
+            BasicFileAttributes found = Files.readAttributes(file, BasicFileAttributes.class);
+            return List.of(
+                    Objects.requireNonNullElse(found.fileKey(), file),
+                    found.size(),
+                    found.lastModifiedTime());
+        } catch (IOException _) {
+            return List.of();
+        }
     }
 
     private static long checksum(Path file) {

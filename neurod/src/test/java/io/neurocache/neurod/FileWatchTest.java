@@ -9,12 +9,15 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 final class FileWatchTest {
+    private static final FileTime LONG_AGO = FileTime.fromMillis(0);
+
     @TempDir Path directory;
 
     private Path write(String text) throws IOException {
@@ -42,6 +45,25 @@ final class FileWatchTest {
         assertPolls(watch, CHANGING, CHANGED);
         watch.accept();
         assertPolls(watch, UNCHANGED);
+    }
+
+    @Test
+    void anEditAfterAQuietPeriodIsSeenAtOnce() throws IOException {
+        FileWatch watch = watch(Files.setLastModifiedTime(write("old"), LONG_AGO));
+        assertPolls(watch, UNCHANGED, UNCHANGED, UNCHANGED);
+        write("new");
+        assertPolls(watch, CHANGING, CHANGED);
+    }
+
+    @Test
+    void aFileWithUnchangedAttributesIsReadEveryFifteenPolls() throws IOException {
+        FileWatch watch = watch(Files.setLastModifiedTime(write("old"), LONG_AGO));
+        assertPolls(watch, UNCHANGED, UNCHANGED);
+        Files.setLastModifiedTime(write("new"), LONG_AGO);
+        for (int poll = 3; poll < 15; poll++) {
+            assertPolls(watch, UNCHANGED);
+        }
+        assertPolls(watch, CHANGING, CHANGED);
     }
 
     @Test
@@ -75,6 +97,7 @@ final class FileWatchTest {
         Path data = Files.createSymbolicLink(directory.resolve("..data"), Path.of("a"));
         FileWatch watch =
                 watch(Files.createSymbolicLink(directory.resolve("file"), Path.of("..data/file")));
+        assertPolls(watch, UNCHANGED, UNCHANGED, UNCHANGED);
         Files.move(
                 Files.createSymbolicLink(directory.resolve("next"), Path.of("b")),
                 data,
