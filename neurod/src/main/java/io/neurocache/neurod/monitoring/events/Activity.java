@@ -6,14 +6,17 @@ import java.util.function.LongSupplier;
 
 /**
  * Tracks whether anything is happening on a node, so that its monitoring can slow down while the
- * node is idle. Tasks that normally run once a second then run every {@value #IDLE_PERIOD_SECONDS}
- * seconds, and are woken as soon as there is new activity.
+ * node is idle. Tasks that normally run once a second then run less often, and are woken as soon as
+ * there is new activity.
  *
  * <p>This class is thread-safe.
  */
 public final class Activity {
-    /** The interval at which an idle node checks its health and records its metrics. */
+    /** The interval at which an idle node checks its health. */
     public static final int IDLE_PERIOD_SECONDS = 5;
+
+    /** The interval at which an idle node records and publishes its metrics. */
+    public static final int IDLE_METRICS_SECONDS = 10;
 
     /**
      * How long a node must be inactive before it counts as idle. This is longer than the window

@@ -52,7 +52,7 @@ final class CacheEvents {
     private static final Set<String> ALWAYS_CHANGING = Set.of("node", "raft", "process");
 
     private static final int BUSY_SECONDS = 1;
-    private static final int IDLE_SECONDS = 10;
+    private static final int IDLE_SECONDS = Activity.IDLE_METRICS_SECONDS;
     private static final double P99 = .99;
 
     private final Edge edge;
@@ -64,6 +64,7 @@ final class CacheEvents {
     private final Consumer<EventBody> publisher;
 
     private long seconds = IDLE_SECONDS;
+    private @Nullable ObjectNode lastSample;
     private @Nullable ObjectNode lastStats;
 
     private String lastPolicy = "";
@@ -146,7 +147,31 @@ final class CacheEvents {
      */
     void publishState(long elapsedSeconds) {
         seconds += elapsedSeconds;
-        stats();
+        publishChanges(metrics.get());
+    }
+
+    /**
+     * Replaces {@link #publishState} while the node is idle. The metrics are repeated even if they
+     * have not been collected again, because the dashboard cannot calculate rates across a long
+     * gap. The slab is scanned only after a new collection.
+     */
+    @SuppressWarnings("ReferenceEquality") // Each collection produces a new object.
+    void publishIdleState(long elapsedSeconds) {
+        seconds += elapsedSeconds;
+        ObjectNode sample = metrics.get();
+        if (sample != lastSample) {
+            publishChanges(sample);
+        } else if (seconds >= IDLE_SECONDS) {
+            seconds = 0;
+            // The repeated uptime is out of date, so publish the next collection without delay.
+            lastStats = null;
+            publisher.accept(new EventBody.Stats(sample));
+        }
+    }
+
+    private void publishChanges(ObjectNode sample) {
+        lastSample = sample;
+        stats(sample);
         map();
         policy();
     }
@@ -155,8 +180,7 @@ final class CacheEvents {
      * Publishes the metrics if they have changed. If only the {@link #ALWAYS_CHANGING} sections
      * differ, the metrics are published just once every {@link #IDLE_SECONDS} seconds.
      */
-    private void stats() {
-        ObjectNode all = metrics.get();
+    private void stats(ObjectNode all) {
         ObjectNode relevant = all.objectNode().<ObjectNode>setAll(all).without(ALWAYS_CHANGING);
 
         if (seconds >= (relevant.equals(lastStats) ? IDLE_SECONDS : BUSY_SECONDS)) {

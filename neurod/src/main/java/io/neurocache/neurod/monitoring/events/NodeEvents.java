@@ -228,7 +228,12 @@ public final class NodeEvents implements AutoCloseable {
             cache.publishRequests();
         }
         if (nowNanos - stateNanos >= STATE_NANOS) {
-            cache.publishState((nowNanos - stateNanos) / STATE_NANOS);
+            long seconds = (nowNanos - stateNanos) / STATE_NANOS;
+            if (activity.isIdle()) {
+                cache.publishIdleState(seconds);
+            } else {
+                cache.publishState(seconds);
+            }
             stateNanos = nowNanos;
             archive.tick().forEach(eventBus::publish);
             notifier.tick(clock.millis(), isInCharge());
@@ -245,7 +250,7 @@ public final class NodeEvents implements AutoCloseable {
             return SUMMARY_NANOS;
         }
         // A node without peers to poll or hits to count only has to publish its state.
-        int seconds = activity.isIdle() ? Activity.IDLE_PERIOD_SECONDS : 1;
+        int seconds = activity.isIdle() ? Activity.IDLE_METRICS_SECONDS : 1;
         return stateNanos + seconds * STATE_NANOS - nowNanos;
     }
 

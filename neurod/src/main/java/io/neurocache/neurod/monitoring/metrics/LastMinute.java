@@ -23,14 +23,17 @@ final class LastMinute {
     private long startNanos;
 
     /**
-     * Starts a new interval if the current interval has ended. Call this method once a second.
+     * Starts a new interval if the current interval has ended. Call this method at least every ten
+     * seconds.
      *
      * @param all copies of the cumulative histograms, keyed by name
      */
     synchronized void advance(long nowNanos, Map<Object, Histogram> all) {
         starts.forEach(start -> start.keySet().retainAll(all.keySet()));
         if (starts.isEmpty() || nowNanos - startNanos >= PART_NANOS) {
-            startNanos = nowNanos;
+            // Keep to a fixed schedule, so that late calls do not lengthen the window.
+            startNanos =
+                    starts.isEmpty() ? nowNanos : nowNanos - (nowNanos - startNanos) % PART_NANOS;
             starts.addLast(new HashMap<>(all));
             if (starts.size() > PARTS) {
                 starts.removeFirst();

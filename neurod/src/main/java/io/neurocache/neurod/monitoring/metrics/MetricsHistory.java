@@ -233,7 +233,7 @@ public final class MetricsHistory {
      * unfilled, because the process was probably paused.
      */
     private static void addIdleRows(HistoryRows rows, long previous, long current, int width) {
-        if (current - previous <= Activity.IDLE_PERIOD_SECONDS + 1) {
+        if (current - previous <= Activity.IDLE_METRICS_SECONDS + 1) {
             for (long second = previous + 1; second < current; second++) {
                 rows.add(second, new long[width]);
             }

@@ -11,6 +11,7 @@ import io.neurocache.neurod.cluster.acme.CertificateManager;
 import io.neurocache.neurod.monitoring.events.NodeEvents;
 import io.neurocache.neurod.monitoring.health.ClusterHealth;
 import io.neurocache.neurod.monitoring.health.HealthMonitor;
+import io.neurocache.neurod.monitoring.metrics.CollectionSchedule.Demand;
 import io.neurocache.neurod.monitoring.traffic.ChangeWatch;
 import io.neurocache.neurod.monitoring.traffic.SiteCounts;
 import io.neurocache.neurod.monitoring.traffic.TrafficSampler;
@@ -25,7 +26,6 @@ import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -34,11 +34,6 @@ import org.jspecify.annotations.Nullable;
  * /metrics}, and records their history.
  */
 public final class NodeMetrics implements AutoCloseable {
-    /**
-     * The interval at which an idle node collects its metrics. Collecting them every second would
-     * account for most of an idle node's CPU use.
-     */
-    private static final long IDLE_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     private final Parts parts;
     private final HealthMonitor health;
@@ -50,13 +45,11 @@ public final class NodeMetrics implements AutoCloseable {
 
     // These fields are accessed only by the event bus thread.
     private @Nullable Reading last;
-    private long readNanos;
+    private final CollectionSchedule schedule = new CollectionSchedule();
 
-    /**
-     * A cached sample, which may be reused for a few seconds as long as {@code activity} does not
-     * change.
-     */
-    private record Reading(List<Object> activity, Sample sample, ObjectNode stats) {}
+    /** A sample and the values derived from it, which are reused until the next collection. */
+    @SuppressWarnings("ArrayRecordComponent") // Instances are never compared.
+    private record Reading(Sample sample, ObjectNode stats, long[] columns) {}
 
     /** The components of the node from which metrics are read. */
     public record Parts(
@@ -132,43 +125,54 @@ public final class NodeMetrics implements AutoCloseable {
 
     /**
      * Adds a sample to the history and returns the contents of {@code /metrics.json}. Call this
-     * method on the event bus thread, once a second unless the node is idle. The result may be a
-     * few seconds old if the node is idle and no client is reading the event stream.
+     * method on the event bus thread, once a second unless the node is idle. Until the {@link
+     * CollectionSchedule} calls for new values, it returns the same object again.
      */
     public ObjectNode sample() {
         long now = System.nanoTime();
 
         updateSites();
         parts.traffic.advance(now);
-        List<Object> activity =
+        List<Object> urgent =
                 List.of(
                         parts.edge.traffic().total().requests(Outcome.OF_VISITORS),
                         health.problems());
-        if (last == null
-                || !last.activity.equals(activity)
-                || parts.events.bus().readers() > 0
-                || now - readNanos >= IDLE_NANOS) {
-            last = read(activity, now);
-            readNanos = now;
+        List<Object> background =
+                List.of(
+                        parts.raft.requests().operations(),
+                        last == null
+                                ? Map.of()
+                                : last.sample.byOrigin(
+                                        origin -> parts.edge.originStats(origin).calls()));
+        if (schedule.isDue(demand(), urgent, background, now) || last == null) {
+            last = read(now);
+        } else {
+            // Keep the window moving, so that old latencies expire on time.
+            lastMinute.advance(now, last.sample.timers);
         }
-        Sample sample = last.sample;
-        ObjectNode stats = last.stats;
+        Reading reading = last;
         history.sample(
-                MetricsHistory.columns(stats),
-                sample.byOrigin(origin -> MetricsHistory.columns(parts.edge.originStats(origin))),
+                reading.columns,
+                reading.sample.byOrigin(
+                        origin -> MetricsHistory.columns(parts.edge.originStats(origin))),
                 parts.events.projection().statsOfOthers(),
                 System.currentTimeMillis());
-        return stats;
+        return reading.stats;
     }
 
-    private Reading read(List<Object> activity, long nowNanos) {
+    private Demand demand() {
+        if (parts.events.bus().readers() > 0) {
+            return Demand.WATCHED;
+        }
+        return parts.events.activity().isIdle() ? Demand.IDLE : Demand.NORMAL;
+    }
+
+    private Reading read(long nowNanos) {
         Sample sample = new Sample(this);
         lastMinute.advance(nowNanos, sample.timers);
         try {
-            return new Reading(
-                    activity,
-                    sample,
-                    JsonRecords.read(ByteString.wrap(json(sample)), ObjectNode.class));
+            ObjectNode stats = JsonRecords.read(ByteString.wrap(json(sample)), ObjectNode.class);
+            return new Reading(sample, stats, MetricsHistory.columns(stats));
         } catch (IOException e) {
             throw new UncheckedIOException("the generated metrics are not valid JSON", e);
         }

@@ -2,6 +2,7 @@ package io.neurocache.neurod.monitoring.events;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.neurocache.edge.Edge;
 import io.neurocache.edge.model.exchange.Outcome;
 import io.neurocache.edge.testing.EndedResponse;
@@ -9,7 +10,9 @@ import io.neurocache.neurod.common.config.Eviction;
 import io.neurocache.neurod.prediction.eviction.EvictionManager;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -22,6 +25,7 @@ class CacheEventsTest {
 
     private String metrics = "{\"node\":1,\"kv\":{\"a\":1},\"process\":{\"up\":1}}";
 
+    private final Map<String, ObjectNode> samples = new HashMap<>();
     private Edge edge;
     private CacheEvents events;
 
@@ -30,7 +34,12 @@ class CacheEventsTest {
         EvictionManager eviction =
                 new EvictionManager(Eviction.PPO, TestEdge.SLAB_BYTES, folder.resolve("values"));
         edge = TestEdge.open(folder, eviction);
-        events = new CacheEvents(edge, () -> TestEdge.metrics(metrics), eviction, recorder);
+        events =
+                new CacheEvents(
+                        edge,
+                        () -> samples.computeIfAbsent(metrics, TestEdge::metrics),
+                        eviction,
+                        recorder);
     }
 
     @AfterEach
@@ -94,6 +103,19 @@ class CacheEventsTest {
         events.repeatState();
         events.publishState(1);
         assertEquals(whole, recorder.drainText());
+    }
+
+    @Test
+    void anIdleNodeRepeatsItsMetricsAndRefreshesThemWhenItWakes() {
+        events.publishState(1);
+        recorder.drain();
+        events.publishIdleState(9);
+        assertEquals(List.of(), recorder.drainText());
+        events.publishIdleState(1);
+        assertEquals("\"stats\":" + metrics, recorder.drainOne().members());
+        metrics = metrics.replace("\"up\":1", "\"up\":12");
+        events.publishState(1);
+        assertEquals("\"stats\":" + metrics, recorder.drainOne().members());
     }
 
     @Test
