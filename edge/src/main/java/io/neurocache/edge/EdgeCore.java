@@ -75,7 +75,6 @@ import io.neurocache.slab.SlabMap;
 import io.neurocache.slab.SlabStats;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -290,14 +289,8 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
         objects.scrubber().start();
         resolver.start();
         repair.start();
-        updateClock();
         isServing = true;
         return handler(accessControl, operations);
-    }
-
-    private void updateClock() {
-        objects.clock().update();
-        var _ = inspections.schedule(this::updateClock, Duration.ofSeconds(1).toNanos());
     }
 
     EdgeHandler handler(AccessControl accessControl, ExchangeHandler operations) {
@@ -549,6 +542,14 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
     /** Returns the slab files that are out of service, each mapped to the reason. */
     public Map<Path, String> diskFailures() {
         return store.slab().failures();
+    }
+
+    /**
+     * Sets the listener that runs on the {@link #inspections} worker whenever a slab file goes out
+     * of service.
+     */
+    public void onDiskFailure(Runnable listener) {
+        store.onDiskFailure(() -> inspections.execute(listener));
     }
 
     /**

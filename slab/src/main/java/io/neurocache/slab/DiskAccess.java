@@ -45,6 +45,7 @@ final class DiskAccess {
     private final MappedMemory memory;
     private final SlabConfig config;
     private final AtomicReference<@Nullable String> failure = new AtomicReference<>();
+    private volatile Runnable failureListener = () -> {};
 
     /**
      * A cache of the ranges that were recently found in memory. Each entry combines a hash of the
@@ -255,7 +256,13 @@ final class DiskAccess {
     }
 
     void fail(String reason) {
-        failure.compareAndSet(null, reason);
+        if (failure.compareAndSet(null, reason)) {
+            failureListener.run();
+        }
+    }
+
+    void onFailure(Runnable listener) {
+        failureListener = listener;
     }
 
     boolean isFailed() {

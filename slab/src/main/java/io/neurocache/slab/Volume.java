@@ -136,6 +136,14 @@ public final class Volume {
     }
 
     /**
+     * Sets the listener that is called when this volume fails. The listener may be called on any
+     * thread while the slab holds locks, so it must not block or use the slab.
+     */
+    public void onFailure(Runnable listener) {
+        disk.onFailure(listener);
+    }
+
+    /**
      * Marks this volume as failed if its file is missing, truncated or not writable, and writes any
      * pending marks. This method blocks on disk I/O.
      */

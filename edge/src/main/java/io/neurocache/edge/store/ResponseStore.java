@@ -17,6 +17,7 @@ import io.neurocache.slab.Slab;
 import io.neurocache.slab.SlabConfig;
 import io.neurocache.slab.SlabException;
 import io.neurocache.slab.SlabWriter;
+import io.neurocache.slab.Volume;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -179,6 +180,11 @@ public final class ResponseStore implements AutoCloseable {
 
     public Slab slab() {
         return slab;
+    }
+
+    /** Sets the listener for all volumes, as described in {@link Volume#onFailure}. */
+    public void onDiskFailure(Runnable listener) {
+        slab.volumes().forEach(volume -> volume.onFailure(listener));
     }
 
     /**

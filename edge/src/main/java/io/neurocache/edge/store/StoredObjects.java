@@ -72,6 +72,8 @@ public final class StoredObjects implements AutoCloseable {
      * Starts a check for failed disks. Call this every ten seconds, always from the same thread.
      */
     public void checkDisks() {
+        // Update the clock's marks first, because the check writes them to disk.
+        clock.update();
         store.disks().check();
         if (store.slab().failures().size() >= sweepers.size()) {
             var successor = new PurgeSweeper(store, variants, activePurges, counters, environment);

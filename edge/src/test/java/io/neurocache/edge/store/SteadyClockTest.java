@@ -9,6 +9,7 @@ import io.neurocache.slab.Slab;
 import io.neurocache.slab.SlabConfig;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -28,10 +29,12 @@ class SteadyClockTest {
         long wall = START;
         long uptime = HOUR;
         long boot = 1;
+        long nanos;
+        int uptimeReadings;
 
         @Override
         public long nanoTime() {
-            return 0;
+            return nanos;
         }
 
         @Override
@@ -46,6 +49,7 @@ class SteadyClockTest {
 
         @Override
         public long uptimeMillis() {
+            uptimeReadings++;
             return uptime;
         }
 
@@ -93,6 +97,17 @@ class SteadyClockTest {
         host.reboot();
         host.wall = 0;
         assertThat(run()).isBetween(START, START + HOUR);
+    }
+
+    @Test
+    void theFirstReaderAfterASuspendCatchesUpWithoutATimer() {
+        SteadyClock clock = new SteadyClock(host, List.of());
+        host.nanos += 1_000_000_000;
+        host.uptime += HOUR;
+        host.uptimeReadings = 0;
+        assertThat(clock.millis()).isEqualTo(START + HOUR);
+        assertThat(clock.millis()).isEqualTo(START + HOUR);
+        assertThat(host.uptimeReadings).isOne();
     }
 
     @Test

@@ -83,7 +83,8 @@ final class VirtualTime {
             long endNanos = nanoTime() + PATIENCE.toNanos();
             while (!condition.getAsBoolean()) {
                 assertTrue(nanoTime() < endNanos, () -> "never happens; " + state.get());
-                advance(endNanos);
+                // Check at least once a second, because a condition may depend on the time alone.
+                advance(nanoTime() + TimeUnit.SECONDS.toNanos(1));
             }
             return true;
         }

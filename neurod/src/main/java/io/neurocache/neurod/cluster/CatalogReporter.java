@@ -70,12 +70,6 @@ public final class CatalogReporter {
 
     static final Duration TICK = Duration.ofMillis(250);
 
-    /**
-     * The interval at which an idle reporter checks whether a disk has failed or its catalog
-     * entries are due for review.
-     */
-    private static final Duration IDLE_PAUSE = Duration.ofSeconds(1);
-
     private static final int TICKS_PER_MINUTE = (int) Duration.ofMinutes(1).dividedBy(TICK);
     private static final int MIN_DELAY_TICKS = (int) Duration.ofSeconds(5).dividedBy(TICK);
 
@@ -218,6 +212,7 @@ public final class CatalogReporter {
     public void start() {
         hasLostDisk = edge.recovery().objects() == 0 || edge.objectCount() == 0;
         cache.watchUploads(this::uploadChanged, this::copyLost, this::uploadExpired);
+        edge.onDiskFailure(this::wake);
         scheduleTick();
     }
 
@@ -284,9 +279,12 @@ public final class CatalogReporter {
         var _ = worker.schedule(this::tick, TICK.toNanos());
     }
 
-    /** Schedules the next tick, after a longer pause if no work is waiting. */
+    /**
+     * Schedules the next tick. If no work is waiting, the reporter pauses until the next review,
+     * unless a hit, an upload or a disk failure wakes it earlier.
+     */
     private synchronized void pauseIfIdle() {
-        if (due.isEmpty() && hits.isEmpty() && tick < reviewTick) {
+        if (due.isEmpty() && hits.isEmpty() && tick < reviewTick && !hasNewDiskFailure()) {
             pause =
                     worker.schedule(
                             () -> {
@@ -294,10 +292,14 @@ public final class CatalogReporter {
                                     tick();
                                 }
                             },
-                            IDLE_PAUSE.toNanos());
+                            (reviewTick - tick) * TICK.toNanos());
         } else {
             scheduleTick();
         }
+    }
+
+    private boolean hasNewDiskFailure() {
+        return reviewedFailures < edge.diskFailures().size();
     }
 
     private void wake() {
@@ -318,7 +320,7 @@ public final class CatalogReporter {
 
     private void tick() {
         tick = (nanoClock.getAsLong() - startNanos) / TICK.toNanos();
-        if (reviewedKey.equals(ByteString.EMPTY) && reviewedFailures < edge.diskFailures().size()) {
+        if (reviewedKey.equals(ByteString.EMPTY) && hasNewDiskFailure()) {
             // Start a review now, because requests keep waiting for the failed disk's uploaded
             // objects until they are removed from the catalog.
             reviewedFailures = edge.diskFailures().size();

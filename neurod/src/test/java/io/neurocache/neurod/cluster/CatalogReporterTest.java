@@ -173,11 +173,25 @@ class CatalogReporterTest {
     }
 
     @Test
-    void anIdleReporterWakesOnceASecond() throws IOException {
+    void anIdleReporterWakesOnlyForItsReviews() throws IOException {
         edge.pass(SECOND);
         clockReadings = 0;
-        edge.pass(Duration.ofSeconds(20));
-        assertThat(clockReadings).isLessThanOrEqualTo(20);
+        edge.pass(REVIEW.multipliedBy(3));
+        assertThat(clockReadings).isEqualTo(3);
+    }
+
+    @Test
+    void aDiskFailureDuringAReviewIsReportedImmediately() throws IOException {
+        edge.pass(SECOND);
+        int[] listings = {0};
+        Files.delete(folder.resolve("slab"));
+        afterListing =
+                () -> {
+                    listings[0]++;
+                    edge.edge().checkDisks();
+                };
+        edge.pass(REVIEW);
+        assertThat(listings[0]).isEqualTo(2);
     }
 
     @Test

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Checks the activity of an idle node. */
 @EnabledOnOs(OS.LINUX)
 class IdleSlowIT {
-    private static final int MAX_WAKEUPS_PER_SECOND = 25;
+    private static final int MAX_WAKEUPS_PER_SECOND = 20;
     private static final Duration WINDOW = Duration.ofSeconds(4);
 
     /**

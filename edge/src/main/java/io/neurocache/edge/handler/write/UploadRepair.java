@@ -78,6 +78,12 @@ public final class UploadRepair implements AutoCloseable {
     private int passesWithoutProgress;
     private int atRiskInLastPass;
 
+    /**
+     * The log index that had been applied when the latest pass began, or -1 if that pass has found
+     * an uploaded object.
+     */
+    private long noUploadsIndex = -1;
+
     // The running totals for the current pass.
     private int atRisk;
     private int orphaned;
@@ -119,11 +125,20 @@ public final class UploadRepair implements AutoCloseable {
     }
 
     private void readBatch(String after) {
-        if (context.cluster().isLeased(context.cluster().appliedIndex())) {
-            context.catalog().list(after, batch -> worker.execute(() -> examine(batch, 0)));
-        } else {
+        long applied = context.cluster().appliedIndex();
+        if (!context.cluster().isLeased(applied)) {
             scheduleBatch(after, PASS_PAUSE);
+            return;
         }
+        if (after.isEmpty()) {
+            if (applied == noUploadsIndex) {
+                // The catalog changes only through the log, so there is still nothing to repair.
+                endPass();
+                return;
+            }
+            noUploadsIndex = applied;
+        }
+        context.catalog().list(after, batch -> worker.execute(() -> examine(batch, 0)));
     }
 
     /**
@@ -137,6 +152,7 @@ public final class UploadRepair implements AutoCloseable {
             if (upload.putIndex() == 0) {
                 continue;
             }
+            noUploadsIndex = -1;
             holders.refresh(edges);
             Peer source = shouldCopy(upload, edges) ? source(upload, edges) : null;
             if (source != null) {

@@ -2,6 +2,7 @@ package io.neurocache.edge.model.environment;
 
 import io.neurocache.slab.Volume;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * A monotonic clock that measures the age of cached responses. It is not affected by changes to the
@@ -38,12 +39,21 @@ public final class SteadyClock {
      */
     private static final long ASSUMED_DOWNTIME_MILLIS = 60_000;
 
+    /** How long the clock may be read without checking whether the host has been suspended. */
+    private static final long CHECK_NANOS = 1_000_000_000L;
+
     private final EdgeClock host;
     private final List<Volume> volumes;
     private final long startNanos;
     private final long startMillis;
     private final long uptimeOffsetMillis;
-    private volatile long suspendedMillis;
+    private final AtomicLong suspendedMillis = new AtomicLong();
+
+    /**
+     * The time of the last check for a suspend. It is written after {@link #suspendedMillis}, so a
+     * reader that skips the check sees its result.
+     */
+    private volatile long checkedNanos;
 
     /**
      * Resumes the clock from the state saved in the given volumes, and writes the new state back to
@@ -89,7 +99,30 @@ public final class SteadyClock {
 
     /** Returns the current time in milliseconds. The value never decreases. */
     public long millis() {
-        return startMillis + (host.nanoTime() - startNanos) / 1_000_000 + suspendedMillis;
+        long now = host.nanoTime();
+        if (now - checkedNanos >= CHECK_NANOS) {
+            catchUp();
+        }
+        return awakeMillis(now) + suspendedMillis.get();
+    }
+
+    private long awakeMillis(long nowNanos) {
+        return startMillis + (nowNanos - startNanos) / 1_000_000;
+    }
+
+    /**
+     * Advances the clock by any time that the host spent suspended. Concurrent calls each calculate
+     * the total, so no suspend is counted twice.
+     */
+    private void catchUp() {
+        // Read the uptime first, so that a pause of this thread is not mistaken for a suspend.
+        long expected = host.uptimeMillis() + uptimeOffsetMillis;
+        long now = host.nanoTime();
+        long suspended = expected - awakeMillis(now);
+        if (suspended - suspendedMillis.get() > TOLERANCE_MILLIS) {
+            suspendedMillis.accumulateAndGet(suspended, Math::max);
+        }
+        checkedNanos = now;
     }
 
     /** Returns {@link EdgeClock#nanoTime}, for timeouts and measurements within this process. */
@@ -107,15 +140,11 @@ public final class SteadyClock {
 
     /**
      * Advances the clock by any time that the host spent suspended, and saves the clock's state in
-     * the volumes for the next restart. Call this once per second and before closing the slab. It
-     * does not wait for disk I/O.
+     * the volumes for the next restart. Call this before checking the volumes and before closing
+     * the slab. It does not wait for disk I/O.
      */
     public void update() {
-        long suspended = suspendedMillis;
-        long missed = host.uptimeMillis() + uptimeOffsetMillis - millis();
-        if (missed > TOLERANCE_MILLIS) {
-            suspendedMillis = suspended + missed;
-        }
+        catchUp();
         long wall = wallMillis();
         long now = millis();
         for (Volume volume : volumes) {

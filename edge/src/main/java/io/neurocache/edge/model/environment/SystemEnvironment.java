@@ -27,8 +27,13 @@ enum SystemEnvironment implements EdgeEnvironment, EdgeClock {
     private static final int PRIO_PROCESS = 0;
     private static final int CURRENT_THREAD = 0;
     private static final int NICE = 10;
-    private static final Path UPTIME = Path.of("/proc/uptime");
+    private static final Path UPTIME_FILE = Path.of("/proc/uptime");
     private static final long BOOT_ID = readBootId();
+    private static final Uptime UPTIME =
+            new Uptime(
+                    SystemEnvironment::awakeMillis,
+                    System::currentTimeMillis,
+                    SystemEnvironment::readUptimeMillis);
 
     private static long readBootId() {
         try {
@@ -62,13 +67,18 @@ enum SystemEnvironment implements EdgeEnvironment, EdgeClock {
 
     @Override
     public long uptimeMillis() {
-        if (BOOT_ID == 0) {
-            return millis();
-        }
+        return BOOT_ID == 0 ? millis() : UPTIME.millis();
+    }
+
+    private static long awakeMillis() {
+        return TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
+    }
+
+    private static long readUptimeMillis() {
         // On Linux, nanoTime also counts from boot, but it stops while the host is suspended.
-        long awakeMillis = TimeUnit.NANOSECONDS.toMillis(nanoTime());
+        long awakeMillis = awakeMillis();
         try {
-            double seconds = Double.parseDouble(Files.readString(UPTIME).split(" ", 2)[0]);
+            double seconds = Double.parseDouble(Files.readString(UPTIME_FILE).split(" ", 2)[0]);
             // Use the larger value, because some containers report their own, shorter uptime in
             // /proc/uptime.
             return Math.max(awakeMillis, (long) (seconds * 1000));
@@ -109,7 +119,12 @@ enum SystemEnvironment implements EdgeEnvironment, EdgeClock {
      * A worker that starts its thread on demand and stops the thread after a period of inactivity.
      */
     private static final class ThreadWorker implements Worker {
-        private static final long IDLE_SECONDS = 10;
+        /**
+         * This is longer than the interval between disk checks, which would otherwise each start a
+         * new thread.
+         */
+        private static final long IDLE_SECONDS = 30;
+
         private static final long CLOSE_SECONDS = 30;
 
         private final String name;

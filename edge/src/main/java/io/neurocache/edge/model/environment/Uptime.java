@@ -1,0 +1,49 @@
+package io.neurocache.edge.model.environment;
+
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Tracks the host's uptime without reading it from the operating system on every call.
+ *
+ * <p>The uptime advances with the monotonic clock, except while the host is suspended. A suspend
+ * also moves the wall clock relative to the monotonic clock, so the uptime is read again whenever
+ * those two clocks have diverged. This class is thread-safe.
+ */
+final class Uptime {
+    /** How far the clocks may diverge, which matches the resolution of {@code /proc/uptime}. */
+    private static final long TOLERANCE_MILLIS = 10;
+
+    private final LongSupplier monotonicClock;
+    private final LongSupplier wallClock;
+    private final LongSupplier source;
+    private volatile @Nullable Reading latest;
+
+    private record Reading(long wallMillis, long uptimeMillis, long monotonicMillis) {}
+
+    /**
+     * Creates a tracker that reads the uptime from {@code source}. All three suppliers return
+     * milliseconds.
+     */
+    Uptime(LongSupplier monotonicClock, LongSupplier wallClock, LongSupplier source) {
+        this.monotonicClock = monotonicClock;
+        this.wallClock = wallClock;
+        this.source = source;
+    }
+
+    long millis() {
+        Reading last = latest;
+        long wall = wallClock.getAsLong();
+        if (last != null) {
+            long age = monotonicClock.getAsLong() - last.monotonicMillis;
+            if (Math.abs(wall - last.wallMillis - age) <= TOLERANCE_MILLIS) {
+                return last.uptimeMillis + age;
+            }
+        }
+        // Read the uptime between the two clocks. If this thread is paused in the meantime, the
+        // clocks appear to have diverged, and the next call discards the reading.
+        long uptime = source.getAsLong();
+        latest = new Reading(wall, uptime, monotonicClock.getAsLong());
+        return uptime;
+    }
+}
