@@ -19,6 +19,7 @@ final class Uptime {
     private final LongSupplier source;
     private volatile @Nullable Reading latest;
 
+    /** The uptime, and the values that both clocks had when it was read. */
     private record Reading(long wallMillis, long uptimeMillis, long monotonicMillis) {}
 
     /**
