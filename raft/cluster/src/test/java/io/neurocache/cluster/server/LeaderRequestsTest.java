@@ -21,9 +21,11 @@ import org.junit.jupiter.api.Test;
 class LeaderRequestsTest {
     private static final long SECOND = 1_000_000_000;
     private static final long FIRST_ID = 100;
+    private static final int SELF = 3;
 
     private final List<Long> sent = new ArrayList<>();
     private final List<Reply> replies = new ArrayList<>();
+    private final List<ByteString> commands = new ArrayList<>();
     private int leader = 1;
 
     private final LeaderRequests leaderRequests =
@@ -35,8 +37,14 @@ class LeaderRequestsTest {
                         }
 
                         @Override
+                        public boolean isLocal() {
+                            return leader == SELF;
+                        }
+
+                        @Override
                         public boolean send(int asked, Request request, ByteString command) {
                             sent.add(request.id());
+                            commands.add(command);
                             return true;
                         }
                     },
@@ -98,6 +106,40 @@ class LeaderRequestsTest {
                 0,
                 replies::add);
         assertEquals(1, sent.size());
+    }
+
+    @Test
+    void theLeadersOwnRenewalIsNeitherEncodedNorSentToItsSuccessor() {
+        leader = SELF;
+        send(renewal(1), false);
+
+        leader = 2;
+        leaderRequests.leaderChanged(SECOND);
+        leaderRequests.tick(3 * SECOND);
+
+        assertEquals(List.of(ByteString.EMPTY), commands);
+    }
+
+    @Test
+    void encodesEveryRequestThatMayBeForwardedOrLogged() {
+        Request forwarded = renewal(1);
+        Request retryable = renewal(2);
+        Request logged = new LeaseRequest.Register(3, SELF, 0, 1000, 0);
+
+        send(forwarded, false);
+        leader = SELF;
+        send(retryable, true);
+        send(logged, false);
+
+        assertEquals(List.of(forwarded.encoded(), retryable.encoded(), logged.encoded()), commands);
+    }
+
+    private static Request renewal(long id) {
+        return new LeaseRequest.Renew(id, SELF, 1, 0, List.of());
+    }
+
+    private void send(Request request, boolean isRetryable) {
+        leaderRequests.send(_ -> request, isRetryable, 5 * SECOND, 0, replies::add);
     }
 
     @Test
