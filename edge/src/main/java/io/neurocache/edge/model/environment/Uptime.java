@@ -14,6 +14,12 @@ final class Uptime {
     /** How far the clocks may diverge, which matches the resolution of {@code /proc/uptime}. */
     private static final long TOLERANCE_MILLIS = 10;
 
+    /**
+     * How long a reading is trusted. A suspend would otherwise be missed for good if the wall clock
+     * was set back by the same amount, or if the source could not be read afterward.
+     */
+    private static final long MAX_AGE_MILLIS = 120_000;
+
     private final LongSupplier monotonicClock;
     private final LongSupplier wallClock;
     private final LongSupplier source;
@@ -37,7 +43,8 @@ final class Uptime {
         long wall = wallClock.getAsLong();
         if (last != null) {
             long age = monotonicClock.getAsLong() - last.monotonicMillis;
-            if (Math.abs(wall - last.wallMillis - age) <= TOLERANCE_MILLIS) {
+            if (age < MAX_AGE_MILLIS
+                    && Math.abs(wall - last.wallMillis - age) <= TOLERANCE_MILLIS) {
                 return last.uptimeMillis + age;
             }
         }

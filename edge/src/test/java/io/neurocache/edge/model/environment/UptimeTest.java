@@ -39,6 +39,15 @@ class UptimeTest {
     }
 
     @Test
+    void eventuallyFindsASuspendThatTheWallClockDoesNotReveal() {
+        assertThat(uptime.millis()).isZero();
+        suspended = 700;
+        wallError = -700;
+        awake = 120_000;
+        assertThat(uptime.millis()).isEqualTo(120_700);
+    }
+
+    @Test
     void discardsAReadingThatWasInterruptedByAPause() {
         pause = 500;
         assertThat(uptime.millis()).isZero();
