@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
+import java.util.function.Supplier;
 
 /**
  * The catalog of an edge without peers: it lists only an upload that is the last entry of a {@link
@@ -18,6 +19,9 @@ public final class LocalCatalog implements ObjectCatalog {
     private final Cluster cluster;
     private final Map<Purge, LongFunction<Known>> uploads =
             Collections.synchronizedMap(new IdentityHashMap<>());
+
+    /** By default, nothing is listed, so that no repair moves the copies that a test has placed. */
+    private volatile Supplier<List<Known>> listing = List::of;
 
     /** Creates a catalog that submits purges to a cluster. */
     public LocalCatalog(Cluster cluster) {
@@ -32,10 +36,14 @@ public final class LocalCatalog implements ObjectCatalog {
         callback.accept(known != null && keys.contains(known.key()) ? List.of(known) : List.of());
     }
 
-    /** Lists nothing, so that no repair moves the copies that a test has placed. */
+    /** Makes {@link #list} return the batch that the supplier provides. */
+    public void listWith(Supplier<List<Known>> batch) {
+        listing = batch;
+    }
+
     @Override
     public void list(String after, Consumer<List<Known>> callback) {
-        callback.accept(List.of());
+        callback.accept(listing.get());
     }
 
     @Override

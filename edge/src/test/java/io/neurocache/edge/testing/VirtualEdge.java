@@ -66,6 +66,7 @@ public final class VirtualEdge implements AutoCloseable {
     private final OriginPool origins;
     private final PeerPool peers;
     private final Cluster cluster;
+    private final LocalCatalog catalog;
     private final EdgeCore edge;
     private MemoryServer server;
 
@@ -193,6 +194,7 @@ public final class VirtualEdge implements AutoCloseable {
                 clusterOf == null
                         ? new StandaloneCluster(executor::apply, 1000 * start.toEpochMilli())
                         : clusterOf.apply(executor);
+        catalog = new LocalCatalog(cluster);
         EdgeConfig config = EdgeRig.config(limits);
         SlabConfig usual = SlabConfig.of(folder.resolve("slab"), slabBytes);
         InstantSource clock = hooks.isLoaded == null ? usual.clock() : environment.clock();
@@ -210,7 +212,7 @@ public final class VirtualEdge implements AutoCloseable {
                         new EdgeCore.Storage(slab, hooks.policy),
                         new EdgeCore.Outside(environment, time.loop(), origins, peers),
                         cluster,
-                        new LocalCatalog(cluster),
+                        catalog,
                         hooks.observers);
         edge.activate(routes);
         server =
@@ -266,6 +268,10 @@ public final class VirtualEdge implements AutoCloseable {
     /** Returns the cluster that the test controls. */
     public FakeCluster cluster() {
         return (FakeCluster) cluster;
+    }
+
+    public LocalCatalog catalog() {
+        return catalog;
     }
 
     /** Returns the port in the Host field of requests. */

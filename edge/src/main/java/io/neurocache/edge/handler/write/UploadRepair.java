@@ -131,8 +131,9 @@ public final class UploadRepair implements AutoCloseable {
             return;
         }
         if (after.isEmpty()) {
-            if (applied == noUploadsIndex) {
-                // The catalog changes only through the log, so there is still nothing to repair.
+            // The catalog changes only through the log, so there is still nothing to repair if the
+            // index is the same. List it occasionally anyway, because a failed listing looks empty.
+            if (applied == noUploadsIndex && passes % PASSES_PER_INSPECTION != 0) {
                 endPass();
                 return;
             }
