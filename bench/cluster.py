@@ -5,6 +5,7 @@ Each nginx node accepts TLS connections and uses consistent hashing to forward e
 node that caches its URL. Clients request new 4 KB objects from the first node, and then request the
 same objects twice from the last node. All nodes share one core, and their CPU times are added up.
 JIT compilation time is subtracted, because several JVMs on one core take a long time to warm up.
+Unlike in sites.py, the clusters alternate in whole rounds. Work between the steps is not counted.
 The clients, the origin and the required packages are the same as for sites.py. Build the project
 first. A full run takes about half an hour.
 """
@@ -69,7 +70,7 @@ def nginx(nodes):
         node.name = "nginx " + sites.version("nginx", "-v")
         sites.run_nginx(node, f"""
             access_log {node.home}/access.log combined buffer=64k flush=1s;
-            proxy_cache_path {node.home}/cache levels=1:2 keys_zone=all:64m max_size=1g use_temp_path=off;
+            {sites.nginx_cache(node, "1g")}
             proxy_http_version 1.1; proxy_set_header Connection ""; proxy_set_header Host $host;
             proxy_set_header X-Forwarded-For $proxy_add_x_forwarded_for;
             upstream origin {{ server 127.0.0.1:{ORIGIN_PORT}; keepalive 256; keepalive_requests 1000000; }}
@@ -112,6 +113,7 @@ def measure(nodes, source):
     for _, index in STEPS:
         costs = sites.measure(load, nodes[index], source)
         results.append((costs[CPU], first_byte_micros(nodes[index], timed), costs[FORWARDED]))
+        time.sleep(0.05)  # Let the origin log the timed requests, so that they do not count toward the next step.
     return results
 
 

@@ -5,11 +5,12 @@
   restart   the time from launching neurod to the first cache hit over TLS
   load      throughput, latency and memory of the key-value store with 10,000 connected clients
 
-The node serves one site with TLS and an access log. It has cached one object before each measurement
-begins. The results are printed as Markdown tables. The script requires Linux and openssl.
-The load measurement also needs a hard limit of 20,000 open files. It lowers max-connections to 400, so
-that the node gives the descriptors that HTTP clients leave unused to the clients of its key-value store.
-During the warm-up, clients skip the puts that they are too late for. During the measurement, they skip none.
+The node serves one site with TLS and an access log. It caches one object and is then restarted before
+each measurement. The results are printed as Markdown tables.
+
+The script requires Linux and openssl. The load measurement also needs a hard limit of 20,000 open
+files. It lowers max-connections to 400, which frees enough file descriptors for the key-value clients.
+Clients that fall behind schedule skip puts during the warm-up, but never during the measurement.
 
 To measure a node as the Debian package runs it, build it and create its AOT cache first:
 

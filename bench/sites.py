@@ -8,10 +8,13 @@ the origin run on the second, all inside a dedicated network namespace. A minima
 
 The speed of a shared machine changes from second to second, so the servers take turns every 25 ms
 within each round. Each ratio is calculated from the pairs of measurements in the same round, with a
-95% confidence interval. JIT compilation is reported separately, because it happens in bursts that
-would hide small differences. The results are printed as Markdown tables, along with counts per
-request, startup time, idle cost and latency. Counting system calls and instructions requires perf
-and root privileges. A full run takes about half an hour.
+95% confidence interval. The CPU times, the ratios and the chart exclude JIT compilation, because it
+happens in bursts that would hide small differences. A separate column shows NeuroCache's JIT time.
+Work that a server defers until after a round is not counted, and no cache ever fills up.
+
+The results are printed as Markdown tables, along with counts per request, startup time, idle cost
+and latency. Counting system calls and instructions requires perf and root privileges. A full run
+takes about half an hour.
 
 On Debian: apt install nginx varnish hitch caddy nghttp2-client ngtcp2-client openssl iproute2 linux-perf
 """
@@ -238,6 +241,16 @@ def run_nginx(server, http):
     server.run("nginx", "-e", "stderr", "-p", home, "-c", config, port=server.port)
 
 
+def nginx_cache(server, size):
+    """Creates nginx's cache directories, and returns the directive that configures the cache.
+
+    nginx would otherwise create its 4,096 directories during the measurement, which a long-running server never does.
+    """
+    for first, second in itertools.product(range(16), range(256)):
+        (server.home / f"cache/{first:x}/{second:02x}").mkdir(parents=True)
+    return f"proxy_cache_path {server.home}/cache levels=1:2 keys_zone=all:64m max_size={size} use_temp_path=off;"
+
+
 def origin(server):
     run_nginx(server, f"""
         default_type image/jpeg; sendfile on;
@@ -282,7 +295,7 @@ def nginx(server):
     quic = f"listen {server.port} quic; quic_gso on;" if server.has_h3 else ""
     run_nginx(server, f"""
         access_log {server.home}/access.log combined buffer=64k flush=1s;
-        proxy_cache_path {server.home}/cache levels=1:2 keys_zone=all:64m max_size=2g use_temp_path=off;
+        {nginx_cache(server, "2g")}
         upstream origin {{ server 127.0.0.1:{ORIGIN_PORT}; keepalive 256; keepalive_requests 1000000; }}
         server {{
             listen {server.port} ssl http2; {quic}
@@ -419,13 +432,13 @@ class Clients:
 
 
 def shared_counters():
-    """Returns the counters that all servers have in common."""
+    """Returns the time and the loopback traffic, which cannot be attributed to individual servers."""
     sent, packets = map(int, re.search(r"lo: *(\d+) +(\d+)", Path("/proc/net/dev").read_text()).groups())
     return {"bytes sent": sent, "packets": packets, "seconds": time.monotonic()}
 
 
 def take_turns(groups):
-    """Runs one group of clients at a time until all of them have finished."""
+    """Resumes each group of clients in turn until all have finished. The last group left runs without pauses."""
     deadline = time.monotonic() + ROUND_TIMEOUT_SECONDS
     while running := [group for group in groups if not group.are_done()]:
         if time.monotonic() > deadline:
@@ -617,6 +630,8 @@ def chart(results, names):
             parts.append(f'<text x="{266 + width:.0f}" y="{y + 11}" class="soft">{ratio:.2g} {escape(name)}</text>')
             y += 15
         y += 11
+    parts.append(f'<text x="16" y="{y + 4}" class="soft">The times exclude JIT compilation.</text>')
+    y += 18
     title = "CPU time per request with TLS, relative to NeuroCache; shorter is better"
     return "\n".join([
         f'<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 760 {y}" width="760" height="{y}" role="img">',
