@@ -283,8 +283,9 @@ public final class LoadGenerator {
         }
 
         /**
-         * Skips requests if the session has fallen behind. Neither side can keep up until its code
-         * has been compiled, and the resulting backlog would last into the measurement.
+         * Skips requests if the session has fallen behind. This is done only during the warm-up,
+         * when neither the generator nor the server can keep up until its code has been compiled.
+         * The backlog would otherwise carry over into the measurement.
          */
         private void skipBacklog(long now) {
             long lagNanos = now - nextDue + open * dueEvery;

@@ -534,7 +534,10 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
         return store.slab().stats();
     }
 
-    /** Starts an asynchronous check for failed disks. Call this method every few seconds. */
+    /**
+     * Saves the state of the cache's clock and starts an asynchronous check for failed disks. Call
+     * this method every ten seconds, always from the same thread.
+     */
     public void checkDisks() {
         objects.checkDisks();
     }

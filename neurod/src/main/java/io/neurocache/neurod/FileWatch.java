@@ -17,8 +17,9 @@ import java.util.Objects;
 /**
  * Detects when files have changed and are no longer being written. It compares file contents
  * because the kubelet updates a mounted file by swapping a symbolic link to a parent directory.
- * Neither file events nor modification times reveal such a change. Most polls skip reading a file
- * whose inode, size and modification time are all unchanged. This class is not thread-safe.
+ * Neither file events nor modification times reveal such a change. To save work, a file is read
+ * only occasionally while its inode, size and modification time stay the same. This class is not
+ * thread-safe.
  */
 final class FileWatch {
     private static final int MAX_BYTES = 16 << 20;
@@ -104,8 +105,8 @@ final class FileWatch {
         List<?> attributes = attributes(file);
         Reading last = readings.get(file);
         long polls = last != null && last.attributes.equals(attributes) ? last.polls + 1 : 1;
-        // Read a modified file twice, because timestamps are too coarse to reveal a write that
-        // closely follows the first read.
+        // Read a modified file on two consecutive polls, because timestamps are too coarse to
+        // reveal a write that closely follows the first read.
         boolean isDue = polls <= 2 || polls % POLLS_PER_READ == 0;
         long sum = isDue || last == null || !isSettled(file, last) ? checksum(file) : last.checksum;
         readings.put(file, new Reading(attributes, polls, sum));

@@ -36,7 +36,7 @@ public record OpenFiles(long limit) {
     }
 
     /**
-     * Returns the maximum number of client connections to the Raft port, not counting cluster
+     * Returns the default limit on client connections to the Raft port, not counting cluster
      * members.
      */
     public int raftClients() {
@@ -44,9 +44,10 @@ public record OpenFiles(long limit) {
     }
 
     /**
-     * Returns the maximum number of client connections to the Raft port, including the descriptors
-     * that a configured limit on HTTP clients leaves unused. The origins keep their share, because
-     * a single HTTP/2 client may need many connections to them.
+     * Returns the limit on client connections to the Raft port. If HTTP clients are limited to less
+     * than their share of the descriptors, the rest of that share is added to the {@linkplain
+     * #raftClients() default limit}, up to a fixed maximum. The share for origins is not reduced,
+     * because a single HTTP/2 client may need many origin connections.
      *
      * @param maxHttpClients the configured limit on HTTP clients, or 0 if there is none
      */

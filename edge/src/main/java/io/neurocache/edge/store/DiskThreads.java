@@ -143,7 +143,7 @@ final class DiskThreads implements AutoCloseable {
         private final String name;
         private final AtomicInteger lateTasks = new AtomicInteger();
 
-        /** The tasks that each event loop is about to submit. Only that loop uses its list. */
+        /** The tasks that each event loop is about to submit. Each list is confined to its loop. */
         private final Map<EventLoop, List<Runnable>> batches = new ConcurrentHashMap<>();
 
         // Guarded by this.
@@ -227,7 +227,8 @@ final class DiskThreads implements AutoCloseable {
                 }
             } finally {
                 if (!queue.isEmpty()) {
-                    // A task has thrown an exception, which must not affect the remaining tasks.
+                    // If a task has thrown an exception, the remaining tasks must still run. If the
+                    // pool has stopped, this call does nothing.
                     execute(() -> drain(queue));
                 }
             }

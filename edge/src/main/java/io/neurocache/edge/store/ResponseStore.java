@@ -182,7 +182,10 @@ public final class ResponseStore implements AutoCloseable {
         return slab;
     }
 
-    /** Sets the listener for all volumes, as described in {@link Volume#onFailure}. */
+    /**
+     * Sets the listener that is called when any volume fails. The restrictions of {@link
+     * Volume#onFailure} apply.
+     */
     public void onDiskFailure(Runnable listener) {
         slab.volumes().forEach(volume -> volume.onFailure(listener));
     }

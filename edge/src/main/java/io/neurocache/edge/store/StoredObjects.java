@@ -69,10 +69,11 @@ public final class StoredObjects implements AutoCloseable {
     }
 
     /**
-     * Starts a check for failed disks. Call this every ten seconds, always from the same thread.
+     * Saves the clock's state and starts a check for failed disks. Call this every ten seconds,
+     * always from the same thread.
      */
     public void checkDisks() {
-        // Update the clock's marks first, because the check writes them to disk.
+        // Update the clock first, because the check also writes the clock's state to disk.
         clock.update();
         store.disks().check();
         if (store.slab().failures().size() >= sweepers.size()) {

@@ -39,7 +39,7 @@ public final class SteadyClock {
      */
     private static final long ASSUMED_DOWNTIME_MILLIS = 60_000;
 
-    /** How long the clock may be read without checking whether the host has been suspended. */
+    /** The interval after which the next read checks whether the host has been suspended. */
     private static final long CHECK_NANOS = 1_000_000_000L;
 
     private final EdgeClock host;
@@ -51,7 +51,7 @@ public final class SteadyClock {
 
     /**
      * The time of the last check for a suspend. It is written after {@link #suspendedMillis}, so a
-     * reader that skips the check sees its result.
+     * thread that skips the check still sees the result of the previous one.
      */
     private volatile long checkedNanos;
 
@@ -140,8 +140,8 @@ public final class SteadyClock {
 
     /**
      * Advances the clock by any time that the host spent suspended, and saves the clock's state in
-     * the volumes for the next restart. Call this before checking the volumes and before closing
-     * the slab. It does not wait for disk I/O.
+     * the volumes for the next restart. This method does not wait for disk I/O. Call it before
+     * {@link Volume#check} and before closing the slab, both of which write the state to disk.
      */
     public void update() {
         catchUp();

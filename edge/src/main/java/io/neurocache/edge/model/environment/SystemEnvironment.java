@@ -120,8 +120,8 @@ enum SystemEnvironment implements EdgeEnvironment, EdgeClock {
      */
     private static final class ThreadWorker implements Worker {
         /**
-         * This is longer than the interval between disk checks, which would otherwise each start a
-         * new thread.
+         * How long an idle thread is kept alive. This is longer than the interval between disk
+         * checks, so that they can reuse a thread.
          */
         private static final long IDLE_SECONDS = 30;
 

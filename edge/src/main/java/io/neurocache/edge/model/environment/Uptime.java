@@ -11,7 +11,10 @@ import org.jspecify.annotations.Nullable;
  * those two clocks have diverged. This class is thread-safe.
  */
 final class Uptime {
-    /** How far the clocks may diverge, which matches the resolution of {@code /proc/uptime}. */
+    /**
+     * How far the clocks may diverge before the uptime is read again. This matches the resolution
+     * of {@code /proc/uptime}.
+     */
     private static final long TOLERANCE_MILLIS = 10;
 
     /**
@@ -48,8 +51,8 @@ final class Uptime {
                 return last.uptimeMillis + age;
             }
         }
-        // Read the uptime between the two clocks. If this thread is paused in the meantime, the
-        // clocks appear to have diverged, and the next call discards the reading.
+        // Read the uptime after the wall clock and before the monotonic clock. If this thread is
+        // paused in between, the clocks appear to diverge, and the next call discards the reading.
         long uptime = source.getAsLong();
         latest = new Reading(wall, uptime, monotonicClock.getAsLong());
         return uptime;

@@ -74,8 +74,8 @@ public final class Options {
 
     private Options(Map<String, String> environment) {
         this.environment = Map.copyOf(environment);
-        // Leave annotations and groups to the help, because picocli is slow to process them and
-        // every start would pay for that.
+        // Annotations and option groups are used only in printHelp, because picocli is slow to
+        // process them and would delay every start.
         CommandSpec command = CommandSpec.create().name("neurod");
         command.addPositional(sites);
         sections().values().forEach(section -> section.forEach(command::addOption));

@@ -15,7 +15,10 @@ public final class Activity {
     /** The interval at which an idle node checks its health. */
     public static final int IDLE_PERIOD_SECONDS = 5;
 
-    /** The interval at which an idle node records and publishes its metrics. */
+    /**
+     * The interval at which an idle node records and publishes its metrics. It may collect new
+     * values less often.
+     */
     public static final int IDLE_METRICS_SECONDS = 10;
 
     /**

@@ -20,9 +20,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Publishes periodic events about this node's cache. Request summaries are published four times a
- * second. Metrics and changes to the slab map are published once a second. The slab map shows how
- * full each region of the cache file is. The events are built from existing counters, so they add
- * no overhead to cache hits.
+ * second. Metrics and changes to the slab map are published up to once a second. The slab map shows
+ * how full each region of the cache file is. The events are built from existing counters, so they
+ * add no overhead to cache hits.
  *
  * <p>This class is confined to the event bus thread.
  */
@@ -151,11 +151,11 @@ final class CacheEvents {
     }
 
     /**
-     * Replaces {@link #publishState} while the node is idle. The metrics are repeated even if they
-     * have not been collected again, because the dashboard cannot calculate rates across a long
-     * gap. The slab is scanned only after a new collection.
+     * Publishes the state of an idle node, in place of {@link #publishState}. If no new metrics
+     * have been collected, this method skips the slab map and repeats the previous metrics, because
+     * the dashboard cannot calculate rates across a long gap.
      */
-    @SuppressWarnings("ReferenceEquality") // Each collection produces a new object.
+    @SuppressWarnings("ReferenceEquality") // New metrics are always a new object.
     void publishIdleState(long elapsedSeconds) {
         seconds += elapsedSeconds;
         ObjectNode sample = metrics.get();
@@ -163,7 +163,7 @@ final class CacheEvents {
             publishChanges(sample);
         } else if (seconds >= IDLE_SECONDS) {
             seconds = 0;
-            // The repeated uptime is out of date, so publish the next collection without delay.
+            // This sample's uptime is out of date, so publish the next new sample without delay.
             lastStats = null;
             publisher.accept(new EventBody.Stats(sample));
         }

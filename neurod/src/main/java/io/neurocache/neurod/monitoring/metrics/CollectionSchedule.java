@@ -25,8 +25,9 @@ final class CollectionSchedule {
     private static final long IDLE_NANOS = TimeUnit.MINUTES.toNanos(5);
 
     /**
-     * This is shorter than the interval between the samples of an idle node, so that a slightly
-     * early sample does not miss a change.
+     * The collection interval for an idle node whose background values have changed. It is shorter
+     * than the ten seconds between calls to {@link #isDue}, so that a slightly early call does not
+     * postpone the collection.
      */
     private static final long BACKGROUND_NANOS = TimeUnit.SECONDS.toNanos(5);
 

@@ -125,8 +125,8 @@ public final class NodeMetrics implements AutoCloseable {
 
     /**
      * Adds a sample to the history and returns the contents of {@code /metrics.json}. Call this
-     * method on the event bus thread, once a second unless the node is idle. Until the {@link
-     * CollectionSchedule} calls for new values, it returns the same object again.
+     * method on the event bus thread, once a second unless the node is idle. The method keeps
+     * returning the same object until the {@link CollectionSchedule} calls for new values.
      */
     public ObjectNode sample() {
         long now = System.nanoTime();

@@ -61,7 +61,9 @@ final class LeaderRequests {
         /** Returns the known leader, or {@link HardState#NONE}. */
         int leader();
 
-        /** Returns whether this server is the leader, so that requests do not leave the process. */
+        /**
+         * Returns whether this server is the leader, in which case requests stay in this process.
+         */
         default boolean isLocal() {
             return false;
         }
@@ -167,8 +169,8 @@ final class LeaderRequests {
     }
 
     /**
-     * Encodes a request, unless it is the leader's own lease renewal, which is neither forwarded
-     * nor written to the log.
+     * Encodes a request. Returns an empty string for the leader's own lease renewal, which is
+     * neither forwarded nor written to the log.
      */
     private ByteString encode(Request request, boolean isRetryable) {
         boolean isOwnRenewal =

@@ -295,8 +295,8 @@ final class LeaseRenewer {
 
     private void hold(Lease next, KvStateMachine kv) {
         if (!next.equals(lease)) {
-            // A lease that only ends later can wait to be saved with the next renewal request.
-            // Until then, a restart would resume the previous lease, which is shorter.
+            // If the lease has only been extended, saving it can wait until the next renewal. A
+            // restart before then resumes the previous lease, which is safe because it is shorter.
             boolean isExtension = next.atMost(lease.endNanos(), Long.MAX_VALUE).equals(lease);
             lease = next;
             cache.leaseChanged(next);

@@ -6,9 +6,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Accounts for the memory that one connection uses, including its fixed overhead, incomplete
- * frames, in-flight requests and buffered output. A client's memory is charged to the shared budget
- * in {@link LoopBuffers}, whereas cluster members are exempt. This class is confined to the event
- * loop.
+ * frames, in-flight requests and buffered output. A client's memory and file descriptor are charged
+ * to the shared budgets in {@link LoopBuffers}, whereas cluster members are exempt. This class is
+ * confined to the event loop.
  */
 public final class ConnectionMemory {
     /**
@@ -39,7 +39,7 @@ public final class ConnectionMemory {
     /**
      * Starts charging the connection's memory and file descriptor to the client's address.
      *
-     * @param onRevoked closes the connection if the budget cannot accommodate it
+     * @param onRevoked closes the connection if either budget cannot accommodate it
      */
     void open(Channel channel, Runnable onRevoked) {
         Object client = LoopBuffers.clientOf(channel);
@@ -64,7 +64,7 @@ public final class ConnectionMemory {
         socket = null;
     }
 
-    /** Releases all charged memory. Any later attempt to charge the account fails. */
+    /** Releases the connection's share of both budgets. Any later attempt to charge them fails. */
     void close() {
         if (account != null) {
             account.close();

@@ -125,8 +125,8 @@ public abstract class FrameConnection extends ChannelInboundHandlerAdapter {
     /** Closes the connection and frees its memory immediately, without a graceful TLS shutdown. */
     private void revoke() {
         log.debug(
-                "{} closed: clients have run out of memory or sockets, and this address uses the"
-                        + " most",
+                "{} closed: the memory or connection limit for clients has been reached, and this"
+                        + " address has the largest share",
                 this);
         isInputClosed = true;
         isClosed = true;

@@ -23,7 +23,7 @@ public final class LoopBuffers {
     final long clientBytes;
     final Budget budget;
 
-    /** The file descriptors for clients. Each connection is charged one. */
+    /** The budget of file descriptors for clients. Each connection uses one descriptor. */
     final Budget sockets;
 
     /** The scratch buffer in which outgoing frames are encoded. */
