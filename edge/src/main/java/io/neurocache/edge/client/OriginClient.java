@@ -55,8 +55,8 @@ public interface OriginClient {
     boolean takeRetry(OriginGroup group);
 
     /**
-     * Sets the currently configured groups. A configured group that has an outage is monitored
-     * until it recovers, even if it receives no more requests.
+     * Sets the currently configured groups. Even if it receives no requests, a configured group is
+     * monitored for as long as it has a health path or an outage.
      */
     default void configure(List<OriginGroup> groups) {}
 }

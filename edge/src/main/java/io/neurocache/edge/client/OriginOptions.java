@@ -82,7 +82,7 @@ public record OriginOptions(Pooling pooling, Health health, List<Path> authoriti
      *     first failure. This backoff doubles with each further failure, up to {@code maxPenalty}.
      * @param probeInterval the interval between health checks of an address
      * @param probeWhileUsedWithin how long health checks continue after an address was last used. A
-     *     failing address continues to be checked beyond this time.
+     *     configured address that is failing or has a health path is checked beyond this time.
      * @param pingAfter how long an HTTP/2 connection with active requests may be silent before a
      *     PING is sent. The origin then has the same amount of time to respond.
      */
@@ -105,8 +105,8 @@ public record OriginOptions(Pooling pooling, Health health, List<Path> authoriti
 
         /**
          * Returns the default settings. The backoff grows from 1 to 30 seconds, health checks run
-         * every 5 seconds until an address has been unused for a minute, and a PING is sent after
-         * 10 seconds of silence.
+         * every 5 seconds, an address counts as unused after a minute, and a PING is sent after 10
+         * seconds of silence.
          */
         public static Health defaults() {
             return new Health(

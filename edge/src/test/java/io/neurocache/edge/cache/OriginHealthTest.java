@@ -112,6 +112,31 @@ class OriginHealthTest {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void checksTheHealthPathOfAnIdleOriginWhileItIsConfigured(boolean wasUsed) throws Exception {
+        AtomicInteger status = new AtomicInteger(200);
+        try (FakeOrigin a = server("a", _ -> status.get());
+                FakeOrigin b = server("b", _ -> 200);
+                VirtualEdge rig = edge(rule(a, b).with(RouteKey.HEALTH, "/ping"))) {
+            if (wasUsed) {
+                assertEquals("a", post(rig, "/"));
+            }
+            rig.pass(Duration.ofSeconds(121));
+            status.set(500);
+            rig.pass(Duration.ofSeconds(5));
+            assertNotNull(rig.originStats(a.address()).outage());
+            assertEquals(25, count(a, "GET"), "one check every five seconds");
+            assertEquals("b", post(rig, "/"));
+
+            rig.edge().activate(new Routes(List.of(rule(a, b))));
+            rig.pass(Duration.ofSeconds(70));
+            long checks = count(a, "GET");
+            rig.pass(Duration.ofSeconds(70));
+            assertEquals(checks, count(a, "GET"), "the health path is no longer configured");
+        }
+    }
+
     private static boolean isPing(Conversation.Request request) {
         return request.target().equals("/ping");
     }

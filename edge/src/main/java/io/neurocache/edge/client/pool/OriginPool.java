@@ -99,12 +99,24 @@ public final class OriginPool implements OriginClient, AutoCloseable {
     }
 
     private void sweep() {
+        // Keep origins with a health path in use, because they must be checked even while the cache
+        // serves every request.
+        for (OriginGroup group : configured) {
+            if (!group.healthPath().isEmpty()) {
+                group.addresses()
+                        .forEach(address -> origins.get(group, address).used(group, sweepLoop));
+            }
+        }
         origins.sweep(configured, origin -> maintain(sweepLoop, origin));
         stopUnneededSweeps();
     }
 
+    private boolean hasHealthPaths() {
+        return configured.stream().anyMatch(group -> !group.healthPath().isEmpty());
+    }
+
     private synchronized void stopUnneededSweeps() {
-        if (timer != null && (isClosed || origins.isEmpty())) {
+        if (timer != null && (isClosed || (origins.isEmpty() && !hasHealthPaths()))) {
             timer.cancel(false);
             timer = null;
         }
@@ -138,6 +150,9 @@ public final class OriginPool implements OriginClient, AutoCloseable {
     @Override
     public void configure(List<OriginGroup> groups) {
         configured = groups;
+        if (hasHealthPaths()) {
+            startSweeps();
+        }
     }
 
     /** Refreshes an origin's DNS lookup and starts the periodic health checks of its servers. */
