@@ -27,7 +27,12 @@ import java.util.function.LongConsumer;
  * decremented after that entry has been removed.
  */
 final class Index {
-    private static final int MAX_PROBES = 64;
+    /**
+     * The limit on a search, which must be far longer than any run of full buckets that arises by
+     * chance. A full index for a 1 GiB slab occasionally has a run of more than 64.
+     */
+    private static final int MAX_PROBES = 256;
+
     private static final int CONTROL = Geometry.BUCKET_ENTRIES * 8;
     private static final int LOAD_NUMERATOR = 4;
     private static final int LOAD_DENOMINATOR = 5;

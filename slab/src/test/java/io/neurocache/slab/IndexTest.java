@@ -63,6 +63,18 @@ class IndexTest {
         slab.release(handle);
     }
 
+    /**
+     * By chance, a large index occasionally has a run of more than 64 full buckets. Evicting
+     * unrelated objects would not make room for a key that belongs at the start of that run.
+     */
+    @Test
+    void aLongRunOfFullBucketsDoesNotRejectAKey() {
+        for (int id = 1; id <= 128 * Geometry.BUCKET_ENTRIES; id++) {
+            // All of these hashes belong in the first bucket.
+            assertTrue(store.index.insert(id, id), "entry " + id);
+        }
+    }
+
     /** The index of an 8 MiB slab has 16,384 entries, of which 80% are used. */
     @Test
     void fullIndexEvictsOrRejects() {

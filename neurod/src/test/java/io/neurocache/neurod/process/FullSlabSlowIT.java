@@ -108,7 +108,15 @@ class FullSlabSlowIT {
                     SlabWriter writer = store.slab().writer(key, head, BODY.length());
                     writer.write(body.nioBuffer());
                     long stored = writer.commit();
-                    assertNotEquals(Slab.NONE, stored);
+                    assertNotEquals(
+                            Slab.NONE,
+                            stored,
+                            () ->
+                                    "%d evictions, %s, %s"
+                                            .formatted(
+                                                    counters.evictions.sum(),
+                                                    slab.stats(),
+                                                    slab.failures()));
                     slab.release(stored);
                 }
             }
