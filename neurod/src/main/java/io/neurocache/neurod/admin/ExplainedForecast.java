@@ -34,10 +34,12 @@ record ExplainedForecast(
         if (forecast.lifetimeSeconds() == 0) {
             return "There is no forecast because the object has no freshness lifetime.";
         }
+        double seconds = forecast.lifetimeSeconds();
+        long millis = seconds < 1 ? Math.round(seconds * 1_000) : Math.round(seconds) * 1_000;
         return String.format(
                 Locale.ROOT,
                 "The chance of a visit within the object's lifetime of %s is %.0f %%.",
-                Diagnosis.duration(Math.round(forecast.lifetimeSeconds()) * 1_000),
+                Diagnosis.duration(millis),
                 100 * forecast.chance());
     }
 
@@ -56,7 +58,10 @@ record ExplainedForecast(
             case ONE_CLIENT -> "Not refreshed: only one client has requested the object.";
             case UNUSED -> "Not refreshed: the object's last few refreshes went unused.";
             case NOT_CACHEABLE ->
-                    "Not refreshed: the object is not cacheable, or its last refresh failed.";
+                    forecast.lifetimeSeconds() > 0
+                            ? "Not refreshed: the object's lifetime is too short."
+                            : "Not refreshed: the object is not cacheable, or its last refresh"
+                                    + " failed.";
             case FORBIDDEN ->
                     "Not refreshed: the route does not allow prefetching, the origin is failing, or"
                             + " the node is busy.";

@@ -616,6 +616,16 @@ class ExplainTest {
     }
 
     @Test
+    void explainsThatALifetimeIsTooShortForPrefetching() {
+        ExplainedForecast forecast =
+                ExplainedForecast.of(
+                        new Forecast(.2, .01, 0, .5, Forecast.Decision.NOT_CACHEABLE, List.of()));
+
+        assertThat(forecast.text()).contains("lifetime of 200 ms");
+        assertThat(forecast.decisionText()).contains("lifetime is too short");
+    }
+
+    @Test
     void redactsSecretsInTheFilesThatVisitorsRequestedAfterAPage() {
         List<String> files = List.of("https://a.example/scan.jpg?w=80&signature=abc");
         Forecast forecast = new Forecast(600, .25, .3, .5, Forecast.Decision.BELOW_PRICE, files);

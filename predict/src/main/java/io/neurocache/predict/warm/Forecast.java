@@ -36,7 +36,9 @@ public record Forecast(
         UNUSED,
         /** A refresh would save no waiting, because clients will get the expired copy. */
         SERVED_STALE,
-        /** The response cannot be refreshed, or the last attempt to refresh it failed. */
+        /**
+         * The response cannot be refreshed, its lifetime is too short, or its last refresh failed.
+         */
         NOT_CACHEABLE,
         /**
          * The object's route forbids prefetching, the origin is failing, or the node is too busy.
