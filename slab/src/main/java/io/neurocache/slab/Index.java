@@ -28,8 +28,9 @@ import java.util.function.LongConsumer;
  */
 final class Index {
     /**
-     * The limit on a search, which must be far longer than any run of full buckets that arises by
-     * chance. A full index for a 1 GiB slab occasionally has a run of more than 64.
+     * The maximum number of buckets that a lookup or an insertion examines. It must be far greater
+     * than the number of consecutive buckets that can fill up by chance, which occasionally exceeds
+     * 64 in the full index of a 1 GiB slab.
      */
     private static final int MAX_PROBES = 256;
 

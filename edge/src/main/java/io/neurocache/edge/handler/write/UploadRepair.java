@@ -132,7 +132,8 @@ public final class UploadRepair implements AutoCloseable {
         }
         if (after.isEmpty()) {
             // The catalog changes only through the log, so there is still nothing to repair if the
-            // index is the same. List it occasionally anyway, because a failed listing looks empty.
+            // index is the same. List the catalog occasionally anyway, because a failed listing
+            // looks like an empty catalog.
             if (applied == noUploadsIndex && passes % PASSES_PER_INSPECTION != 0) {
                 endPass();
                 return;
