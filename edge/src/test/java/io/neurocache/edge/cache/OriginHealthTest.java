@@ -4,6 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import io.neurocache.edge.http.glob.Glob;
 import io.neurocache.edge.model.config.OriginRules.Balance;
 import io.neurocache.edge.model.config.RouteKey;
@@ -24,6 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.slf4j.LoggerFactory;
 
 /** Tests when an origin server is marked as failing, and how idle connections are handled. */
 class OriginHealthTest {
@@ -134,6 +139,65 @@ class OriginHealthTest {
             long checks = count(a, "GET");
             rig.pass(Duration.ofSeconds(70));
             assertEquals(checks, count(a, "GET"), "the health path is no longer configured");
+        }
+    }
+
+    @Test
+    void endsTheOutageSoonAfterAWrongHealthPathIsCorrected() throws Exception {
+        try (FakeOrigin a = server("a", request -> isPing(request) ? 200 : 404);
+                FakeOrigin b = server("b", _ -> 200);
+                VirtualEdge rig = edge(rule(a, b).with(RouteKey.HEALTH, "/typo"))) {
+            rig.pass(Duration.ofSeconds(6));
+            assertNotNull(rig.originStats(a.address()).outage());
+
+            rig.edge().activate(new Routes(List.of(rule(a, b).with(RouteKey.HEALTH, "/ping"))));
+            rig.pass(Duration.ofSeconds(5));
+            assertNull(rig.originStats(a.address()).outage());
+        }
+    }
+
+    @Test
+    void keepsTheOutageOfAHungServerWhenItsHealthPathChanges() throws Exception {
+        try (FakeOrigin a = FakeOrigin.inMemory(FakeOrigin.each((_, _) -> {}));
+                FakeOrigin b = server("b", _ -> 200);
+                VirtualEdge rig = edge(rule(a, b).with(RouteKey.HEALTH, "/old"))) {
+            rig.pass(Duration.ofSeconds(41));
+            rig.edge().activate(new Routes(List.of(rule(a, b).with(RouteKey.HEALTH, "/ping"))));
+            for (int second = 0; second < 90; second++) {
+                assertNotNull(rig.originStats(a.address()).outage(), "after " + second + " s");
+                rig.pass(Duration.ofSeconds(1));
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {RESET, 404})
+    void logsTheFirstFailedHealthCheckOfEachOutage(int error) throws Exception {
+        AtomicInteger status = new AtomicInteger();
+        Logger logger =
+                (Logger) LoggerFactory.getLogger("io.neurocache.edge.client.pool.FailureLog");
+        ListAppender<ILoggingEvent> log = new ListAppender<>();
+        log.start();
+        logger.addAppender(log);
+        Level level = logger.getLevel();
+        logger.setLevel(Level.WARN);
+        try (FakeOrigin a = server("a", _ -> status.get());
+                FakeOrigin b = server("b", _ -> 200);
+                VirtualEdge rig = edge(rule(a, b).with(RouteKey.HEALTH, "/ping"))) {
+            for (int each : List.of(error, 200, error)) {
+                status.set(each);
+                rig.pass(Duration.ofSeconds(31));
+            }
+            String prefix = "origin " + a.address().hostAndPort() + ": ";
+            List<String> lines =
+                    List.copyOf(log.list).stream()
+                            .map(ILoggingEvent::getFormattedMessage)
+                            .filter(line -> line.startsWith(prefix))
+                            .toList();
+            assertEquals(2, lines.size(), lines.toString());
+        } finally {
+            logger.setLevel(level);
+            logger.detachAppender(log);
         }
     }
 

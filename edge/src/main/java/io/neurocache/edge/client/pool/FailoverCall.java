@@ -527,7 +527,10 @@ final class FailoverCall extends PooledCall {
 
     @Override
     void log(OriginFailure failure) {
-        context.failures().failed(failure);
+        // Health checks log their own failures.
+        if (!isProbe) {
+            context.failures().failed(failure);
+        }
     }
 
     @Override

@@ -37,8 +37,8 @@ final class FailureLog {
      */
     private record QuietPeriod(long endNanos, LongAdder failures) {}
 
-    FailureLog() {
-        this(System::nanoTime, LOG::warn);
+    FailureLog(LongSupplier nanoTime) {
+        this(nanoTime, LOG::warn);
     }
 
     FailureLog(LongSupplier nanoTime, Consumer<String> lines) {
@@ -51,22 +51,26 @@ final class FailureLog {
      * count that the next line reports.
      */
     void failed(OriginFailure failure) {
+        failed(failure.origin(), failure.detail());
+    }
+
+    /** Logs a failure of the origin with the given host and port, subject to the same limit. */
+    void failed(String origin, String detail) {
         long now = nanoTime.getAsLong();
         if (origins.size() >= MAX_ORIGINS) {
             origins.clear();
         }
         QuietPeriod quiet =
-                origins.computeIfAbsent(
-                        failure.origin(), _ -> new QuietPeriod(now, new LongAdder()));
+                origins.computeIfAbsent(origin, _ -> new QuietPeriod(now, new LongAdder()));
         QuietPeriod next = new QuietPeriod(now + PERIOD.toNanos(), quiet.failures);
         // If several threads get here concurrently, only the thread that replaces the entry logs a
         // line.
-        if (now - quiet.endNanos < 0 || !origins.replace(failure.origin(), quiet, next)) {
+        if (now - quiet.endNanos < 0 || !origins.replace(origin, quiet, next)) {
             quiet.failures.increment();
             return;
         }
         long others = quiet.failures.sumThenReset();
         String more = others == 0 ? "" : "; " + others + " more failures since the last message";
-        lines.accept("origin " + failure.origin() + ": " + failure.detail() + more);
+        lines.accept("origin " + origin + ": " + detail + more);
     }
 }

@@ -33,9 +33,17 @@ final class HealthCheck implements OriginListener {
     private final OriginGroup group;
     private final OriginServer.Check kind;
     private final boolean hasPath;
+    private final FailureLog failures;
+
+    /** Whether the server already had an outage when this check started. */
+    private final boolean wasFailing;
+
     private int status;
 
-    private HealthCheck(OriginServer server, OriginServer.Check kind, OriginGroup group) {
+    private HealthCheck(
+            OriginServer server, OriginServer.Check kind, OriginGroup group, FailureLog failures) {
+        this.failures = failures;
+        this.wasFailing = server.outage() != null;
         this.kind = kind;
         this.server = server;
         this.group = group;
@@ -50,7 +58,7 @@ final class HealthCheck implements OriginListener {
             OriginServer.Check kind,
             OriginGroup group) {
         if (kind.start()) {
-            var check = new HealthCheck(server, kind, group);
+            var check = new HealthCheck(server, kind, group, context.failures());
             List<OriginServer> servers = new ArrayList<>(List.of(server));
             new FailoverCall(context, loop, group, servers, check.request(), 0, Caller.EDGE, check)
                     .start();
@@ -141,7 +149,11 @@ final class HealthCheck implements OriginListener {
                                 && isUnavailable(status)
                                 && server.origin.hasAlternatives(group);
         String what = hasPath ? "the health check" : "HEAD /";
-        kind.end(isError ? what + " returned status " + status : null);
+        String detail = what + " returned status " + status;
+        if (isError) {
+            log(detail);
+        }
+        kind.end(isError ? detail : null);
     }
 
     @Override
@@ -150,8 +162,16 @@ final class HealthCheck implements OriginListener {
             // Ignore this result, because clients can fill the queue even if the server is healthy.
             kind.cancel();
         } else {
+            log(failure.detail());
             server.checkFailed(failure.kind());
             kind.end(hasPath ? failure.detail() : null);
+        }
+    }
+
+    /** Logs a failure only at the start of an outage, because the checks repeat until it ends. */
+    private void log(String detail) {
+        if (!wasFailing) {
+            failures.failed(server.origin.address.hostAndPort(), detail);
         }
     }
 }

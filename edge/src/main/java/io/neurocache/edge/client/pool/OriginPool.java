@@ -83,7 +83,7 @@ public final class OriginPool implements OriginClient, AutoCloseable {
                         origins,
                         connections,
                         tcp,
-                        new FailureLog(),
+                        new FailureLog(ticker::nanoTime),
                         new ConcurrentHashMap<>(),
                         new RestartWaits());
         this.sweepLoop = group.next();

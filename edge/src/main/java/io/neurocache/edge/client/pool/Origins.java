@@ -48,6 +48,9 @@ final class Origins {
     private final Ticker ticker;
     private final Runnable onAdded;
 
+    /** The groups that were configured at the time of the previous sweep. */
+    private volatile List<OriginGroup> previous = List.of();
+
     /** Creates a registry that runs {@code onAdded} after adding an origin. */
     Origins(OriginOptions.Health rules, HostResolver names, Ticker ticker, Runnable onAdded) {
         this.rules = rules;
@@ -117,11 +120,23 @@ final class Origins {
      * Removes the origins that have not been used recently, and passes each remaining origin to
      * {@code kept}. An origin with an outage is retained for as long as it is configured, so that
      * its recovery is detected.
+     *
+     * <p>An origin whose settings have been replaced is removed immediately, because the old
+     * settings may be the reason why its checks fail. If one of its servers is down, the origin is
+     * left to expire instead, so that the outage is still reported while the new checks time out.
      */
     void sweep(List<OriginGroup> configured, Consumer<Origin> kept) {
+        List<OriginGroup> replaced = previous.equals(configured) ? List.of() : previous;
+        previous = configured;
         origins.forEach((use, origin) -> {
-            if (origin.isExpired(ticker.nanoTime())
-                    && !(origin.hasOutage() && configured.stream().anyMatch(use::isBy))) {
+            boolean isUnused =
+                    origin.isExpired(ticker.nanoTime())
+                            && !(origin.hasOutage() && configured.stream().anyMatch(use::isBy));
+            boolean isObsolete =
+                    replaced.stream().anyMatch(use::isBy)
+                            && configured.stream().noneMatch(use::isBy)
+                            && origin.servers().stream().noneMatch(OriginServer::isDown);
+            if (isUnused || isObsolete) {
                 origins.remove(use);
                 origin.close();
             } else {
