@@ -44,8 +44,8 @@ public final class Options {
             sortOptions = false,
             customSynopsis = {
                 "neurod [[HOST=]ORIGIN...] [OPTION...]",
-                "neurod replay FILE... [OPTION...]",
-                "neurod train ACCESS_LOG... [OPTION...]"
+                "       neurod replay FILE... [OPTION...]",
+                "       neurod train ACCESS_LOG... [OPTION...]"
             },
             description = {
                 "Runs a NeuroCache node, an HTTP cache for your own servers.",
