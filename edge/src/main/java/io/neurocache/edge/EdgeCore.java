@@ -270,7 +270,9 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
                         routes::get,
                         outside.loops());
         refusedPurges = new RefusedPurges(objects.clock()::nanoTime);
-        objectApi = new ObjectApi(context, objects, resolver, upstreams, this::names, responses);
+        objectApi =
+                new ObjectApi(
+                        context, objects, resolver, upstreams, invalidator, this::names, responses);
         repair = new UploadRepair(context, store, objects.variants(), upstreams, outside.loops());
     }
 

@@ -8,6 +8,7 @@ import io.neurocache.edge.http.address.AddressRange;
 import io.neurocache.edge.http.address.HostMap;
 import io.neurocache.edge.http.glob.Glob;
 import io.neurocache.edge.http.rules.PurgeDialects;
+import io.neurocache.edge.model.coherence.Cluster;
 import io.neurocache.edge.model.config.RouteKey;
 import io.neurocache.edge.model.config.Routes;
 import io.neurocache.edge.model.config.Rule;
@@ -15,6 +16,7 @@ import io.neurocache.edge.model.config.Site;
 import io.neurocache.edge.model.exchange.Exchange;
 import io.neurocache.edge.model.insight.RefusedPurges.Refusal;
 import io.neurocache.edge.model.tls.ChallengeSource;
+import io.neurocache.edge.testing.FakeCluster;
 import io.neurocache.edge.testing.FakeOrigin;
 import io.neurocache.edge.testing.Rules;
 import io.neurocache.edge.testing.VirtualEdge;
@@ -369,6 +371,32 @@ final class PurgeDialectsTest {
         rig.ask("PURGE", OTHER, PAGE);
         rig.edge().activate(routes(Map.of(OTHER, HERE)));
         assertThat(rig.edge().refusedPurges()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "NO_LEADER, /blog/post, new",
+        "TIMEOUT, /blog/*, new",
+        "OVERLOADED, /blog/post, new",
+        "REJECTED, /blog/post, old"
+    })
+    void retriesAFailedPurgeUnlessTheClusterRejectedIt(
+            Cluster.Reason reason, String target, String expected) throws IOException {
+        rig.close();
+        rig =
+                VirtualEdge.start(
+                        folder, routes(Map.of(HOST, HERE)), edge -> new FakeCluster(edge::apply));
+        visit(HOST, PAGE);
+        visit(HOST, "/about");
+        version = "new";
+        rig.cluster().rejectPurges(new Cluster.Outcome.Unknown(reason, "the purge failed"));
+        assertThat(rig.ask("PURGE", HOST, target)).startsWith("HTTP/1.1 503");
+        rig.pass(Duration.ofSeconds(10));
+
+        rig.cluster().rejectPurges(null);
+        rig.pass(Duration.ofSeconds(2));
+        assertThat(visit(HOST, PAGE)).isEqualTo(expected);
+        assertThat(visit(HOST, "/about")).isEqualTo("old");
     }
 
     private static List<Row> rows() throws IOException {

@@ -35,7 +35,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Submits automatic purges, as opposed to those that an operator requests, and retries them until
  * they are committed. They come from changes that an origin announces (see {@link WritePurges}),
- * from the {@link BuildWatcher}, and from unsafe requests such as POST (RFC 9111 §4.4).
+ * from the {@link BuildWatcher}, from applications whose purge requests have failed, and from
+ * unsafe requests such as POST (RFC 9111 §4.4).
  *
  * <p>After an unsafe request, the responses for its URL are removed from this edge immediately and
  * purged from the other edges asynchronously, so the client does not have to wait. Because an edge
@@ -99,7 +100,9 @@ public final class Invalidator {
         /** The origin announced a change by a client without credentials. */
         GUEST,
         /** The origin announced a change by a client with credentials, or has a new build. */
-        EDITOR
+        EDITOR,
+        /** An application's purge request failed, and the application is unlikely to repeat it. */
+        RETRY
     }
 
     /** Identifies the queue for one client's purges with the same cause. */
@@ -195,6 +198,20 @@ public final class Invalidator {
                 loop,
                 new Pending(new Lane(client, cause), "", target, name),
                 cause == Cause.EDITOR);
+    }
+
+    /**
+     * Queues a purge that could not be committed, and keeps submitting it until it is. A soft purge
+     * is retried as a hard purge.
+     *
+     * @param client identifies the sender, so that senders can take turns
+     * @param purge a purge of keys, prefixes or tags
+     */
+    public void retry(EventLoop loop, Object client, Purge purge) {
+        Lane lane = new Lane(client, Cause.RETRY);
+        for (String name : purge.names()) {
+            queue(loop, new Pending(lane, "", purge.target(), name), false);
+        }
     }
 
     /**
@@ -361,6 +378,8 @@ public final class Invalidator {
             waiting.putLast(turn.getKey(), turn.getValue());
             Pending next = turn.getValue().firstEntry().getKey();
             String batch = next.target == Purge.Target.PREFIX ? next.name : next.target.name();
+            // Keep retries apart, because the cluster may yet reject one and its batch with it.
+            batch += next.lane.cause == Cause.RETRY ? " retry" : "";
             batches.computeIfAbsent(batch, _ -> new ArrayList<>()).add(dequeue(next));
             creditBytes -= names.add(next.name) ? costOf(next.target, next.name) : 0;
         }

@@ -27,6 +27,7 @@ class ApplicationPurgeSimulationTest {
               example.com: http://localhost:1
               blog.example.com:
                 origin: http://localhost:1
+                purge-from: 192.0.2.1
                 purge-after: [{ path: /edit/**, status: 200 }]
               app.example.com:
                 origin: http://localhost:1
@@ -69,6 +70,24 @@ class ApplicationPurgeSimulationTest {
                     cluster.simulation().network().heal();
                     cluster.runFor(15);
                     assertThat(pages(BLOG, IDS)).containsOnly("version 2");
+                });
+    }
+
+    @SeededTest
+    @Tag("long")
+    void aPurgeRequestThatFailsDuringAPartitionTakesEffectLater(Seeds seeds) {
+        simulate(
+                seeds,
+                () -> {
+                    cluster.simulation().network().blockRaftPort(3);
+                    cluster.runFor(3);
+                    version++;
+                    assertThat(send(3, "PURGE", BLOG, "/page/1").head().status()).isEqualTo(503);
+                    cluster.runFor(30);
+                    cluster.simulation().network().heal();
+                    cluster.runFor(15);
+                    assertThat(pages(BLOG, IDS)).containsOnly("version 1");
+                    assertThat(pages(APP, IDS)).containsOnly("version 0");
                 });
     }
 
@@ -156,7 +175,10 @@ class ApplicationPurgeSimulationTest {
                         request,
                         "",
                         (head, body, _) -> responses.add(new Origin.Response(head, body)));
-        cluster.simulation().await("the response takes too long", 6, () -> !responses.isEmpty());
+        // A purge request waits for a leader for longer than an edit waits for its purge.
+        int seconds = method.equals("PURGE") ? 20 : 6;
+        cluster.simulation()
+                .await("the response takes too long", seconds, () -> !responses.isEmpty());
         return responses.getFirst();
     }
 }

@@ -1,6 +1,7 @@
 package io.neurocache.edge.handler.write;
 
 import io.netty.channel.EventLoop;
+import io.neurocache.edge.cache.Invalidator;
 import io.neurocache.edge.cache.upstream.UpstreamSelector;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.UploadStep;
@@ -55,6 +56,7 @@ public final class ObjectApi {
 
     private final Cluster cluster;
     private final CacheObserver observer;
+    private final Invalidator invalidator;
     private final Supplier<NameParser> names;
     private final SyntheticResponses responses;
     private final WriteGate gate;
@@ -73,10 +75,12 @@ public final class ObjectApi {
             StoredObjects objects,
             StagedPutResolver resolver,
             UpstreamSelector upstreams,
+            Invalidator invalidator,
             Supplier<NameParser> names,
             SyntheticResponses responses) {
         this.cluster = context.cluster();
         this.observer = context.observer();
+        this.invalidator = invalidator;
         this.names = names;
         this.responses = responses;
         this.maxBodyBytes = objects.store().maxBodyBytes(context.limits());
@@ -219,17 +223,23 @@ public final class ObjectApi {
                             + " names.");
             return;
         }
+        boolean isOfKeys = purge.target() == Target.KEYS;
+        if (isOfKeys && purge.names().stream().anyMatch(Purge::isNotice)) {
+            rejectReservedKey(exchange);
+            return;
+        }
         // Only a purge by key reports whether anything was found, because edges do not look up
         // individual objects for the other kinds of purge.
-        boolean isOfKeys = purge.target() == Target.KEYS;
-        purge(
-                exchange,
-                purge,
+        Consumer<Committed> confirmed =
                 entry -> {
                     var reply =
                             new PurgeReply(entry.index(), isOfKeys ? entry.isFound() : null, null);
                     responses.json(exchange, 200, reply.toJson(), Fields.EMPTY);
-                });
+                };
+        submit(
+                exchange,
+                purge,
+                outcome -> replies.respond(exchange, outcome, Fields.EMPTY, confirmed));
     }
 
     /**
@@ -267,35 +277,69 @@ public final class ObjectApi {
     }
 
     /**
-     * Submits a purge and then runs an action on the exchange's event loop, whatever the outcome.
+     * Submits an application's purge and then runs an action on the exchange's event loop, whatever
+     * the outcome.
      */
     void purgeThen(Exchange exchange, PurgeBody purge, Runnable action) {
-        submit(exchange, purge, _ -> action.run());
+        submitWithRetry(exchange, purge, _ -> action.run());
     }
 
     /**
-     * Submits a purge. If the purge is confirmed, {@code confirmed} sends the response. If it is
-     * pending or fails, this method sends the response itself.
+     * Submits an application's purge of URLs or tags. If the purge is confirmed, {@code confirmed}
+     * sends the response. If it is pending or fails, this method sends the response itself.
      */
     void purge(Exchange exchange, PurgeBody purge, Consumer<Committed> confirmed) {
-        if (purge.target() == Target.KEYS && purge.names().stream().anyMatch(Purge::isNotice)) {
-            rejectReservedKey(exchange);
-            return;
-        }
-        submit(
+        submitWithRetry(
                 exchange,
                 purge,
                 outcome -> replies.respond(exchange, outcome, Fields.EMPTY, confirmed));
     }
 
     /**
-     * Submits a purge, splitting it into several log entries if necessary. A URL is expanded to
-     * every key under which the routes may store it.
+     * Submits a purge, and retries it in the background after a temporary failure. Most
+     * applications ignore the response to a purge, so their old pages would otherwise stay cached.
+     */
+    private void submitWithRetry(Exchange exchange, PurgeBody purge, Consumer<Outcome> done) {
+        Object client = exchange.visitor().client();
+        submit(
+                exchange,
+                purge,
+                outcome -> {
+                    if (outcome instanceof Outcome.Unknown failure
+                            && failure.reason() != Cluster.Reason.REJECTED) {
+                        for (Purge part : partsOf(purge)) {
+                            invalidator.retry(exchange.eventLoop(), client, part);
+                        }
+                    }
+                    done.accept(outcome);
+                });
+    }
+
+    /**
+     * Submits a purge.
      *
      * @param done receives the outcome on the exchange's event loop, even if the client has
      *     disconnected
      */
     private void submit(Exchange exchange, PurgeBody purge, Consumer<Outcome> done) {
+        List<Purge> parts = partsOf(purge);
+        Consumer<Outcome> reported =
+                outcome -> {
+                    if (parts.getFirst().removesKeys()
+                            && outcome instanceof Committed entry
+                            && entry.isFound()) {
+                        observer.purgedKeys(purge.names(), entry.index());
+                    }
+                    exchange.onLoop(() -> done.accept(outcome));
+                };
+        purgeWhenThereIsRoom(exchange.eventLoop(), parts, reported, MAX_SWEEP_CHECKS);
+    }
+
+    /**
+     * Splits a purge into log entries. A URL is expanded to every key under which the routes may
+     * store it.
+     */
+    private List<Purge> partsOf(PurgeBody purge) {
         Routes routes = names.get().routes();
         Stream<String> all = purge.names().stream();
         Stream<List<String>> groups =
@@ -309,18 +353,7 @@ public final class ObjectApi {
                     case TAGS -> split(all);
                     case ALL -> Stream.of(purge.names());
                 };
-        List<Purge> parts =
-                groups.map(group -> new Purge(purge.target(), group, purge.isSoft())).toList();
-        Consumer<Outcome> reported =
-                outcome -> {
-                    if (parts.getFirst().removesKeys()
-                            && outcome instanceof Committed entry
-                            && entry.isFound()) {
-                        observer.purgedKeys(purge.names(), entry.index());
-                    }
-                    exchange.onLoop(() -> done.accept(outcome));
-                };
-        purgeWhenThereIsRoom(exchange.eventLoop(), parts, reported, MAX_SWEEP_CHECKS);
+        return groups.map(group -> new Purge(purge.target(), group, purge.isSoft())).toList();
     }
 
     /** Splits keys or tags into groups that each fit into one log entry. */
