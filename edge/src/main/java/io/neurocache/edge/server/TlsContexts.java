@@ -13,18 +13,22 @@ import io.netty.handler.ssl.ApplicationProtocolConfig.SelectorFailureBehavior;
 import io.netty.handler.ssl.ApplicationProtocolNames;
 import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.OpenSsl;
+import io.netty.handler.ssl.OpenSslContextOption;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
 import io.netty.handler.ssl.SupportedCipherSuiteFilter;
 import io.neurocache.base.x509.Certificates;
+import io.neurocache.base.x509.ClientTrust;
 import io.neurocache.base.x509.RejectingTrustManager;
 import io.neurocache.edge.http.address.HostMap;
 import io.neurocache.edge.model.tls.ServerCertificate;
 import io.neurocache.edge.model.tls.ServerCertificates;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
+import java.security.cert.X509Certificate;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import javax.net.ssl.KeyManagerFactory;
@@ -59,6 +63,9 @@ record TlsContexts(
         ApplicationProtocolNames.HTTP_2, ApplicationProtocolNames.HTTP_1_1
     };
 
+    /** The maximum size of a client's certificate chain, which is parsed on an event loop. */
+    private static final int MAX_CLIENT_CHAIN_BYTES = 16 << 10;
+
     static TlsContexts of(ServerCertificates certificates, boolean http3) throws SSLException {
         HostMap<ServerCertificate> sites = certificates.sites();
         return new TlsContexts(
@@ -84,7 +91,10 @@ record TlsContexts(
                 var trusted = Objects.requireNonNull(certificates.clientAuthorities().find(host));
                 context =
                         tcpBuilder(Objects.requireNonNull(sites.find(host)), HTTP)
-                                .trustManager(trusted)
+                                .trustManager(clientTrust(trusted))
+                                .option(
+                                        OpenSslContextOption.MAX_CERTIFICATE_LIST_BYTES,
+                                        MAX_CLIENT_CHAIN_BYTES)
                                 .clientAuth(ClientAuth.REQUIRE)
                                 .build();
             }
@@ -152,6 +162,14 @@ record TlsContexts(
                 .trustManager(new RejectingTrustManager())
                 .applicationProtocols(Http3.supportedApplicationProtocols())
                 .option(BoringSSLContextOption.GROUPS, QUIC_GROUPS);
+    }
+
+    private static ClientTrust clientTrust(List<X509Certificate> authorities) throws SSLException {
+        try {
+            return new ClientTrust(authorities);
+        } catch (GeneralSecurityException | IOException e) {
+            throw new SSLException("the CA certificates cannot be used to verify clients", e);
+        }
     }
 
     private static KeyManagerFactory keys(ServerCertificate certificate) throws SSLException {

@@ -7,6 +7,9 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
+import io.neurocache.base.x509.CertificateIssuer;
+import io.neurocache.base.x509.CertificateIssuer.Validity;
+import io.neurocache.base.x509.Der;
 import io.neurocache.edge.http.address.HostMap;
 import io.neurocache.edge.http.address.HostPort;
 import io.neurocache.edge.http.glob.Glob;
@@ -33,11 +36,14 @@ import java.net.URI;
 import java.net.URLDecoder;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.KeyPair;
 import java.security.KeyStore;
 import java.security.MessageDigest;
+import java.security.SecureRandom;
 import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
@@ -67,11 +73,13 @@ class ClientCertificatesIT {
     private EdgeRig rig;
     private int port;
     private ServerCertificate client;
+    private ServerCertificate authority;
     private ServerCertificates certificates;
 
     @BeforeEach
     void start() throws Exception {
         client = TestClients.selfSigned("partner");
+        authority = issue(TestClients.selfSigned("untrusted root"), "authority", true);
         origin = FakeOrigin.start(FakeOrigin.ok("page"));
         Rule route = Rules.of(Glob.of("**"), List.of(origin.address()));
         Map<String, Site> sites =
@@ -82,7 +90,8 @@ class ClientCertificatesIT {
         rig = EdgeRig.start(folder.resolve("edge"), routes);
         ServerCertificate certificate = TestCertificates.in(folder).ofHost("*.example.com");
         HostMap<List<X509Certificate>> authorities =
-                new HostMap<>(Map.of(OPEN, List.of(), PRIVATE, client.chain()));
+                new HostMap<>(
+                        Map.of(OPEN, List.of(), PRIVATE, List.of(client.leaf(), authority.leaf())));
         Listener https =
                 new Listener(new HostPort("127.0.0.1", 0), Scheme.HTTPS, 0, List.of(), true);
         certificates =
@@ -106,7 +115,7 @@ class ClientCertificatesIT {
     }
 
     private static SSLContext with(ServerCertificate certificate) throws Exception {
-        KeyStore store = KeyStore.getInstance("PKCS12");
+        KeyStore store = KeyStore.getInstance("JKS"); // PKCS#12 would reject unordered chains.
         store.load(null, null);
         store.setKeyEntry(
                 "client",
@@ -150,6 +159,63 @@ class ClientCertificatesIT {
 
         String open = get(without(), OPEN, OPEN);
         assertThat(open).endsWith("page").contains("Alt-Svc");
+    }
+
+    /** Issues a certificate, whose chain continues with the parent's chain. */
+    private static ServerCertificate issue(ServerCertificate parent, String name, boolean isCa)
+            throws Exception {
+        return issue(parent, name, isCa, Instant.now().plusSeconds(3600));
+    }
+
+    private static ServerCertificate issue(
+            ServerCertificate parent, String name, boolean isCa, Instant end) throws Exception {
+        var issuer = new CertificateIssuer(new SecureRandom());
+        KeyPair keys = issuer.newKeys();
+        byte[] basicConstraints = HexFormat.of().parseHex(isCa ? "30030101ff" : "3000");
+        List<X509Certificate> chain = new ArrayList<>(parent.chain());
+        chain.addFirst(
+                issuer.signed(
+                        parent.leaf().getSubjectX500Principal().getEncoded(),
+                        CertificateIssuer.name(name),
+                        keys.getPublic(),
+                        new Validity(Instant.EPOCH, end),
+                        Der.sequence(CertificateIssuer.critical("2.5.29.19", basicConstraints)),
+                        parent.key()));
+        return new ServerCertificate(keys.getPrivate(), chain);
+    }
+
+    private void assertRejected(ServerCertificate certificate) throws Exception {
+        SSLContext context = with(certificate);
+        assertThrows(IOException.class, () -> get(context, PRIVATE, PRIVATE));
+    }
+
+    @Test
+    void acceptsIntermediatesInAnyOrderAndIgnoresUnrelatedCertificates() throws Exception {
+        ServerCertificate upper = issue(authority, "upper", true);
+        ServerCertificate lower = issue(upper, "lower", true);
+        ServerCertificate user = issue(lower, "user", false);
+        X509Certificate unrelated = TestClients.selfSigned("unrelated").leaf();
+        var chain = List.of(user.leaf(), upper.leaf(), unrelated, lower.leaf());
+
+        assertThat(get(with(user), PRIVATE, PRIVATE)).endsWith("page");
+        assertThat(get(with(new ServerCertificate(user.key(), chain)), PRIVATE, PRIVATE))
+                .endsWith("page");
+    }
+
+    @Test
+    void validSignaturesAreNotEnough() throws Exception {
+        assertRejected(issue(authority, "expired", false, Instant.EPOCH.plusSeconds(1)));
+        assertRejected(issue(issue(authority, "not a CA", false), "user", false));
+    }
+
+    @Test
+    void rejectsAnIssuerNameThatCouldBeSlowToCompare() throws Exception {
+        assertRejected(issue(issue(authority, "a".repeat(3_000), true), "user", false));
+    }
+
+    @Test
+    void rejectsAChainThatCouldBeSlowToParse() throws Exception {
+        assertRejected(issue(authority, "a".repeat(20_000), false));
     }
 
     @Test

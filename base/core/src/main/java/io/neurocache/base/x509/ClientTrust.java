@@ -1,0 +1,84 @@
+package io.neurocache.base.x509;
+
+import java.io.IOException;
+import java.security.GeneralSecurityException;
+import java.security.cert.CertificateException;
+import java.security.cert.X509Certificate;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Queue;
+import java.util.stream.Stream;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.X509ExtendedTrustManager;
+
+/**
+ * A trust manager that verifies client certificates without letting an unauthenticated client make
+ * the verification slow.
+ *
+ * <p>The JDK compares names and searches for a certification path before it checks any signature,
+ * which can take seconds for a forged chain. This class checks the signatures first, starting from
+ * the trusted CAs, and passes only the authentic certificates to the JDK for full validation.
+ */
+public final class ClientTrust extends RejectingTrustManager {
+    /**
+     * The maximum size of an issuer's name. Comparing names involves Unicode normalization, which
+     * takes quadratic time for a long run of combining marks.
+     */
+    private static final int MAX_NAME_BYTES = 2 << 10;
+
+    private final List<X509Certificate> authorities;
+    private final X509ExtendedTrustManager validator;
+
+    /**
+     * Creates a trust manager that accepts the clients of the given certificate authorities.
+     *
+     * @throws GeneralSecurityException if the JVM cannot use the certificates
+     * @throws IOException if the in-memory key store cannot be initialized
+     */
+    public ClientTrust(List<X509Certificate> authorities)
+            throws GeneralSecurityException, IOException {
+        this.authorities = List.copyOf(authorities);
+        this.validator =
+                (X509ExtendedTrustManager) Certificates.trusting(authorities).getTrustManagers()[0];
+    }
+
+    @Override
+    public void checkClientTrusted(X509Certificate[] chain, String type, SSLEngine engine)
+            throws CertificateException {
+        List<X509Certificate> unverified = unverified(chain);
+        if (unverified.contains(chain[0])) {
+            throw new CertificateException("the certificate was not issued by a trusted CA");
+        }
+        X509Certificate[] authentic =
+                Stream.of(chain)
+                        .filter(each -> !unverified.contains(each))
+                        .toArray(X509Certificate[]::new);
+        validator.checkClientTrusted(authentic, type, engine);
+    }
+
+    /** Returns the certificates whose signatures do not lead back to a trusted CA. */
+    private List<X509Certificate> unverified(X509Certificate[] chain) {
+        List<X509Certificate> remaining = new ArrayList<>(List.of(chain));
+        remaining.removeAll(authorities);
+        Queue<X509Certificate> issuers = new ArrayDeque<>(authorities);
+        while (!issuers.isEmpty()) {
+            X509Certificate issuer = issuers.remove();
+            List<X509Certificate> issued =
+                    remaining.stream().filter(each -> isIssuedBy(each, issuer)).toList();
+            remaining.removeAll(issued);
+            issued.stream().filter(each -> each.getBasicConstraints() >= 0).forEach(issuers::add);
+        }
+        return remaining;
+    }
+
+    private static boolean isIssuedBy(X509Certificate certificate, X509Certificate issuer) {
+        return certificate.getIssuerX500Principal().getEncoded().length <= MAX_NAME_BYTES
+                && Certificates.isSignedBy(certificate, issuer);
+    }
+
+    @Override
+    public X509Certificate[] getAcceptedIssuers() {
+        return validator.getAcceptedIssuers();
+    }
+}
