@@ -4,6 +4,7 @@ import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelPipeline;
+import io.netty.channel.FixedRecvByteBufAllocator;
 import io.netty.handler.codec.ByteToMessageDecoder;
 import io.netty.handler.codec.http3.DefaultHttp3GoAwayFrame;
 import io.netty.handler.codec.http3.DefaultHttp3SettingsFrame;
@@ -64,6 +65,12 @@ final class Http3Connection extends ChannelInboundHandlerAdapter {
      * frame in full, so it must fit within the memory that is charged for the control stream.
      */
     private static final int MAX_RESERVED_FRAME_BYTES = UNIDIRECTIONAL_STREAM_BYTES / 2;
+
+    /**
+     * The size of each read from a unidirectional stream. Netty's QPACK decoders can keep the input
+     * of 16 reads, which must fit within the memory that is charged for the stream.
+     */
+    private static final int UNIDIRECTIONAL_READ_BYTES = UNIDIRECTIONAL_STREAM_BYTES / 32;
 
     private final ServerContext serverContext;
     private final QuicChannel channel;
@@ -131,7 +138,7 @@ final class Http3Connection extends ChannelInboundHandlerAdapter {
                         null,
                         null,
                         MAX_RESERVED_FRAME_BYTES);
-        channel.pipeline().addLast(this, codec, Handlers.onRead(this::watchForErrors));
+        channel.pipeline().addLast(this, codec, Handlers.onRead(this::prepareUnidirectional));
     }
 
     private void opened(QuicStreamChannel stream) {
@@ -245,12 +252,16 @@ final class Http3Connection extends ChannelInboundHandlerAdapter {
     }
 
     /**
-     * Adds an error handler to a new unidirectional stream before its first bytes are read. Netty
-     * would otherwise log each error with a stack trace, which would let any client flood the log.
+     * Limits the read size of a new unidirectional stream and adds an error handler before its
+     * first bytes are read. Without the handler, Netty would log each error with a stack trace,
+     * which would let any client flood the log.
      */
-    private void watchForErrors(Object message) {
+    private void prepareUnidirectional(Object message) {
         if (message instanceof QuicStreamChannel stream
                 && stream.type() == QuicStreamType.UNIDIRECTIONAL) {
+            stream.config()
+                    .setRecvByteBufAllocator(
+                            new FixedRecvByteBufAllocator(UNIDIRECTIONAL_READ_BYTES));
             ChannelPipeline pipeline = stream.pipeline();
             pipeline.addLast(
                     Handlers.onError(cause -> unidirectionalStreamFailed(pipeline, cause)));

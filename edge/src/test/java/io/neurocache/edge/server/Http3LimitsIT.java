@@ -8,10 +8,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.AppenderBase;
+import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.DefaultChannelPipeline;
+import io.netty.channel.group.ChannelGroup;
 import io.netty.handler.codec.http3.DefaultHttp3DataFrame;
 import io.netty.handler.codec.http3.DefaultHttp3HeadersFrame;
 import io.netty.handler.codec.http3.DefaultHttp3MaxPushIdFrame;
@@ -24,6 +26,7 @@ import io.netty.handler.codec.quic.QuicStreamType;
 import io.neurocache.edge.server.limits.RejectReason;
 import io.neurocache.edge.server.limits.ServerLimits;
 import io.neurocache.edge.testing.TestOptions;
+import io.neurocache.loops.Handlers;
 import io.neurocache.testing.TestTimeouts;
 import java.io.IOException;
 import java.time.Duration;
@@ -354,6 +357,30 @@ final class Http3LimitsIT {
 
             control.writeAndFlush(reservedFrame(4 << 10)).await();
             TestServer.await("the end", () -> !client.connection.isActive());
+        }
+    }
+
+    /** Netty's QPACK decoders can keep the input of 16 reads, and a stream is charged 4 KiB. */
+    @Test
+    void aQpackStreamCannotBufferMoreThanItIsChargedFor() throws Exception {
+        byte[] cancellations = HexFormat.of().parseHex("03" + "7f00".repeat(20_000));
+        List<Integer> reads = new CopyOnWriteArrayList<>();
+        var recorder = Handlers.onRead(bytes -> reads.add(((ByteBuf) bytes).readableBytes()));
+        var streams = Handlers.onRead(stream -> ((Channel) stream).pipeline().addFirst(recorder));
+        try (TestServer server = server();
+                Http3RawClient client = Http3RawClient.connect(server.secure("/"), GROUP)) {
+            client.get("/first");
+            var connections = HttpServer.class.getDeclaredField("quicConnections");
+            connections.setAccessible(true);
+            Channel connection = ((ChannelGroup) connections.get(server.server)).iterator().next();
+            connection.eventLoop().submit(() -> connection.pipeline().addLast(streams)).sync();
+
+            client.sendOnNewStream(QuicStreamType.UNIDIRECTIONAL, cancellations);
+
+            TestServer.await(
+                    "all input",
+                    () -> reads.stream().mapToInt(Integer::intValue).sum() == cancellations.length);
+            assertThat(reads).allMatch(bytes -> 16 * bytes < (4 << 10));
         }
     }
 
