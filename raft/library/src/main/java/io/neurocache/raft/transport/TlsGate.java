@@ -103,14 +103,15 @@ final class TlsGate extends ChannelInboundHandlerAdapter {
     }
 
     /**
-     * Closes the connection after a TLS error without reporting it as an internal error. Other
-     * exceptions are passed on.
+     * Closes the connection after a TLS error without reporting it as an internal error. Any
+     * failure to decode the handshake counts as a TLS error, because deeply nested input makes the
+     * JDK throw {@link StackOverflowError}. Other exceptions are passed on.
      */
     @Override
     public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
         if (cause instanceof SSLException
                 || (cause instanceof DecoderException
-                        && cause.getCause() instanceof SSLException)) {
+                        && (!isOpen || cause.getCause() instanceof SSLException))) {
             log.debug("{} TLS error: {}", ctx.channel().remoteAddress(), cause.getMessage());
             if (isOpen) {
                 // Check for a certificate error here too, because in TLS 1.3 the server's rejection

@@ -9,6 +9,7 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelOutboundHandlerAdapter;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
+import io.netty.handler.codec.DecoderException;
 import io.neurocache.raft.auth.PortSecurity;
 import io.neurocache.raft.auth.SharedSecret;
 import java.io.IOException;
@@ -136,6 +137,16 @@ class PortPipelinesTest {
 
         assertFalse(channel.isOpen());
         assertFalse(engine.isOutboundDone() || engine.isInboundDone());
+    }
+
+    @Test
+    void aHandshakeThatOverflowsTheStackIsNotAnInternalError() {
+        var channel = new EmbeddedChannel(new TlsGate(_ -> {}, () -> {}));
+
+        channel.pipeline().fireExceptionCaught(new DecoderException(new StackOverflowError()));
+
+        channel.checkException();
+        assertFalse(channel.isOpen());
     }
 
     @Test
