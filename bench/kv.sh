@@ -145,10 +145,10 @@ measure() { # load server nodes
   if line=$(timeout $((warmup + seconds + 120)) "$JAVA_HOME/bin/java" $load_options \
     -cp "$bench/*" io.neurocache.bench.LoadGenerator target="$target" server="$at" $options \
     keys=20000 warmup="$warmup" seconds="$seconds" pids="$all" 2>"$work/load.log"); then
-    awk -v l="$1" -v s="$2" -v r="$round" -v load="$(cut -d' ' -f1 /proc/loadavg)" '{
+    awk -v l="$1" -v s="$2" -v r="$round" -v loadavg="$(cut -d' ' -f1 /proc/loadavg)" '{
       for (i = 1; i <= NF; i++) { split($i, f, "="); v[f[1]] = f[2] }
       printf "| %s | %s | %d | %d | %.2f | %.2f | %.2f | %.1f | %d | %d | %s%s |\n", l, s, r, v["ops_s"], v["p50_ms"],
-        v["p99_ms"], v["p999_ms"], v["cpu_us"], v["rss_anon_mib"], v["errors"], load,
+        v["p99_ms"], v["p999_ms"], v["cpu_us"], v["rss_anon_mib"], v["errors"], loadavg,
         ("kib_a_silent" in v) ? "; " v["kib_a_silent"] " KiB per idle connection" : ""
     }' <<<"$line"
   else
