@@ -127,6 +127,12 @@ public sealed interface Event {
      */
     record ApplyingStalled() implements Event {}
 
+    /**
+     * The driver is ready for the next batch of committed entries. Every event releases a batch, so
+     * this one only keeps a backlog from having to wait for other events.
+     */
+    record ApplyingDue() implements Event {}
+
     /** The state machine has applied all pending entries. */
     record ApplyingResumed() implements Event {}
 

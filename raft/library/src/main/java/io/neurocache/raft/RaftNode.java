@@ -120,6 +120,9 @@ public final class RaftNode {
             }
             case Event.StorageStalled() -> roleTransitions.stall();
             case Event.ApplyingStalled() -> roleTransitions.stallApplying();
+            case Event.ApplyingDue() -> {
+                // The next batch is applied at the end of every step.
+            }
             case Event.ApplyingResumed() -> roleTransitions.resumeApplying();
             case Event.SnapshotTaken(SnapshotMeta snapshot) -> snapshotTaken(snapshot);
             case Event.CompactionNeeded(long upTo) -> {

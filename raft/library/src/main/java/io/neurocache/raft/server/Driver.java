@@ -85,6 +85,7 @@ public final class Driver implements PeerLink.Listener {
     private boolean isApplyingStalled;
     private boolean isStepping;
     private boolean isFlushScheduled;
+    private boolean isBacklogScheduled;
     private boolean isStopped;
 
     /** The Raft core, together with the storage and the state machine that its effects apply to. */
@@ -525,6 +526,7 @@ public final class Driver implements PeerLink.Listener {
             case Effect.Apply(List<Entry> entries) -> {
                 applier.apply(entries, nanoClock.getAsLong());
                 listener.applied();
+                scheduleBacklog();
             }
             case Effect.Accepted accepted -> {
                 if (!changes.accepted(accepted)) {
@@ -577,6 +579,23 @@ public final class Driver implements PeerLink.Listener {
                 listener.membersChanged();
             }
         }
+    }
+
+    /**
+     * Schedules another step if more entries are ready to be applied, as they are after a restart.
+     * The step runs as a timer, so that the event loop serves its connections between batches.
+     */
+    private void scheduleBacklog() {
+        long ready = Math.min(node.commitIndex(), node.persistedIndex());
+        if (node.lastApplied() < ready && !isBacklogScheduled) {
+            isBacklogScheduled = true;
+            var _ = loop.schedule(() -> runGuarded(this::applyBacklog), 0, TimeUnit.NANOSECONDS);
+        }
+    }
+
+    private void applyBacklog() {
+        isBacklogScheduled = false;
+        completed(new Event.ApplyingDue());
     }
 
     private void leaderChanged(long term, int leader) {

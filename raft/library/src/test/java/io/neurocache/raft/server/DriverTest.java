@@ -31,7 +31,7 @@ class DriverTest {
 
     @BeforeEach
     void start() throws IOException {
-        shell = new Shell(directory, limits());
+        shell = new Shell(directory, limits(SEGMENT_BYTES));
         shell.awaitLeader();
     }
 
@@ -40,10 +40,10 @@ class DriverTest {
         shell.close();
     }
 
-    private static StorageConfig limits() {
+    private static StorageConfig limits(int segmentBytes) {
         return new StorageConfig(
                 1,
-                SEGMENT_BYTES,
+                segmentBytes,
                 8 << 10,
                 QUEUE_BYTES,
                 0,
@@ -69,6 +69,24 @@ class DriverTest {
     private void assertValue(String value) {
         assertTrue(outcomeOf(shell.read()).isSuccess());
         assertEquals(ByteString.utf8(value), shell.machine.value());
+    }
+
+    @Test
+    void replaysALongLogWithoutWaitingForTicks() throws IOException {
+        shell.close();
+        shell = new Shell(directory, limits(2 << 20));
+        shell.awaitLeader();
+        for (int i = 0; i < 500; i++) {
+            shell.put(LONG_VALUE);
+            shell.awaitWithoutTime(shell::hasOutcome);
+            assertTrue(shell.outcome().isSuccess());
+        }
+        long written = shell.machine.appliedIndex();
+        shell.close();
+
+        shell = new Shell(directory, limits(2 << 20), shell.disk);
+        shell.awaitLeader();
+        shell.awaitWithoutTime(() -> shell.machine.appliedIndex() >= written);
     }
 
     // ---- The log's disk.

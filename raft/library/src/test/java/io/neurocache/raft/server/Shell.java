@@ -47,7 +47,7 @@ final class Shell implements StorageListener, AutoCloseable {
 
     private static final long POLL_NANOS = 500_000;
 
-    final FakeDisk disk = new FakeDisk();
+    final FakeDisk disk;
     final OneValue machine = new OneValue();
     final List<String> failures = new ArrayList<>();
 
@@ -67,6 +67,12 @@ final class Shell implements StorageListener, AutoCloseable {
     private long lastId;
 
     Shell(Path directory, StorageConfig limits) throws IOException {
+        this(directory, limits, new FakeDisk());
+    }
+
+    /** Starts a server on a disk that may hold the log of an earlier server. */
+    Shell(Path directory, StorageConfig limits, FakeDisk disk) throws IOException {
+        this.disk = disk;
         storage = disk.open(directory, limits, this, nowNanos::get);
         RaftServerConfig config =
                 new RaftServerConfig(
