@@ -453,7 +453,7 @@ final class Metrics {
                 "memory_heap_bytes", "Java heap memory in use.", _ -> ProcessStatus.heapBytes());
         process.gauge(
                 "memory_direct_bytes",
-                "Memory used by the JVM's direct buffers.",
+                "Memory used by I/O buffers outside the Java heap.",
                 _ -> ProcessStatus.directBytes());
         process.gauge(
                 "client_memory_bytes",

@@ -1,6 +1,8 @@
 package io.neurocache.neurod.monitoring.metrics;
 
 import com.sun.management.UnixOperatingSystemMXBean;
+import io.netty.buffer.ByteBufAllocator;
+import io.netty.buffer.ByteBufAllocatorMetricProvider;
 import java.io.IOException;
 import java.lang.management.BufferPoolMXBean;
 import java.lang.management.ManagementFactory;
@@ -83,14 +85,19 @@ public final class ProcessStatus {
     }
 
     /**
-     * Returns the memory used by the direct buffers that the JVM tracks. This figure excludes
-     * Netty's own arenas.
+     * Returns the memory used by direct buffers. Netty's buffers are counted separately, because
+     * Netty allocates them in a way that the JVM does not track.
      */
     static long directBytes() {
-        return ManagementFactory.getPlatformMXBeans(BufferPoolMXBean.class).stream()
-                .filter(pool -> pool.getName().equals("direct"))
-                .mapToLong(BufferPoolMXBean::getMemoryUsed)
-                .sum();
+        long nettyBytes =
+                ByteBufAllocator.DEFAULT instanceof ByteBufAllocatorMetricProvider allocator
+                        ? allocator.metric().usedDirectMemory()
+                        : 0;
+        return nettyBytes
+                + ManagementFactory.getPlatformMXBeans(BufferPoolMXBean.class).stream()
+                        .filter(pool -> pool.getName().equals("direct"))
+                        .mapToLong(BufferPoolMXBean::getMemoryUsed)
+                        .sum();
     }
 
     static long threads() {
