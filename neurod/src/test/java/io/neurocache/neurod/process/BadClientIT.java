@@ -6,9 +6,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.neurocache.edge.testing.FakeOrigin;
+import java.net.InetAddress;
+import java.net.Socket;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HexFormat;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -16,8 +19,13 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** Clients that stop in the middle of a request or response do not affect others. */
+/**
+ * Clients that send hostile input, or stop in the middle of a request or response, do not affect
+ * others.
+ */
 @Order(5)
 class BadClientIT {
     private static final int SMALL_BUFFER = 16 << 10;
@@ -65,6 +73,30 @@ class BadClientIT {
     void assertNodeWorks() throws Exception {
         assertEquals(200, node.get("/health").statusCode());
         assertArrayEquals(BIG, node.get("/big").body());
+    }
+
+    /**
+     * An empty extension is malformed, so the node would send an alert if it parsed the extension.
+     */
+    @ParameterizedTest
+    @ValueSource(strings = {"0000", "002f"}) // server_name and certificate_authorities
+    void theRaftPortIgnoresTlsExtensionsThatContainNames(String type) throws Exception {
+        String hello =
+                String.join(
+                        "",
+                        "1603030074010000700303", // The headers and legacy version.
+                        "00".repeat(33), // The random value and an empty session ID.
+                        "0002130101000045", // One cipher suite, then 69 bytes of extensions.
+                        "002b0003020304", // TLS 1.3.
+                        "000a00040002001d", // The group X25519.
+                        "000d000400020403", // ECDSA signatures.
+                        "003300260024001d0020" + "09".repeat(32), // The key share.
+                        type + "0000");
+        try (var socket = new Socket(InetAddress.getLoopbackAddress(), node.raftPort())) {
+            socket.getOutputStream().write(HexFormat.of().parseHex(hello));
+
+            assertEquals(0x16, socket.getInputStream().read(), "expected a handshake record");
+        }
     }
 
     @Test

@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.PrivateKey;
+import java.security.PublicKey;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
@@ -73,14 +74,16 @@ public final class Certificates {
 
     /**
      * Returns whether {@code certificate} names {@code issuer} as its issuer and was signed with
-     * that issuer's key.
+     * that issuer's key. Comparing the names can take seconds if an attacker has chosen them.
      */
     public static boolean isSignedBy(X509Certificate certificate, X509Certificate issuer) {
-        if (!certificate.getIssuerX500Principal().equals(issuer.getSubjectX500Principal())) {
-            return false;
-        }
+        return certificate.getIssuerX500Principal().equals(issuer.getSubjectX500Principal())
+                && hasValidSignature(certificate, issuer.getPublicKey());
+    }
+
+    static boolean hasValidSignature(X509Certificate certificate, PublicKey issuerKey) {
         try {
-            certificate.verify(issuer.getPublicKey());
+            certificate.verify(issuerKey);
             return true;
         } catch (GeneralSecurityException _) {
             // Either the signature is invalid or the issuer's key is unusable.

@@ -1,6 +1,7 @@
 package io.neurocache.base.x509;
 
 import java.io.IOException;
+import java.net.Socket;
 import java.security.GeneralSecurityException;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
@@ -19,6 +20,7 @@ import javax.net.ssl.X509ExtendedTrustManager;
  * <p>The JDK compares names and searches for a certification path before it checks any signature,
  * which can take seconds for a forged chain. This class checks the signatures first, starting from
  * the trusted CAs, and passes only the authentic certificates to the JDK for full validation.
+ * Server certificates are passed to the JDK unchanged.
  */
 public final class ClientTrust extends RejectingTrustManager {
     /**
@@ -48,7 +50,7 @@ public final class ClientTrust extends RejectingTrustManager {
             throws CertificateException {
         List<X509Certificate> unverified = unverified(chain);
         if (unverified.contains(chain[0])) {
-            throw new CertificateException("the certificate was not issued by a trusted CA");
+            throw new CertificateException(ClusterTrust.OTHER_AUTHORITY);
         }
         X509Certificate[] authentic =
                 Stream.of(chain)
@@ -75,6 +77,18 @@ public final class ClientTrust extends RejectingTrustManager {
     private static boolean isIssuedBy(X509Certificate certificate, X509Certificate issuer) {
         return certificate.getIssuerX500Principal().getEncoded().length <= MAX_NAME_BYTES
                 && Certificates.isSignedBy(certificate, issuer);
+    }
+
+    @Override
+    public void checkServerTrusted(X509Certificate[] chain, String type, SSLEngine engine)
+            throws CertificateException {
+        validator.checkServerTrusted(chain, type, engine);
+    }
+
+    @Override
+    public void checkServerTrusted(X509Certificate[] chain, String type, Socket socket)
+            throws CertificateException {
+        validator.checkServerTrusted(chain, type, socket);
     }
 
     @Override

@@ -15,7 +15,8 @@ import javax.net.ssl.X509TrustManager;
  *
  * <p>This class verifies the peer's role (node, operator or HTTPS listener) rather than the host
  * name, because node addresses change and every node can issue itself a certificate for any name.
- * Checking a chain requires at most one signature verification.
+ * Checking a chain requires at most one signature verification. The CA's name is ignored, because
+ * the peer can forge it, and comparing forged names can take seconds.
  */
 public final class ClusterTrust implements X509TrustManager {
     /**
@@ -102,7 +103,7 @@ public final class ClusterTrust implements X509TrustManager {
                 if (chain[i].getPublicKey().equals(chain[0].getPublicKey())
                         && Objects.equals(
                                 chain[i].getExtendedKeyUsage(), chain[0].getExtendedKeyUsage())
-                        && Certificates.isSignedBy(chain[i], chain[i + 1])) {
+                        && Certificates.hasValidSignature(chain[i], chain[i + 1].getPublicKey())) {
                     return chain[i];
                 }
                 break;

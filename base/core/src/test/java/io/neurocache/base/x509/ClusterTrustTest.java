@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.neurocache.base.x509.CertificateIssuer.Validity;
 import java.security.GeneralSecurityException;
+import java.security.KeyPair;
 import java.security.PublicKey;
 import java.security.SecureRandom;
 import java.security.cert.CertificateException;
@@ -93,6 +94,17 @@ final class ClusterTrustTest {
                     ClusterTrust.OTHER_AUTHORITY,
                     rejection(() -> RAFT.checkServerTrusted(array(chain), "EC")));
         }
+    }
+
+    /** The peer can put any name in the CA's certificate, including one that is slow to compare. */
+    @Test
+    void ignoresTheNameInTheCaCertificate() throws Exception {
+        X509Certificate[] chain = array(OWN.node(key, VALID));
+        var issuer = new CertificateIssuer(new SecureRandom());
+        var keys = new KeyPair(chain[1].getPublicKey(), issuer.newKeys().getPrivate());
+        chain[1] = issuer.authority("another name", keys, VALID);
+
+        assertDoesNotThrow(() -> RAFT.checkClientTrusted(chain, "EC"));
     }
 
     @Test

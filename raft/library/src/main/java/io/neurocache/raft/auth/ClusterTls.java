@@ -3,6 +3,7 @@ package io.neurocache.raft.auth;
 import io.neurocache.base.x509.CertificateIssuer;
 import io.neurocache.base.x509.CertificateIssuer.Validity;
 import io.neurocache.base.x509.Certificates;
+import io.neurocache.base.x509.ClientTrust;
 import io.neurocache.base.x509.ClusterAuthority;
 import io.neurocache.base.x509.ClusterTrust;
 import io.neurocache.base.x509.InvalidCertificateException;
@@ -50,6 +51,11 @@ import org.jspecify.annotations.Nullable;
  * <p>The extended key usage extension determines whether a certificate's holder may act as a server
  * (RFC 5280 §4.2.1.12). If the extension is present but does not include {@code serverAuth}, the
  * certificate is valid for clients only.
+ *
+ * <p>Start a server's JVM with {@code
+ * -Djdk.tls.server.disableExtensions=server_name,certificate_authorities}, as neurod does.
+ * Otherwise, any client can delay all handshakes by sending names that the JDK takes seconds to
+ * normalize.
  *
  * <p>This class is thread-safe. The caller owns each SSL engine that this class returns.
  */
@@ -125,10 +131,10 @@ public final class ClusterTls {
         return new ClusterTls(() -> context, null);
     }
 
-    private static SSLContext context(KeyManager[] keys, TrustManager... trust) {
+    private static SSLContext context(KeyManager[] keys, TrustManager trust) {
         try {
             SSLContext context = SSLContext.getInstance("TLSv1.3");
-            context.init(keys, trust, null);
+            context.init(keys, new TrustManager[] {trust}, null);
             return context;
         } catch (GeneralSecurityException e) {
             throw new AssertionError("cannot initialize TLS 1.3", e);
@@ -156,7 +162,7 @@ public final class ClusterTls {
             SSLContext context =
                     context(
                             Certificates.presenting(key, chain).getKeyManagers(),
-                            Certificates.trusting(authority).getTrustManagers());
+                            new ClientTrust(authority));
             return new ClusterTls(() -> context, chain.getFirst());
         } catch (GeneralSecurityException e) {
             throw new InvalidCertificateException(

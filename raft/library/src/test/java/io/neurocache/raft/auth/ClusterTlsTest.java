@@ -6,8 +6,17 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.neurocache.base.x509.CertificateIssuer;
+import io.neurocache.base.x509.CertificateIssuer.Validity;
 import io.neurocache.base.x509.ClusterTrust;
+import io.neurocache.base.x509.Der;
+import io.neurocache.base.x509.Pem;
+import io.neurocache.base.x509.SubjectNames;
 import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.KeyPair;
+import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -15,8 +24,9 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLParameters;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
-/** Tests in-memory TLS handshakes between peers that are configured with only a shared secret. */
+/** Tests in-memory TLS handshakes between the two ends of a Raft connection. */
 final class ClusterTlsTest {
     private static final String OLD = "an-old-secret-of-thirty-two-or-more";
     private static final String NEW = "another-secret-of-thirty-two-or-more";
@@ -83,6 +93,39 @@ final class ClusterTlsTest {
         client.setSSLParameters(parameters);
 
         assertFalse(Handshake.of(client, node(OLD).serverEngine()).server.failure.isEmpty());
+    }
+
+    @Test
+    void aServerWithACustomCaLimitsTheSizeOfIssuerNames(@TempDir Path folder) throws Exception {
+        ClusterTls normal = withCustomCa("a", folder);
+        ClusterTls oversized = withCustomCa("a".repeat(3_000), folder);
+
+        Handshake.of(normal, normal).assertAuthenticated();
+        assertEquals(
+                ClusterTrust.OTHER_AUTHORITY, Handshake.of(oversized, oversized).server.failure);
+    }
+
+    private static ClusterTls withCustomCa(String name, Path folder) throws Exception {
+        var issuer = new CertificateIssuer(new SecureRandom());
+        var valid = new Validity(Instant.EPOCH, Instant.now().plusSeconds(3600));
+        KeyPair caKeys = issuer.newKeys();
+        KeyPair keys = issuer.newKeys();
+        var ca = issuer.authority(name, caKeys, valid);
+        byte[] hosts = CertificateIssuer.alternativeNames(SubjectNames.ofHost("any.example"));
+        var leaf =
+                issuer.signed(
+                        CertificateIssuer.name(name),
+                        CertificateIssuer.name("node"),
+                        keys.getPublic(),
+                        valid,
+                        Der.sequence(hosts),
+                        caKeys.getPrivate());
+        var files =
+                new TlsFiles(folder.resolve("cert"), folder.resolve("key"), folder.resolve("ca"));
+        Files.writeString(files.certificate(), Pem.encode("CERTIFICATE", leaf.getEncoded()));
+        Files.writeString(files.key(), Pem.encode("PRIVATE KEY", keys.getPrivate().getEncoded()));
+        Files.writeString(files.authority(), Pem.encode("CERTIFICATE", ca.getEncoded()));
+        return ClusterTls.read(files);
     }
 
     @Test
