@@ -390,7 +390,9 @@ final class PurgeDialectsTest {
         visit(HOST, "/about");
         version = "new";
         rig.cluster().rejectPurges(new Cluster.Outcome.Unknown(reason, "the purge failed"));
-        assertThat(rig.ask("PURGE", HOST, target)).startsWith("HTTP/1.1 503");
+        assertThat(rig.ask("PURGE", HOST, target))
+                .startsWith("HTTP/1.1 503")
+                .contains(expected.equals("new") ? "outcome is unknown" : "Nothing was changed");
         rig.pass(Duration.ofSeconds(10));
 
         rig.cluster().rejectPurges(null);

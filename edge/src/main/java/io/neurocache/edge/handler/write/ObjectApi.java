@@ -310,8 +310,11 @@ public final class ObjectApi {
                         for (Purge part : partsOf(purge)) {
                             invalidator.retry(exchange.eventLoop(), client, part);
                         }
+                        // A timeout tells the client that the purge may still take effect.
+                        done.accept(new Outcome.Unknown(Cluster.Reason.TIMEOUT, failure.message()));
+                    } else {
+                        done.accept(outcome);
                     }
-                    done.accept(outcome);
                 });
     }
 
