@@ -9,6 +9,7 @@ import io.neurocache.edge.http.address.HostMap;
 import io.neurocache.edge.http.glob.Glob;
 import io.neurocache.edge.http.rules.PurgeDialects;
 import io.neurocache.edge.model.coherence.Cluster;
+import io.neurocache.edge.model.coherence.Purge;
 import io.neurocache.edge.model.config.RouteKey;
 import io.neurocache.edge.model.config.Routes;
 import io.neurocache.edge.model.config.Rule;
@@ -399,6 +400,27 @@ final class PurgeDialectsTest {
         rig.pass(Duration.ofSeconds(2));
         assertThat(visit(HOST, PAGE)).isEqualTo(expected);
         assertThat(visit(HOST, "/about")).isEqualTo("old");
+    }
+
+    @Test
+    void aRetryWaitsUntilThePurgeTableHasRoom() throws IOException {
+        rig.close();
+        rig =
+                VirtualEdge.start(
+                        folder, routes(Map.of(HOST, HERE)), edge -> new FakeCluster(edge::apply));
+        visit(HOST, PAGE);
+        version = "new";
+        rig.holdWorkers("");
+        for (int i = 0; !rig.cluster().activePurges().isNearlyFull(); i++) {
+            rig.cluster().apply(new Purge(Purge.Target.TAGS, List.of("tag-" + i), false));
+        }
+        assertThat(rig.ask("PURGE", HOST, "/blog/*")).startsWith("HTTP/1.1 503");
+        rig.pass(Duration.ofSeconds(10));
+        assertThat(rig.cluster().submitted()).isEmpty();
+
+        rig.releaseWorkers();
+        rig.pass(Duration.ofSeconds(10));
+        assertThat(visit(HOST, PAGE)).isEqualTo("new");
     }
 
     private static List<Row> rows() throws IOException {

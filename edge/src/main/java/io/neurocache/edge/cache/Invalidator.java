@@ -344,7 +344,17 @@ public final class Invalidator {
         for (List<Queued> batch : round) {
             List<String> names = batch.stream().map(each -> each.pending.name).distinct().toList();
             Purge purge = new Purge(batch.getFirst().pending.target, names, false);
-            cluster.purge(purge, outcome -> purged(loop, purge, batch, outcome));
+            if (batch.getFirst().pending.lane.cause == Cause.RETRY
+                    && purge.needsSweep()
+                    && cluster.activePurges().isNearlyFull()) {
+                // Wait for the sweep, because a full table would block the Raft thread.
+                var full =
+                        new Cluster.Outcome.Unknown(
+                                Cluster.Reason.OVERLOADED, "the purge table is nearly full");
+                purged(loop, purge, batch, full);
+            } else {
+                cluster.purge(purge, outcome -> purged(loop, purge, batch, outcome));
+            }
         }
     }
 
