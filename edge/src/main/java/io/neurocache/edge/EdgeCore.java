@@ -118,6 +118,7 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
     private final BuildWatcher builds;
     private final ObjectApi objectApi;
     private final RefusedPurges refusedPurges;
+    private final Invalidator invalidator;
     private final UploadRepair repair;
     private final KeyRuleFile keyRules;
     private final StaleRules staleRules;
@@ -220,7 +221,7 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
                         hints,
                         allowance);
         this.cluster = context.cluster();
-        var invalidator = new Invalidator(context, objects.variants(), upstreams);
+        invalidator = new Invalidator(context, objects.variants(), upstreams);
         personalizedPages =
                 new PersonalizedPages(
                         objects.clock(), inspections, Path.of(storage.slab().home() + ".unshared"));
@@ -643,6 +644,7 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
      */
     @Override
     public void close() throws IOException {
+        invalidator.warnOfLostRetries();
         gate.close();
         compressor.close();
         resolver.close();

@@ -4,6 +4,11 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
+import io.neurocache.edge.cache.Invalidator;
 import io.neurocache.edge.http.address.AddressRange;
 import io.neurocache.edge.http.address.HostMap;
 import io.neurocache.edge.http.glob.Glob;
@@ -41,6 +46,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.slf4j.LoggerFactory;
 
 /**
  * Sends applications' purge requests to a site's listener, without a token, and checks which pages
@@ -383,10 +389,7 @@ final class PurgeDialectsTest {
     })
     void retriesAFailedPurgeUnlessTheClusterRejectedIt(
             Cluster.Reason reason, String target, String expected) throws IOException {
-        rig.close();
-        rig =
-                VirtualEdge.start(
-                        folder, routes(Map.of(HOST, HERE)), edge -> new FakeCluster(edge::apply));
+        restartInCluster();
         visit(HOST, PAGE);
         visit(HOST, "/about");
         version = "new";
@@ -404,10 +407,7 @@ final class PurgeDialectsTest {
 
     @Test
     void aRetryWaitsUntilThePurgeTableHasRoom() throws IOException {
-        rig.close();
-        rig =
-                VirtualEdge.start(
-                        folder, routes(Map.of(HOST, HERE)), edge -> new FakeCluster(edge::apply));
+        restartInCluster();
         visit(HOST, PAGE);
         version = "new";
         rig.holdWorkers("");
@@ -421,6 +421,43 @@ final class PurgeDialectsTest {
         rig.releaseWorkers();
         rig.pass(Duration.ofSeconds(10));
         assertThat(visit(HOST, PAGE)).isEqualTo("new");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false, 1", "true, 0"})
+    void warnsIfItStopsBeforeARetryHasSucceeded(boolean recovers, int warnings) throws IOException {
+        restartInCluster();
+        rig.cluster()
+                .rejectPurges(new Cluster.Outcome.Unknown(Cluster.Reason.NO_LEADER, "no leader"));
+        rig.ask("PURGE", HOST, PAGE);
+        if (recovers) {
+            rig.cluster().rejectPurges(null);
+        }
+        rig.pass(Duration.ofSeconds(2));
+
+        Logger logger = (Logger) LoggerFactory.getLogger(Invalidator.class);
+        ListAppender<ILoggingEvent> log = new ListAppender<>();
+        log.start();
+        logger.addAppender(log);
+        Level level = logger.getLevel();
+        logger.setLevel(Level.WARN);
+        try {
+            restartInCluster();
+        } finally {
+            logger.setLevel(level);
+            logger.detachAppender(log);
+        }
+        assertThat(log.list)
+                .filteredOn(line -> line.getMessage().contains("is stopping"))
+                .hasSize(warnings);
+    }
+
+    /** Restarts the edge in a cluster whose replies the test controls. */
+    private void restartInCluster() throws IOException {
+        rig.close();
+        rig =
+                VirtualEdge.start(
+                        folder, routes(Map.of(HOST, HERE)), edge -> new FakeCluster(edge::apply));
     }
 
     private static List<Row> rows() throws IOException {

@@ -168,6 +168,7 @@ public final class Invalidator {
     private boolean isExtraScheduled;
     private boolean isScheduled;
     private int purgesInFlight;
+    private int retriesInFlight;
     private long lastNanos;
 
     private final SteadyClock clock;
@@ -211,6 +212,19 @@ public final class Invalidator {
         Lane lane = new Lane(client, Cause.RETRY);
         for (String name : purge.names()) {
             queue(loop, new Pending(lane, "", purge.target(), name), false);
+        }
+    }
+
+    /**
+     * Logs a warning if any {@linkplain #retry retries} will be lost because the edge is closing.
+     */
+    public synchronized void warnOfLostRetries() {
+        if (retriesInFlight > 0
+                || waiting.keySet().stream().anyMatch(lane -> lane.cause == Cause.RETRY)) {
+            LOG.warn(
+                    "this node is stopping before it could commit all of the purges that"
+                            + " applications sent to it; purge their sites with neuroctl, or"
+                            + " visitors may see outdated pages");
         }
     }
 
@@ -391,6 +405,7 @@ public final class Invalidator {
             // Keep retries apart, because the cluster may yet reject one and its batch with it.
             batch += next.lane.cause == Cause.RETRY ? " retry" : "";
             batches.computeIfAbsent(batch, _ -> new ArrayList<>()).add(dequeue(next));
+            retriesInFlight += next.lane.cause == Cause.RETRY ? 1 : 0;
             creditBytes -= names.add(next.name) ? costOf(next.target, next.name) : 0;
         }
         isOverflowing &= !waiting.isEmpty();
@@ -431,6 +446,7 @@ public final class Invalidator {
             }
         }
         purgesInFlight--;
+        retriesInFlight -= batch.getFirst().pending.lane.cause == Cause.RETRY ? batch.size() : 0;
         plan(loop);
     }
 }
