@@ -205,7 +205,7 @@ public final class Invalidator {
      * Queues a purge that could not be committed, and keeps submitting it until it is. A soft purge
      * is retried as a hard purge.
      *
-     * @param client identifies the sender, so that senders can take turns
+     * @param client identifies the sender, so that one sender's purges cannot starve the others
      * @param purge a purge of keys, prefixes or tags
      */
     public void retry(EventLoop loop, Object client, Purge purge) {
@@ -402,7 +402,8 @@ public final class Invalidator {
             waiting.putLast(turn.getKey(), turn.getValue());
             Pending next = turn.getValue().firstEntry().getKey();
             String batch = next.target == Purge.Target.PREFIX ? next.name : next.target.name();
-            // Keep retries apart, because the cluster may yet reject one and its batch with it.
+            // Batch retries separately from other purges. The cluster may reject a retried purge,
+            // which would make its whole batch fail.
             batch += next.lane.cause == Cause.RETRY ? " retry" : "";
             batches.computeIfAbsent(batch, _ -> new ArrayList<>()).add(dequeue(next));
             retriesInFlight += next.lane.cause == Cause.RETRY ? 1 : 0;

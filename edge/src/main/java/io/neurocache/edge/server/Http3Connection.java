@@ -67,8 +67,9 @@ final class Http3Connection extends ChannelInboundHandlerAdapter {
     private static final int MAX_RESERVED_FRAME_BYTES = UNIDIRECTIONAL_STREAM_BYTES / 2;
 
     /**
-     * The size of each read from a unidirectional stream. Netty's QPACK decoders can keep the input
-     * of 16 reads, which must fit within the memory that is charged for the stream.
+     * The size of each read from a unidirectional stream. Netty's QPACK decoders may buffer up to
+     * 16 reads before they free the bytes they have decoded. That buffer must fit within the memory
+     * that is charged for the stream.
      */
     private static final int UNIDIRECTIONAL_READ_BYTES = UNIDIRECTIONAL_STREAM_BYTES / 32;
 

@@ -360,7 +360,7 @@ final class Http3LimitsIT {
         }
     }
 
-    /** Netty's QPACK decoders can keep the input of 16 reads, and a stream is charged 4 KiB. */
+    /** Netty's QPACK decoders may buffer 16 reads, which must fit in a stream's 4 KiB budget. */
     @Test
     void aQpackStreamCannotBufferMoreThanItIsChargedFor() throws Exception {
         byte[] cancellations = HexFormat.of().parseHex("03" + "7f00".repeat(20_000));

@@ -175,7 +175,7 @@ class ApplicationPurgeSimulationTest {
                         request,
                         "",
                         (head, body, _) -> responses.add(new Origin.Response(head, body)));
-        // A purge request waits for a leader for longer than an edit waits for its purge.
+        // Without a leader, a PURGE request takes longer to time out than an edit does.
         int seconds = method.equals("PURGE") ? 20 : 6;
         cluster.simulation()
                 .await("the response takes too long", seconds, () -> !responses.isEmpty());

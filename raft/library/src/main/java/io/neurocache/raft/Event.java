@@ -128,8 +128,8 @@ public sealed interface Event {
     record ApplyingStalled() implements Event {}
 
     /**
-     * The driver is ready for the next batch of committed entries. Every event releases a batch, so
-     * this one only keeps a backlog from having to wait for other events.
+     * The driver is ready for the next batch of committed entries. The core hands over one batch
+     * after any event, so this event is needed only to work through a backlog on an idle server.
      */
     record ApplyingDue() implements Event {}
 

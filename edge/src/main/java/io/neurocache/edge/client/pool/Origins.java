@@ -123,7 +123,8 @@ final class Origins {
      *
      * <p>An origin whose settings have been replaced is removed immediately, because the old
      * settings may be the reason why its checks fail. If one of its servers is down, the origin is
-     * left to expire instead, so that the outage is still reported while the new checks time out.
+     * left to expire instead. Otherwise, the outage would go unreported until a check with the new
+     * settings had failed, which can take as long as its timeout.
      */
     void sweep(List<OriginGroup> configured, Consumer<Origin> kept) {
         List<OriginGroup> replaced = previous.equals(configured) ? List.of() : previous;
