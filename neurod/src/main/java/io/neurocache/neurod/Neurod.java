@@ -2,6 +2,7 @@ package io.neurocache.neurod;
 
 import io.neurocache.base.Suggestion;
 import io.neurocache.base.Version;
+import io.neurocache.base.x509.GuardedCertificateFactory;
 import io.neurocache.edge.model.tls.CertificateSource;
 import io.neurocache.edge.model.tls.PemFiles;
 import io.neurocache.neurod.common.config.ConfigException;
@@ -58,6 +59,7 @@ public record Neurod(PrintStream out, PrintStream err, Daemon.Starter starter) {
         // origin gets a new address when its pod restarts.
         Security.setProperty("networkaddress.cache.ttl", "2");
         Security.setProperty("networkaddress.cache.negative.ttl", "1");
+        GuardedCertificateFactory.install();
         Preloader.loadJavaLibraries();
         System.setErr(new PrintStream(LOG_OUTPUT, false, System.err.charset()));
         Runtime.getRuntime()

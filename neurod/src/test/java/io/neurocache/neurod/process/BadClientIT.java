@@ -5,9 +5,12 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.neurocache.base.x509.Der;
+import io.neurocache.base.x509.Pem;
 import io.neurocache.edge.testing.FakeOrigin;
 import java.net.InetAddress;
 import java.net.Socket;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -96,6 +99,27 @@ class BadClientIT {
             socket.getOutputStream().write(HexFormat.of().parseHex(hello));
 
             assertEquals(0x16, socket.getInputStream().read(), "expected a handshake record");
+        }
+    }
+
+    /**
+     * Handshakes use the same parser as files. This test uses a file because a Java client would
+     * have to parse the certificate before it could send it.
+     */
+    @Test
+    void aCertificateWithNestedAlgorithmsIsNotParsed() throws Exception {
+        byte[] algorithm = Der.sequence();
+        for (int i = 0; i < 60; i++) {
+            algorithm = Der.sequence(Der.oid("1.2.840.10045.4.3"), algorithm);
+        }
+        byte[] der = Der.sequence(Der.sequence(), algorithm, Der.bitString(0, new byte[1]));
+        Path ca = Files.writeString(folder.resolve("ca.pem"), Pem.encode("CERTIFICATE", der));
+        String sites = "sites: [{hosts: a.test, origin: 'localhost:1', client-ca: '" + ca + "'}]";
+        String file = Files.writeString(folder.resolve("nested.yaml"), sites).toString();
+
+        try (var check = NeurodProcess.launch("--check-config", "--origins", file)) {
+            assertEquals(2, check.exitCode());
+            assertTrue(check.log().contains("nested too deeply"), check.log());
         }
     }
 

@@ -55,7 +55,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Start a server's JVM with {@code
  * -Djdk.tls.server.disableExtensions=server_name,certificate_authorities}, as neurod does.
  * Otherwise, any client can delay all handshakes by sending names that the JDK takes seconds to
- * normalize.
+ * normalize. Also call {@link io.neurocache.base.x509.GuardedCertificateFactory#install}, or a
+ * forged certificate can block all handshakes permanently.
  *
  * <p>This class is thread-safe. The caller owns each SSL engine that this class returns.
  */

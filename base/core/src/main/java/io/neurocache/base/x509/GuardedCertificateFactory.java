@@ -1,0 +1,180 @@
+package io.neurocache.base.x509;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import java.io.BufferedInputStream;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.BufferUnderflowException;
+import java.nio.ByteBuffer;
+import java.security.GeneralSecurityException;
+import java.security.Provider;
+import java.security.Security;
+import java.security.cert.CRL;
+import java.security.cert.CRLException;
+import java.security.cert.CertPath;
+import java.security.cert.Certificate;
+import java.security.cert.CertificateException;
+import java.security.cert.CertificateFactory;
+import java.security.cert.CertificateFactorySpi;
+import java.util.Base64;
+import java.util.Collection;
+import java.util.Iterator;
+import java.util.List;
+
+/**
+ * Rejects certificates with deeply nested algorithm identifiers before the JDK parses them. The JDK
+ * does not limit this nesting, so a certificate of 2 KB can occupy a thread for years.
+ *
+ * <p>A trust manager cannot perform this check, because the JDK parses a peer's certificates before
+ * it calls the trust manager. Only {@link CertificateFactory#generateCertificate}, which TLS
+ * handshakes use, is guarded.
+ */
+public final class GuardedCertificateFactory extends CertificateFactorySpi {
+    /** The deepest nesting in a real certificate, which occurs in an RSASSA-PSS public key. */
+    private static final int MAX_DEPTH = 8;
+
+    /** The depth of the unique IDs, which are the only fields with an implicit tag. */
+    private static final int UNIQUE_ID_DEPTH = 3;
+
+    private static final int SEQUENCE = 0x30;
+    private static final int CONSTRUCTED = 0x20;
+    private static final int CONTEXT = 0x80;
+    private static final int LONG_LENGTH = 0x80;
+    private static final int MAX_LENGTH_BYTES = 3;
+    private static final String MALFORMED = "the certificate is malformed";
+
+    private final CertificateFactory jdk;
+
+    /**
+     * Creates a factory that delegates to the JDK's own. The JDK calls this constructor.
+     *
+     * @throws GeneralSecurityException if the JDK's factory is not available
+     */
+    public GuardedCertificateFactory() throws GeneralSecurityException {
+        jdk = CertificateFactory.getInstance("X.509", "SUN");
+    }
+
+    /**
+     * Makes this class the default X.509 factory of the entire JVM. Call this method before using
+     * Netty's TLS classes, because they keep the factory that they get first.
+     */
+    public static void install() {
+        var provider = new GuardProvider();
+        provider.put("CertificateFactory.X.509", GuardedCertificateFactory.class.getName());
+        Security.insertProviderAt(provider, 1);
+    }
+
+    @Override
+    public Certificate engineGenerateCertificate(InputStream in) throws CertificateException {
+        try {
+            InputStream input = in.markSupported() ? in : new BufferedInputStream(in);
+            input.mark(Integer.MAX_VALUE);
+            byte[] bytes = input.readAllBytes();
+            input.reset();
+            if (!isSequence(bytes)) {
+                // The JDK accepts PEM even in a handshake, which would hide the nesting.
+                bytes = decodePem(bytes);
+                input = new ByteArrayInputStream(bytes);
+            }
+            if (!isSequence(bytes)) {
+                throw new CertificateException(MALFORMED);
+            }
+            checkElement(ByteBuffer.wrap(bytes), 1);
+            return jdk.generateCertificate(input);
+        } catch (IOException | IllegalArgumentException | BufferUnderflowException e) {
+            throw new CertificateException(MALFORMED, e);
+        }
+    }
+
+    private static boolean isSequence(byte[] bytes) {
+        return bytes.length > 0 && bytes[0] == SEQUENCE;
+    }
+
+    private static byte[] decodePem(byte[] pem) {
+        String[] parts = new String(pem, ISO_8859_1).split("-----", 4);
+        return Base64.getMimeDecoder().decode(parts.length == 4 ? parts[2] : "");
+    }
+
+    /** Consumes one DER element and checks everything that is nested in it. */
+    private static void checkElement(ByteBuffer der, int depth) throws CertificateException {
+        int tag = der.get();
+        int length = readLength(der);
+        int start = der.position();
+        ByteBuffer content = der.position(start + length).slice(start, length);
+        boolean isConstructed = (tag & CONSTRUCTED) != 0;
+        // The JDK looks for algorithms under a context-specific tag even if the tag is primitive.
+        boolean mayHideNesting = !isConstructed && (tag & CONTEXT) != 0 && depth > UNIQUE_ID_DEPTH;
+        if (mayHideNesting || (isConstructed && depth > MAX_DEPTH)) {
+            throw new CertificateException("the certificate's fields are nested too deeply");
+        }
+        while (isConstructed && content.hasRemaining()) {
+            checkElement(content, depth + 1);
+        }
+    }
+
+    /** Rejects indefinite lengths, because the JDK rewrites such elements before it parses them. */
+    private static int readLength(ByteBuffer der) throws CertificateException {
+        int first = Byte.toUnsignedInt(der.get());
+        if (first < LONG_LENGTH) {
+            return first;
+        }
+        int count = first - LONG_LENGTH;
+        if (count == 0 || count > MAX_LENGTH_BYTES) {
+            throw new CertificateException(MALFORMED);
+        }
+        int length = 0;
+        for (int i = 0; i < count; i++) {
+            length = (length << Byte.SIZE) | Byte.toUnsignedInt(der.get());
+        }
+        return length;
+    }
+
+    @Override
+    public Collection<? extends Certificate> engineGenerateCertificates(InputStream in)
+            throws CertificateException {
+        return jdk.generateCertificates(in);
+    }
+
+    @Override
+    public CertPath engineGenerateCertPath(InputStream in) throws CertificateException {
+        return jdk.generateCertPath(in);
+    }
+
+    @Override
+    public CertPath engineGenerateCertPath(InputStream in, String encoding)
+            throws CertificateException {
+        return jdk.generateCertPath(in, encoding);
+    }
+
+    @Override
+    public CertPath engineGenerateCertPath(List<? extends Certificate> certificates)
+            throws CertificateException {
+        return jdk.generateCertPath(certificates);
+    }
+
+    @Override
+    public Iterator<String> engineGetCertPathEncodings() {
+        return jdk.getCertPathEncodings();
+    }
+
+    @Override
+    public CRL engineGenerateCRL(InputStream in) throws CRLException {
+        return jdk.generateCRL(in);
+    }
+
+    @Override
+    public Collection<? extends CRL> engineGenerateCRLs(InputStream in) throws CRLException {
+        return jdk.generateCRLs(in);
+    }
+
+    /** The security provider through which the JDK finds this factory. */
+    private static final class GuardProvider extends Provider {
+        private static final long serialVersionUID = 1;
+
+        GuardProvider() {
+            super("NeuroCache", "1", "Rejects certificates that are expensive to parse");
+        }
+    }
+}

@@ -1,0 +1,75 @@
+package io.neurocache.base.x509;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.neurocache.base.x509.CertificateIssuer.Validity;
+import java.io.ByteArrayInputStream;
+import java.security.KeyPair;
+import java.security.KeyPairGenerator;
+import java.security.SecureRandom;
+import java.security.cert.Certificate;
+import java.security.spec.MGF1ParameterSpec;
+import java.security.spec.PSSParameterSpec;
+import java.security.spec.RSAKeyGenParameterSpec;
+import java.time.Instant;
+import java.util.Arrays;
+import java.util.HexFormat;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Certificates that would be expensive to parse do not reach the JDK's parser. */
+class GuardedCertificateFactoryTest {
+    @ParameterizedTest
+    @CsvSource({
+        "3006300430028000, nested too deeply", // A primitive tag that could hide an algorithm.
+        "300430800000, is malformed", // An indefinite length.
+        "30023005, is malformed", // An element that is longer than its parent.
+        "300130, is malformed" // A missing length.
+    })
+    void rejectsEncodingsThatItCannotCheck(String hex, String message) {
+        assertThatThrownBy(() -> parse(HexFormat.of().parseHex(hex))).hasMessageContaining(message);
+    }
+
+    @Test
+    void rejectsNestedAlgorithmsInAnyEncoding() {
+        byte[] algorithm = Der.sequence();
+        for (int i = 0; i < 7; i++) {
+            algorithm = Der.sequence(Der.oid("1.2.840.10045.4.3"), algorithm);
+        }
+        byte[] der = Der.sequence(Der.sequence(), algorithm, Der.bitString(0, new byte[1]));
+
+        assertThatThrownBy(() -> parse(der)).hasMessageContaining("nested");
+        assertThatThrownBy(() -> parse(pem(der))).hasMessageContaining("nested");
+        assertThatThrownBy(() -> parse(pem(pem(der)))).hasMessage("the certificate is malformed");
+    }
+
+    @Test
+    void readsACertificateWithAPssKeyAndLeavesTheRestOfTheStream() throws Exception {
+        var issuer = new CertificateIssuer(new SecureRandom());
+        var valid = new Validity(Instant.EPOCH, Instant.EPOCH.plusSeconds(1));
+        var pss = new PSSParameterSpec("SHA-256", "MGF1", MGF1ParameterSpec.SHA256, 32, 1);
+        var generator = KeyPairGenerator.getInstance("RSASSA-PSS");
+        generator.initialize(new RSAKeyGenParameterSpec(1024, RSAKeyGenParameterSpec.F4, pss));
+        var key = generator.generateKeyPair().getPublic();
+        var keys = new KeyPair(key, issuer.newKeys().getPrivate());
+        Certificate certificate = issuer.authority("ca", keys, valid);
+        byte[] der = certificate.getEncoded();
+        var in = new ByteArrayInputStream(Arrays.copyOf(der, der.length + 3));
+
+        assertEquals(certificate, new GuardedCertificateFactory().engineGenerateCertificate(in));
+        assertEquals(3, in.available());
+        assertEquals(certificate, parse(pem(der)));
+    }
+
+    private static byte[] pem(byte[] der) {
+        return Pem.encode("CERTIFICATE", der).getBytes(US_ASCII);
+    }
+
+    private static Certificate parse(byte[] bytes) throws Exception {
+        var in = new ByteArrayInputStream(bytes);
+        return new GuardedCertificateFactory().engineGenerateCertificate(in);
+    }
+}
