@@ -20,6 +20,7 @@ import java.security.cert.CertificateFactory;
 import java.security.cert.CertificateFactorySpi;
 import java.util.Base64;
 import java.util.Collection;
+import java.util.HexFormat;
 import java.util.Iterator;
 import java.util.List;
 
@@ -38,6 +39,13 @@ public final class GuardedCertificateFactory extends CertificateFactorySpi {
     /** The depth of the unique IDs, which are the only fields with an implicit tag. */
     private static final int UNIQUE_ID_DEPTH = 3;
 
+    /**
+     * The object identifier of RSAES-OAEP, which TLS does not use. The JDK looks for algorithms in
+     * its parameters regardless of their tag, so even a string could hide the nesting.
+     */
+    private static final byte[] OAEP = HexFormat.of().parseHex("2a864886f70d010107");
+
+    private static final int OBJECT_IDENTIFIER = 0x06;
     private static final int SEQUENCE = 0x30;
     private static final int CONSTRUCTED = 0x20;
     private static final int CONTEXT = 0x80;
@@ -103,6 +111,9 @@ public final class GuardedCertificateFactory extends CertificateFactorySpi {
         int length = readLength(der);
         int start = der.position();
         ByteBuffer content = der.position(start + length).slice(start, length);
+        if (tag == OBJECT_IDENTIFIER && content.equals(ByteBuffer.wrap(OAEP))) {
+            throw new CertificateException("certificates that use RSAES-OAEP are not supported");
+        }
         boolean isConstructed = (tag & CONSTRUCTED) != 0;
         // The JDK looks for algorithms under a context-specific tag even if the tag is primitive.
         boolean mayHideNesting = !isConstructed && (tag & CONTEXT) != 0 && depth > UNIQUE_ID_DEPTH;

@@ -46,6 +46,20 @@ class GuardedCertificateFactoryTest {
         assertThatThrownBy(() -> parse(pem(pem(der)))).hasMessage("the certificate is malformed");
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "06092a864886f70d010107",
+        "0681092a864886f70d010107" // The JDK also accepts a length in the long form.
+    })
+    void rejectsOaepBecauseItsParametersCanHideAlgorithms(String oid) {
+        // An OCTET STRING that the JDK would parse as a sequence that contains SHA-1.
+        String parameters = "040ba009300706052b0e03021a";
+        byte[] algorithm = Der.sequence(HexFormat.of().parseHex(oid + parameters));
+        byte[] der = Der.sequence(Der.sequence(), algorithm, Der.bitString(0, new byte[1]));
+
+        assertThatThrownBy(() -> parse(der)).hasMessageContaining("RSAES-OAEP");
+    }
+
     @Test
     void readsACertificateWithAPssKeyAndLeavesTheRestOfTheStream() throws Exception {
         var issuer = new CertificateIssuer(new SecureRandom());
