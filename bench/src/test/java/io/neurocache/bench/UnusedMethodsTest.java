@@ -36,7 +36,6 @@ class UnusedMethodsTest {
                     // Every edge test ends with a check for leaked fills and slab objects.
                     "CacheInspector.inUse",
                     // The simulations check Raft's invariants after each step.
-                    "RaftNode.persistedIndex",
                     "RaftNode.votedFor",
                     // The simulations run the log writer without its thread.
                     "Writer.idleNanos",
