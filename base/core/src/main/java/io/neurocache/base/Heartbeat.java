@@ -24,7 +24,7 @@ public final class Heartbeat {
          * The thread writes only small amounts of data, so a stall indicates an unresponsive disk.
          */
         DISK,
-        /** The thread performs background work that no request depends on. */
+        /** The thread performs work that the node does not need for serving pages. */
         BACKGROUND
     }
 

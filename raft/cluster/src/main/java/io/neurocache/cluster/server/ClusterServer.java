@@ -89,7 +89,7 @@ public final class ClusterServer implements ClusterAccess, AutoCloseable {
         this.state = state;
         this.raft = new RaftServer(config.server(), environment, state);
         this.leaseWorker = environment.workers().apply("raft-" + config.server().id() + "-lease");
-        this.vitals = new Vitals(raft.filesHeartbeat());
+        this.vitals = new Vitals(raft.workerHeartbeats());
     }
 
     /**

@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
  * Exposes a Raft server's heartbeats to a watchdog, and fails writes when the watchdog finds that
@@ -38,15 +39,15 @@ public final class Vitals {
     private final Heartbeat log =
             new Heartbeat("raft-log", Heartbeat.Role.DISK, DISK_TIMEOUT_SECONDS);
     private final Heartbeat loop = new Heartbeat("raft", Heartbeat.Role.LOOP, LOOP_TIMEOUT_SECONDS);
-    private final Heartbeat files;
+    private final List<Heartbeat> heartbeats;
     private final Map<Integer, Long> messages = new ConcurrentHashMap<>();
     private final Set<Write> writes = Collections.synchronizedSet(new LinkedHashSet<>());
 
     private volatile List<Integer> members = List.of();
     private volatile Recovery recovery = Recovery.NONE;
 
-    Vitals(Heartbeat files) {
-        this.files = files;
+    Vitals(List<Heartbeat> workers) {
+        this.heartbeats = Stream.concat(Stream.of(loop, log, lease), workers.stream()).toList();
     }
 
     /**
@@ -54,7 +55,7 @@ public final class Vitals {
      * them.
      */
     public List<Heartbeat> heartbeats() {
-        return List.of(loop, log, lease, files);
+        return heartbeats;
     }
 
     /**

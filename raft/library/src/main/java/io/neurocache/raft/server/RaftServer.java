@@ -27,6 +27,7 @@ import io.neurocache.raft.transport.PortPipelines;
 import io.neurocache.raft.wire.JsonRecords;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
@@ -50,6 +51,7 @@ public final class RaftServer implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(RaftServer.class);
     private static final int BACKLOG = 4096;
     private static final int SNAPSHOT_TIMEOUT_SECONDS = 600;
+    private static final int HANDSHAKE_STALL_SECONDS = 15;
     private static final long TIMEOUT_SECONDS = 15;
 
     /**
@@ -71,6 +73,8 @@ public final class RaftServer implements AutoCloseable {
     private final PortPipelines pipelines;
     private final Heartbeat filesHeartbeat =
             new Heartbeat("raft-files", Heartbeat.Role.BACKGROUND, SNAPSHOT_TIMEOUT_SECONDS);
+    private final Heartbeat handshakesHeartbeat =
+            new Heartbeat("raft-tls", Heartbeat.Role.BACKGROUND, HANDSHAKE_STALL_SECONDS);
     private volatile PortSecurity security;
     private @Nullable RaftStorage storage;
     private boolean isClosed;
@@ -91,7 +95,7 @@ public final class RaftServer implements AutoCloseable {
                 new PortPipelines(
                         () -> security,
                         new LoopBuffers(config.memoryBytes(), config.maxClients()),
-                        handshakes);
+                        task -> handshakes.execute(() -> handshakesHeartbeat.run(task)));
     }
 
     /**
@@ -335,9 +339,9 @@ public final class RaftServer implements AutoCloseable {
         }
     }
 
-    /** Returns the heartbeat that lets a watchdog monitor the snapshot thread. */
-    public Heartbeat filesHeartbeat() {
-        return filesHeartbeat;
+    /** Returns the heartbeats that let a watchdog monitor the snapshot and TLS threads. */
+    public List<Heartbeat> workerHeartbeats() {
+        return List.of(filesHeartbeat, handshakesHeartbeat);
     }
 
     public RaftCounters counters() {
