@@ -51,11 +51,12 @@ public final class Options {
                 "Runs a NeuroCache node, an HTTP cache for your own servers.",
                 "",
                 "Examples:",
-                "  neurod localhost:3000                 cache that server, on 127.0.0.1:8088",
+                "  neurod localhost:3000                 cache that server and listen on"
+                        + " 127.0.0.1:8088",
                 "  neurod shop.example=localhost:3000 --acme you@example.com",
                 "                                        serve it with HTTPS",
-                "  neurod localhost:3000 --observe       see what caching would do, without serving"
-                        + " from it",
+                "  neurod localhost:3000 --observe       preview caching without serving cached"
+                        + " pages",
                 "  neurod --origins origins.yaml         serve the sites defined in a file",
                 "  neurod replay access.log              compare cache policies on your traffic",
                 "",
