@@ -55,11 +55,17 @@ public record Neurod(PrintStream out, PrintStream err, Daemon.Starter starter) {
             Signals.handle("TERM", () -> Runtime.getRuntime().halt(OK));
             Signals.handle("HUP", () -> {});
         }
-        // Shorten the JVM's DNS caching from its defaults of 30 s and 10 s, because a peer or
+        // Shorten the JVM's DNS caching from its default of 30 s, because a peer or
         // origin gets a new address when its pod restarts.
         Security.setProperty("networkaddress.cache.ttl", "2");
-        Security.setProperty("networkaddress.cache.negative.ttl", "1");
+        // Never cache failures, because a client can provoke them (see GuardedResolverProvider).
+        Security.setProperty("networkaddress.cache.negative.ttl", "0");
         GuardedCertificateFactory.install();
+        if (!GuardedResolverProvider.install()) {
+            System.err.println(
+                    "warning: a Java agent or remote JMX resolved a host before neurod started, so"
+                        + " neurod cannot stop forged certificates from causing slow DNS lookups");
+        }
         Preloader.loadJavaLibraries();
         System.setErr(new PrintStream(LOG_OUTPUT, false, System.err.charset()));
         Runtime.getRuntime()

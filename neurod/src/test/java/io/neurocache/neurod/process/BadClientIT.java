@@ -1,17 +1,27 @@
 package io.neurocache.neurod.process;
 
+import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.netty.handler.ssl.JdkSslContext;
+import io.netty.handler.ssl.SslContextBuilder;
+import io.netty.handler.ssl.SslProvider;
+import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
+import io.neurocache.base.x509.CertificateIssuer;
 import io.neurocache.base.x509.Der;
 import io.neurocache.base.x509.Pem;
 import io.neurocache.edge.testing.FakeOrigin;
+import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HexFormat;
@@ -120,6 +130,52 @@ class BadClientIT {
         try (var check = NeurodProcess.launch("--check-config", "--origins", file)) {
             assertEquals(2, check.exitCode());
             assertTrue(check.log().contains("nested too deeply"), check.log());
+        }
+    }
+
+    /** The second lookup would not reach the resolver if the first failure had been cached. */
+    @Test
+    void hostsInCertificatesAreNeitherResolvedNorCachedAsUnknown() throws Exception {
+        try (var target =
+                NeurodProcess.start(
+                        folder.resolve("lookups"), "--slab-size", "64m", "--log-level", "debug")) {
+            for (int i = 0; i < 2; i++) {
+                assertThrows(
+                        IOException.class,
+                        () -> connectAs("https://example.com./", target.raftPort()));
+            }
+            target.stop();
+
+            String refusal = "refused a DNS lookup for a host in a certificate: example.com.";
+            assertThat(target.log()).containsSubsequence(refusal, refusal);
+        }
+    }
+
+    /** Presents a new self-signed certificate for the URI, and waits for the server's reaction. */
+    private static void connectAs(String uri, int port) throws Exception {
+        var issuer = new CertificateIssuer(new SecureRandom());
+        var keys = issuer.newKeys();
+        var valid = new CertificateIssuer.Validity(Instant.EPOCH, Instant.now());
+        byte[] name = CertificateIssuer.name("client");
+        byte[] uris = Der.sequence(Der.implicit(6, uri.getBytes(US_ASCII)));
+        byte[] alternativeNames = Der.sequence(Der.oid("2.5.29.17"), Der.octetString(uris));
+        var certificate =
+                issuer.signed(
+                        name,
+                        name,
+                        keys.getPublic(),
+                        valid,
+                        Der.sequence(alternativeNames),
+                        keys.getPrivate());
+        var tls =
+                (JdkSslContext)
+                        SslContextBuilder.forClient()
+                                .sslProvider(SslProvider.JDK)
+                                .keyManager(keys.getPrivate(), certificate)
+                                .trustManager(InsecureTrustManagerFactory.INSTANCE)
+                                .build();
+        try (var socket = tls.context().getSocketFactory().createSocket("127.0.0.1", port)) {
+            socket.getInputStream().readAllBytes();
         }
     }
 

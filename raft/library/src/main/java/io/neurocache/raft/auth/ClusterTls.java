@@ -56,7 +56,8 @@ import org.jspecify.annotations.Nullable;
  * -Djdk.tls.server.disableExtensions=server_name,certificate_authorities}, as neurod does.
  * Otherwise, any client can delay all handshakes by sending names that the JDK takes seconds to
  * normalize. Also call {@link io.neurocache.base.x509.GuardedCertificateFactory#install}, or a
- * forged certificate can block all handshakes permanently.
+ * forged certificate can block all handshakes permanently. A forged certificate can also make the
+ * JDK wait for DNS lookups, which neurod prevents with its {@code GuardedResolverProvider}.
  *
  * <p>This class is thread-safe. The caller owns each SSL engine that this class returns.
  */
