@@ -10,6 +10,7 @@ import io.neurocache.edge.model.exchange.Outcome;
 import io.neurocache.edge.model.tls.ServerCertificates;
 import io.neurocache.neurod.admin.Greeting;
 import io.neurocache.neurod.admin.ObservationPrinter;
+import io.neurocache.neurod.cluster.RaftSettings;
 import io.neurocache.neurod.common.config.CertificateLoader;
 import io.neurocache.neurod.common.config.ConfigException;
 import io.neurocache.neurod.common.config.Settings;
@@ -276,7 +277,11 @@ public final class Daemon {
                 StartException.attempt(
                         "cannot load the certificate",
                         "see --tls-cert and --tls-key in neurod --help",
-                        () -> loader.load(settings.certificates(), settings.origins(), null));
+                        () ->
+                                loader.load(
+                                        RaftSettings.edgeCertificate(settings),
+                                        settings.origins(),
+                                        null));
         try (Node node = start(token, certificates, data)) {
             Reloader reloader =
                     new Reloader(

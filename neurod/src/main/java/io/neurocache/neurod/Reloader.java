@@ -9,6 +9,7 @@ import io.neurocache.edge.model.config.Routes;
 import io.neurocache.edge.model.tls.ServerCertificates;
 import io.neurocache.neurod.cluster.ClusterConfig;
 import io.neurocache.neurod.cluster.ConfigGate;
+import io.neurocache.neurod.cluster.RaftSettings;
 import io.neurocache.neurod.common.config.Acme;
 import io.neurocache.neurod.common.config.CertificateLoader;
 import io.neurocache.neurod.common.config.ConfigException;
@@ -419,7 +420,8 @@ final class Reloader {
         // certificates.
         hasFollowed = false;
         CertificateLoader loader = settings.certificateLoader(security.requireSecret(), clock);
-        ServerCertificates next = loader.renew(settings.certificates(), origins, certificates);
+        ServerCertificates next =
+                loader.renew(RaftSettings.edgeCertificate(settings), origins, certificates);
         try {
             if (!next.equals(certificates)) {
                 replace(origins, next, security);
@@ -438,7 +440,8 @@ final class Reloader {
     private void activate(Origins next, PortSecurity security) throws IOException {
         watch.watch(settings.files(next));
         CertificateLoader loader = settings.certificateLoader(security.requireSecret(), clock);
-        ServerCertificates loaded = loader.load(settings.certificates(), next, certificates);
+        ServerCertificates loaded =
+                loader.load(RaftSettings.edgeCertificate(settings), next, certificates);
         replace(next, loaded, security);
         reportCertificates(loader.problems());
     }

@@ -4,6 +4,7 @@ import io.neurocache.base.OpenFiles;
 import io.neurocache.cluster.server.ClusterServerConfig;
 import io.neurocache.edge.http.address.HostPort;
 import io.neurocache.edge.model.config.Limit;
+import io.neurocache.edge.model.tls.CertificateSource;
 import io.neurocache.neurod.common.config.Identity;
 import io.neurocache.neurod.common.config.Nodes;
 import io.neurocache.neurod.common.config.Settings;
@@ -112,6 +113,19 @@ public final class RaftSettings {
         return listed(settings)
                 .map(Nodes.Member::edge)
                 .orElseGet(() -> new HostPort(listen.isWildcard() ? host : listen.host(), port));
+    }
+
+    /**
+     * Returns the source of the node's own certificate. A development certificate also covers the
+     * hosts that the node advertises, so that clients on other machines can verify it.
+     */
+    public static CertificateSource edgeCertificate(Settings settings) {
+        if (!(settings.certificates() instanceof CertificateSource.Development local)) {
+            return settings.certificates();
+        }
+        String host = host(settings, settings.join().identity().host());
+        return new CertificateSource.Development(
+                local.directory(), List.of(host, edgeAddress(settings, host, 0).host()));
     }
 
     private static Optional<Nodes.Member> listed(Settings settings) {

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import java.io.IOException;
 import java.net.InetAddress;
+import java.net.UnknownHostException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.cert.CertificateParsingException;
@@ -16,6 +17,7 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The host names and IP addresses that a server certificate is valid for. At least one name or
@@ -61,6 +63,27 @@ public record SubjectNames(List<String> dnsNames, List<InetAddress> addresses) {
         return new SubjectNames(
                 dnsNames,
                 List.of(InetAddress.ofLiteral("127.0.0.1"), InetAddress.ofLiteral("::1")));
+    }
+
+    /**
+     * Returns a copy that also contains the host name or IP address, if it is valid in a
+     * certificate.
+     */
+    public SubjectNames with(String host) {
+        try {
+            // Drop the scope of an IPv6 address, because a certificate cannot express it.
+            var address = InetAddress.getByAddress(InetAddress.ofLiteral(host).getAddress());
+            return new SubjectNames(dnsNames, union(addresses, address));
+        } catch (IllegalArgumentException | UnknownHostException notAnAddress) {
+            String name = host.toLowerCase(Locale.ROOT);
+            return DNS_NAME.matcher(name).matches()
+                    ? new SubjectNames(union(dnsNames, name), addresses)
+                    : this;
+        }
+    }
+
+    private static <T> List<T> union(List<T> list, T item) {
+        return Stream.concat(list.stream(), Stream.of(item)).distinct().toList();
     }
 
     /**

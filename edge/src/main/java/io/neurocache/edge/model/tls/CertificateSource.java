@@ -5,6 +5,7 @@ import io.neurocache.base.x509.InvalidCertificateException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Clock;
+import java.util.List;
 
 /**
  * The source of a server certificate. Every call to {@code load} returns the current certificate,
@@ -24,11 +25,20 @@ public sealed interface CertificateSource {
     /**
      * A certificate that is issued by the cluster's own certificate authority and stored in the
      * given directory.
+     *
+     * @param advertisedHosts the host names or IP addresses to include besides this machine's local
+     *     names
      */
-    record Development(Path directory) implements CertificateSource {
+    record Development(Path directory, List<String> advertisedHosts) implements CertificateSource {
+        /** Creates a source of certificates that are valid only for this machine's local names. */
+        public Development(Path directory) {
+            this(directory, List.of());
+        }
+
         @Override
         public ServerCertificate load(ClusterAuthority authority, Clock clock) throws IOException {
-            return new DevelopmentCertificates(directory, authority, clock).ofEdge();
+            return new DevelopmentCertificates(directory, authority, clock)
+                    .ofEdge(advertisedHosts.toArray(String[]::new));
         }
     }
 

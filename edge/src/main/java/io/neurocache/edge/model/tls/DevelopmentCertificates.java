@@ -85,10 +85,15 @@ public record DevelopmentCertificates(Path directory, ClusterAuthority authority
      * Returns a certificate for this machine's edge listener that is valid for at least three more
      * days, issuing a new certificate if necessary.
      *
+     * @param otherHosts the host names or IP addresses to include besides the machine's local names
      * @throws IOException if the directory cannot be read or written
      */
-    public ServerCertificate ofEdge() throws IOException {
-        return ofEdge(SubjectNames.ofThisMachine());
+    public ServerCertificate ofEdge(String... otherHosts) throws IOException {
+        SubjectNames names = SubjectNames.ofThisMachine();
+        for (String host : otherHosts) {
+            names = names.with(host);
+        }
+        return ofEdge(names);
     }
 
     ServerCertificate ofEdge(SubjectNames names) throws IOException {
