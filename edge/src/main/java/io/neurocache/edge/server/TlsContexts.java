@@ -18,8 +18,8 @@ import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
 import io.netty.handler.ssl.SupportedCipherSuiteFilter;
+import io.neurocache.base.x509.AuthorityTrust;
 import io.neurocache.base.x509.Certificates;
-import io.neurocache.base.x509.ClientTrust;
 import io.neurocache.base.x509.RejectingTrustManager;
 import io.neurocache.edge.http.address.HostMap;
 import io.neurocache.edge.model.tls.ServerCertificate;
@@ -164,9 +164,10 @@ record TlsContexts(
                 .option(BoringSSLContextOption.GROUPS, QUIC_GROUPS);
     }
 
-    private static ClientTrust clientTrust(List<X509Certificate> authorities) throws SSLException {
+    private static AuthorityTrust clientTrust(List<X509Certificate> authorities)
+            throws SSLException {
         try {
-            return new ClientTrust(authorities);
+            return new AuthorityTrust(authorities);
         } catch (GeneralSecurityException | IOException e) {
             throw new SSLException("the CA certificates cannot be used to verify clients", e);
         }

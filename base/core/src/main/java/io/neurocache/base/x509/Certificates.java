@@ -30,6 +30,9 @@ public final class Certificates {
 
     private static final char[] NO_PASSWORD = {};
 
+    /** Leaves room for two root certificates, or for the chain of a cluster with four secrets. */
+    private static final int MAX_UNVERIFIED_BYTES = 4 << 10;
+
     private Certificates() {}
 
     /**
@@ -79,6 +82,22 @@ public final class Certificates {
     public static boolean isSignedBy(X509Certificate certificate, X509Certificate issuer) {
         return certificate.getIssuerX500Principal().equals(issuer.getSubjectX500Principal())
                 && hasValidSignature(certificate, issuer.getPublicKey());
+    }
+
+    /**
+     * Limits the total size of the certificates that a client may have forged. Anyone can append
+     * such certificates to a genuine chain and then stall the handshake. Until it times out, the
+     * JDK keeps them in their parsed form, which can be many times larger.
+     */
+    static void checkUnverifiedSize(List<X509Certificate> unverified) throws CertificateException {
+        int bytes = 0;
+        for (X509Certificate each : unverified) {
+            bytes += each.getEncoded().length;
+        }
+        if (bytes > MAX_UNVERIFIED_BYTES) {
+            throw new CertificateException(
+                    "the chain contains more than 4 KiB of certificates that cannot be verified");
+        }
     }
 
     static boolean hasValidSignature(X509Certificate certificate, PublicKey issuerKey) {

@@ -74,6 +74,7 @@ public final class ClusterTrust implements X509TrustManager {
     public void checkClientTrusted(X509Certificate[] chain, String type)
             throws CertificateException {
         check(chain, List.of(ClusterAuthority.NODE, ClusterAuthority.OPERATOR));
+        Certificates.checkUnverifiedSize(List.of(chain));
     }
 
     private void check(X509Certificate[] chain, List<String> roles) throws CertificateException {

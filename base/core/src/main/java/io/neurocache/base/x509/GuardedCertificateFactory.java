@@ -25,14 +25,23 @@ import java.util.Iterator;
 import java.util.List;
 
 /**
- * Rejects certificates with deeply nested algorithm identifiers before the JDK parses them. The JDK
- * does not limit this nesting, so a certificate of 2 KB can occupy a thread for years.
+ * Rejects certificates that would be expensive for the JDK to parse. With deeply nested algorithm
+ * identifiers, a certificate of 2 KB can occupy a thread for years. With many elements of
+ * indefinite length, a certificate of 100 KB can take up a gigabyte of memory.
  *
  * <p>A trust manager cannot perform this check, because the JDK parses a peer's certificates before
  * it calls the trust manager. Only {@link CertificateFactory#generateCertificate}, which TLS
  * handshakes use, is guarded.
  */
 public final class GuardedCertificateFactory extends CertificateFactorySpi {
+    /** The maximum size of a certificate, which matches the JDK's limit for a TLS message. */
+    private static final int MAX_BYTES = 32 << 10;
+
+    /** A real certificate contains this byte only by chance, typically fewer than ten times. */
+    private static final byte INDEFINITE_LENGTH = (byte) 0x80;
+
+    private static final int MAX_INDEFINITE_LENGTHS = 64;
+
     /** The deepest nesting in a real certificate, which occurs in an RSASSA-PSS public key. */
     private static final int MAX_DEPTH = 8;
 
@@ -89,7 +98,9 @@ public final class GuardedCertificateFactory extends CertificateFactorySpi {
             if (!isSequence(bytes)) {
                 throw new CertificateException(MALFORMED);
             }
-            checkElement(ByteBuffer.wrap(bytes), 1);
+            ByteBuffer der = ByteBuffer.wrap(bytes);
+            checkElement(der, 1);
+            checkParsedSize(der.flip());
             return jdk.generateCertificate(input);
         } catch (IOException | IllegalArgumentException | BufferUnderflowException e) {
             throw new CertificateException(MALFORMED, e);
@@ -103,6 +114,24 @@ public final class GuardedCertificateFactory extends CertificateFactorySpi {
     private static byte[] decodePem(byte[] pem) {
         String[] parts = new String(pem, ISO_8859_1).split("-----", 4);
         return Base64.getMimeDecoder().decode(parts.length == 4 ? parts[2] : "");
+    }
+
+    /**
+     * Limits the memory that the parsed certificate needs. For each element of indefinite length,
+     * the JDK keeps a copy of all the bytes that follow. Because extensions can hide such elements
+     * under any tag, this method counts every byte that might introduce one.
+     */
+    private static void checkParsedSize(ByteBuffer der) throws CertificateException {
+        if (der.remaining() > MAX_BYTES) {
+            throw new CertificateException("the certificate is larger than 32 KiB");
+        }
+        int count = 0;
+        while (der.hasRemaining()) {
+            if (der.get() == INDEFINITE_LENGTH && ++count > MAX_INDEFINITE_LENGTHS) {
+                throw new CertificateException(
+                        "the certificate could need too much memory to parse");
+            }
+        }
     }
 
     /** Consumes one DER element and checks everything that is nested in it. */

@@ -16,6 +16,7 @@ import java.security.spec.RSAKeyGenParameterSpec;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.HexFormat;
+import javax.net.ssl.X509TrustManager;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -58,6 +59,22 @@ class GuardedCertificateFactoryTest {
         byte[] der = Der.sequence(Der.sequence(), algorithm, Der.bitString(0, new byte[1]));
 
         assertThatThrownBy(() -> parse(der)).hasMessageContaining("RSAES-OAEP");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"31800000, 65, too much memory", "00, 32768, larger than 32 KiB"})
+    void rejectsExtensionsThatCouldExhaustTheHeap(String hex, int times, String message) {
+        byte[] der = Der.sequence(Der.octetString(HexFormat.of().parseHex(hex.repeat(times))));
+
+        assertThatThrownBy(() -> parse(der)).hasMessageContaining(message);
+    }
+
+    @Test
+    void readsEveryCertificateAuthorityThatTheJdkTrusts() throws Exception {
+        var jdk = (X509TrustManager) Certificates.trustingJdk().getTrustManagers()[0];
+        for (Certificate each : jdk.getAcceptedIssuers()) {
+            assertEquals(each, parse(each.getEncoded()));
+        }
     }
 
     @Test

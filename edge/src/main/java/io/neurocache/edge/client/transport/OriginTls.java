@@ -10,6 +10,7 @@ import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslProvider;
+import io.neurocache.base.x509.AuthorityTrust;
 import io.neurocache.base.x509.Certificates;
 import io.neurocache.edge.http.address.HostMap;
 import io.neurocache.edge.http.address.HostPort;
@@ -37,7 +38,6 @@ import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSession;
 import javax.net.ssl.TrustManager;
-import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509TrustManager;
 
 /**
@@ -207,7 +207,7 @@ public final class OriginTls {
             List<X509Certificate> own =
                     settings.pinned().isEmpty() ? settings.authorities() : settings.pinned();
             List<X509Certificate> named = own.isEmpty() ? readAll() : own;
-            TrustManagerFactory trusted = trust(named, own.isEmpty());
+            TrustManager trusted = trust(named, own.isEmpty());
             known =
                     new Contexts(
                             context(settings, trusted, ApplicationProtocolConfig.DISABLED),
@@ -232,7 +232,7 @@ public final class OriginTls {
     }
 
     private static SslContext context(
-            TlsSettings settings, TrustManagerFactory trusted, ApplicationProtocolConfig protocols)
+            TlsSettings settings, TrustManager trusted, ApplicationProtocolConfig protocols)
             throws SSLException {
         SslContextBuilder builder =
                 SslContextBuilder.forClient()
@@ -247,22 +247,18 @@ public final class OriginTls {
         return builder.build();
     }
 
-    private static TrustManagerFactory trust(List<X509Certificate> named, boolean withJdk)
+    private static TrustManager trust(List<X509Certificate> named, boolean withJdk)
             throws SSLException {
         try {
             List<X509Certificate> all = new ArrayList<>(named);
             if (withJdk) {
-                TrustManagerFactory system = Certificates.trustingJdk();
-                if (named.isEmpty()) {
-                    return system;
-                }
-                for (TrustManager manager : system.getTrustManagers()) {
+                for (TrustManager manager : Certificates.trustingJdk().getTrustManagers()) {
                     if (manager instanceof X509TrustManager x509) {
                         all.addAll(List.of(x509.getAcceptedIssuers()));
                     }
                 }
             }
-            return Certificates.trusting(all);
+            return new AuthorityTrust(all);
         } catch (GeneralSecurityException | IOException failed) {
             throw new SSLException("cannot load the certificate authorities", failed);
         }

@@ -1,9 +1,9 @@
 package io.neurocache.raft.auth;
 
+import io.neurocache.base.x509.AuthorityTrust;
 import io.neurocache.base.x509.CertificateIssuer;
 import io.neurocache.base.x509.CertificateIssuer.Validity;
 import io.neurocache.base.x509.Certificates;
-import io.neurocache.base.x509.ClientTrust;
 import io.neurocache.base.x509.ClusterAuthority;
 import io.neurocache.base.x509.ClusterTrust;
 import io.neurocache.base.x509.InvalidCertificateException;
@@ -164,7 +164,7 @@ public final class ClusterTls {
             SSLContext context =
                     context(
                             Certificates.presenting(key, chain).getKeyManagers(),
-                            new ClientTrust(authority));
+                            new AuthorityTrust(authority));
             return new ClusterTls(() -> context, chain.getFirst());
         } catch (GeneralSecurityException e) {
             throw new InvalidCertificateException(

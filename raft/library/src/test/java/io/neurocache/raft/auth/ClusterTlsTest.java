@@ -96,13 +96,13 @@ final class ClusterTlsTest {
     }
 
     @Test
-    void aServerWithACustomCaLimitsTheSizeOfIssuerNames(@TempDir Path folder) throws Exception {
+    void aCustomCaLimitsTheSizeOfIssuerNames(@TempDir Path folder) throws Exception {
         ClusterTls normal = withCustomCa("a", folder);
         ClusterTls oversized = withCustomCa("a".repeat(3_000), folder);
 
         Handshake.of(normal, normal).assertAuthenticated();
         assertEquals(
-                ClusterTrust.OTHER_AUTHORITY, Handshake.of(oversized, oversized).server.failure);
+                ClusterTrust.OTHER_AUTHORITY, Handshake.of(oversized, oversized).client.failure);
     }
 
     private static ClusterTls withCustomCa(String name, Path folder) throws Exception {

@@ -3,6 +3,7 @@ package io.neurocache.base.x509;
 import java.io.IOException;
 import java.net.Socket;
 import java.security.GeneralSecurityException;
+import java.security.cert.CertPathBuilderException;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.util.ArrayDeque;
@@ -14,31 +15,36 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509ExtendedTrustManager;
 
 /**
- * A trust manager that verifies client certificates without letting an unauthenticated client make
- * the verification slow.
+ * A trust manager that verifies certificates against a list of certificate authorities (CAs),
+ * without letting an unauthenticated peer make the verification slow.
  *
  * <p>The JDK compares names and searches for a certification path before it checks any signature,
  * which can take seconds for a forged chain. This class checks the signatures first, starting from
  * the trusted CAs, and passes only the authentic certificates to the JDK for full validation.
- * Server certificates are passed to the JDK unchanged.
  */
-public final class ClientTrust extends RejectingTrustManager {
+public final class AuthorityTrust extends RejectingTrustManager {
     /**
      * The maximum size of an issuer's name. Comparing names involves Unicode normalization, which
      * takes quadratic time for a long run of combining marks.
      */
     private static final int MAX_NAME_BYTES = 2 << 10;
 
+    /** Any further certificates that a server sends are ignored. */
+    private static final int MAX_SERVER_CERTIFICATES = 10;
+
+    private static final String UNTRUSTED =
+            "the certificate was not issued by a trusted certificate authority";
+
     private final List<X509Certificate> authorities;
     private final X509ExtendedTrustManager validator;
 
     /**
-     * Creates a trust manager that accepts the clients of the given certificate authorities.
+     * Creates a trust manager that accepts the certificates that the given CAs have issued.
      *
      * @throws GeneralSecurityException if the JVM cannot use the certificates
      * @throws IOException if the in-memory key store cannot be initialized
      */
-    public ClientTrust(List<X509Certificate> authorities)
+    public AuthorityTrust(List<X509Certificate> authorities)
             throws GeneralSecurityException, IOException {
         this.authorities = List.copyOf(authorities);
         this.validator =
@@ -48,20 +54,35 @@ public final class ClientTrust extends RejectingTrustManager {
     @Override
     public void checkClientTrusted(X509Certificate[] chain, String type, SSLEngine engine)
             throws CertificateException {
-        List<X509Certificate> unverified = unverified(chain);
-        if (unverified.contains(chain[0])) {
-            throw new CertificateException(ClusterTrust.OTHER_AUTHORITY);
-        }
-        X509Certificate[] authentic =
-                Stream.of(chain)
-                        .filter(each -> !unverified.contains(each))
-                        .toArray(X509Certificate[]::new);
+        List<X509Certificate> unverified = unverified(List.of(chain));
+        X509Certificate[] authentic = authentic(List.of(chain), unverified);
+        Certificates.checkUnverifiedSize(unverified);
         validator.checkClientTrusted(authentic, type, engine);
     }
 
+    /** Returns the certificates in a server's chain that are safe to pass to the JDK. */
+    private X509Certificate[] authenticServerChain(X509Certificate[] chain)
+            throws CertificateException {
+        List<X509Certificate> candidates = Stream.of(chain).limit(MAX_SERVER_CERTIFICATES).toList();
+        return authentic(candidates, unverified(candidates));
+    }
+
+    /** Removes the unverified certificates, and rejects the chain if its leaf is one of them. */
+    private static X509Certificate[] authentic(
+            List<X509Certificate> chain, List<X509Certificate> unverified)
+            throws CertificateException {
+        if (unverified.contains(chain.getFirst())) {
+            // Use the same cause as the JDK, so that callers can recognize both failures alike.
+            throw new CertificateException(UNTRUSTED, new CertPathBuilderException(UNTRUSTED));
+        }
+        return chain.stream()
+                .filter(each -> !unverified.contains(each))
+                .toArray(X509Certificate[]::new);
+    }
+
     /** Returns the certificates whose signatures do not lead back to a trusted CA. */
-    private List<X509Certificate> unverified(X509Certificate[] chain) {
-        List<X509Certificate> remaining = new ArrayList<>(List.of(chain));
+    private List<X509Certificate> unverified(List<X509Certificate> chain) {
+        List<X509Certificate> remaining = new ArrayList<>(chain);
         remaining.removeAll(authorities);
         Queue<X509Certificate> issuers = new ArrayDeque<>(authorities);
         while (!issuers.isEmpty()) {
@@ -82,13 +103,13 @@ public final class ClientTrust extends RejectingTrustManager {
     @Override
     public void checkServerTrusted(X509Certificate[] chain, String type, SSLEngine engine)
             throws CertificateException {
-        validator.checkServerTrusted(chain, type, engine);
+        validator.checkServerTrusted(authenticServerChain(chain), type, engine);
     }
 
     @Override
     public void checkServerTrusted(X509Certificate[] chain, String type, Socket socket)
             throws CertificateException {
-        validator.checkServerTrusted(chain, type, socket);
+        validator.checkServerTrusted(authenticServerChain(chain), type, socket);
     }
 
     @Override
