@@ -376,7 +376,9 @@ class NodeCommandsIT {
                         "/admin/purge?key=b+c"),
                 targets);
 
-        assertEquals(0, run("cache", "purge", "--prefix", "img/", "--soft"));
+        assertEquals(2, run("cache", "purge", "--prefix", "img/", "--soft"));
+        assertThat(err.toString(UTF_8)).contains("any uploads among them would be deleted");
+        assertEquals(0, run("cache", "purge", "--prefix", "img/", "--soft", "--yes"));
         assertEquals("{\"soft\":true,\"prefix\":\"img/\"}", bodies.getLast());
         pages.put("/admin/purge", "{\"objects\":0,\"complete\":false,\"missing_nodes\":[2]}");
         assertEquals(2, run("cache", "purge", "--all"), "n2 may have objects");

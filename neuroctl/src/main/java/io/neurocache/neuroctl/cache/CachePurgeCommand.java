@@ -61,8 +61,8 @@ public final class CachePurgeCommand implements Action.OnEdge {
     @Option(
             names = "--soft",
             description =
-                    "Mark the objects as stale instead of removing them. Does not ask for"
-                            + " confirmation.")
+                    "Mark the objects as stale instead of removing them. Uploads are still"
+                            + " removed.")
     boolean isSoft;
 
     @Option(names = "--dry-run", description = "Count the matching objects without purging them.")
@@ -126,15 +126,17 @@ public final class CachePurgeCommand implements Action.OnEdge {
     }
 
     /**
-     * Asks for confirmation before a hard purge, unless nothing matches. Returns the number of
-     * matching objects as a phrase to append to the final message.
+     * Asks for confirmation unless nothing matches. A soft purge needs confirmation too, because it
+     * removes uploaded objects. Returns the number of matching objects as a phrase to append to the
+     * final message.
      */
     private String countAndConfirm(Io io) throws IOException {
         Count count = countIfAllowed(io);
-        if ((count == null || count.objects() > 0 || !count.isComplete()) && !isSoft) {
+        if (count == null || count.objects() > 0 || !count.isComplete()) {
             io.confirm(
                     (count == null ? "all matching objects" : count)
-                            + " would be purged on all edges");
+                            + " would be purged on all edges"
+                            + (isSoft ? ", and any uploads among them would be deleted" : ""));
         }
         return count == null ? "; a token is required to count the objects" : ": " + count;
     }
