@@ -58,6 +58,7 @@ public final class EventArchive {
 
     private final int self;
     private final InstantSource clock;
+    private final long startedMillis;
     private final ReportStore store;
     private final AtomicLong serial = new AtomicLong();
 
@@ -85,6 +86,7 @@ public final class EventArchive {
             throws IOException {
         this.self = self;
         this.clock = clock;
+        this.startedMillis = clock.millis();
         var retention =
                 new RetentionClock(directory.resolve("retention"), nanoClock, clock.millis());
         this.store = new ReportStore(directory, self, retention);
@@ -206,6 +208,13 @@ public final class EventArchive {
      */
     List<Archived> since(long millis) {
         return entries.reversed().stream().filter(each -> Entries.reaches(each, millis)).toList();
+    }
+
+    /**
+     * Returns whether only other nodes reported the entry, and it ended before this node started.
+     */
+    boolean predatesThisNode(Archived entry) {
+        return !entry.nodes().contains(self) && !Entries.reaches(entry, startedMillis);
     }
 
     /**

@@ -119,6 +119,11 @@ public final class Notifier {
             }
             long started = lastPost(posts, "started", each);
             long ended = lastPost(posts, "ended", each);
+            if (started < 0 && archive.predatesThisNode(each)) {
+                // The node that posted this incident may be gone, along with its record of the
+                // post.
+                continue;
+            }
             if (started < 0 || (each.open() && ended >= started)) {
                 return new Notice(each.text() + " " + each.note(), "started", each);
             } else if (started > ended && !Entries.reaches(each, nowMillis - SETTLE_MILLIS)) {

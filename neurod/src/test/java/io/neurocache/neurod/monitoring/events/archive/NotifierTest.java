@@ -101,6 +101,21 @@ class NotifierTest {
     }
 
     @Test
+    void aNewNodeDoesNotRepeatThePostsOfANodeThatItNeverMet() throws IOException {
+        nodes.kill(3);
+        nodes.begin(ORIGIN, 1, 1, 2);
+        nodes.run(30);
+        nodes.end(ORIGIN, 1, 2);
+        nodes.run(60);
+        nodes.kill(1);
+        nodes.start(3);
+        startNotifier(3);
+        leader = 3;
+        nodes.run(60);
+        assertEquals(List.of("n1 started", "n1 ended"), posts);
+    }
+
+    @Test
     void interimNotifierPostsNothingDuringAnElection() {
         leader = 0;
         outage(30);
