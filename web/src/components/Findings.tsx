@@ -62,7 +62,7 @@ function changeOf({ site }: Finding, fix: Fix): Change {
         effect: `${fix.saving} ${fix.risk}`,
         query: fix.version
             ? { version: fix.version }
-            : { site, path: fix.paths.join(" "), set: fix.settings.join(" ") },
+            : { site, path: fix.paths.join("\n"), set: fix.settings.join("\n") },
         command: fix.command,
     };
 }

@@ -2,6 +2,7 @@ package io.neurocache.neuroctl.config;
 
 import io.neurocache.cluster.admin.AdminReply;
 import io.neurocache.neuroctl.command.Action;
+import io.neurocache.neuroctl.command.CommandException;
 import io.neurocache.neuroctl.command.EdgeClient;
 import io.neurocache.neuroctl.command.Io;
 import java.io.IOException;
@@ -121,8 +122,11 @@ public sealed interface SiteCommand extends Action.OnEdge {
 
         @Override
         public void run(Io io) throws IOException {
-            String path = String.join(" ", paths);
-            String set = String.join(" ", settings);
+            if (paths.contains("")) {
+                throw CommandException.usage("--path must not be empty");
+            }
+            String path = String.join("\n", paths);
+            String set = String.join("\n", settings);
             new ClusterOrigins(io.edgeForWrites(), io).edit("site", name, "path", path, "set", set);
         }
     }

@@ -209,7 +209,8 @@ record ConfigApi(
 
     private static boolean turnsObserveOff(Query query) {
         String prefix = "observe=";
-        return Stream.of(query.text("set").split(" ", -1))
+        return query.text("set")
+                .lines()
                 .filter(setting -> setting.startsWith(prefix))
                 .anyMatch(setting ->
                         Units.asOnOrOff(setting.substring(prefix.length())).equals("off"));
@@ -253,11 +254,10 @@ record ConfigApi(
     static String edit(String text, Query query) {
         SiteEditor file = new SiteEditor(text);
         if (query.values().containsKey("site")) {
-            String path = query.text("path");
-            List<String> paths = path.isEmpty() ? List.of() : List.of(path.split(" ", -1));
+            List<String> paths = query.text("path").lines().toList();
             file =
                     file.setAll(
-                            query.text("site"), paths, List.of(query.text("set").split(" ", -1)));
+                            query.text("site"), paths, List.of(query.text("set").split("\n", -1)));
         } else if (query.values().containsKey("add")) {
             file = file.add(query.text("add"), query.text("origin"));
         } else {

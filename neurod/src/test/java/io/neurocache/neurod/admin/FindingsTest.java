@@ -155,8 +155,8 @@ class FindingsTest {
     }
 
     private void apply(Fix fix) throws Exception {
-        String path = String.join(" ", fix.paths());
-        String set = String.join(" ", fix.settings());
+        String path = String.join("\n", fix.paths());
+        String set = String.join("\n", fix.settings());
         text =
                 ConfigApi.edit(
                         text, new Query(Map.of("site", "shop.example", "path", path, "set", set)));

@@ -101,7 +101,7 @@ class ClusterConfigSlowIT {
             String fixed =
                     text(
                             asked,
-                            "/admin/config?site=*&path=/offers&set=set-cookie=strip+pass-cookies=none");
+                            "/admin/config?site=*&path=/offers&set=set-cookie=strip%0Apass-cookies=none");
             assertThat(fixed).contains(" # the shop\n");
             apply(asked, fixed, 3, 200);
             cluster.await(

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
+import io.neurocache.base.x509.Certificates;
 import io.neurocache.neurod.docs.MarkdownFiles;
 import io.neurocache.testing.Subprocess;
 import java.io.IOException;
@@ -230,6 +231,30 @@ class DocumentationIT {
                     .contains("warning: n1 cannot connect to http://127.0.0.1:1");
             assertThat(trial.neuroctl(data, 0, "site", "set", "*", "origin=" + server))
                     .doesNotContain("warning: n1");
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void theDevelopmentCertificateCoversTheAdvertisedAddress() throws Exception {
+        Path data = folder.resolve("advertised");
+        try (var _ = NeurodProcess.start(data, "--slab-size", "64m", "--advertise", "127.0.0.7")) {
+            var certificate = Certificates.read(data.resolve("tls/cert.pem")).getFirst();
+            assertThat(certificate.getSubjectAlternativeNames()).contains(List.of(7, "127.0.0.7"));
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void siteSetKeepsTheSpacesInPathsAndValues() throws Exception {
+        Path data = folder.resolve("spaces");
+        String redirect = "redirect=https://example.com/ 301";
+        try (NeurodProcess trial = startWith(data, "127.0.0.1:" + origin.getAddress().getPort())) {
+            trial.neuroctl(data, 0, "site", "set", "*", redirect, "--path", "/my files/**");
+            assertThat(new String(trial.get("/admin/config").body(), UTF_8))
+                    .contains("{ path: \"/my files/**\", redirect: \"https://example.com/ 301\" }");
+            assertThat(trial.neuroctl(data, 2, "site", "set", "*", "ttl=1h", "--path", ""))
+                    .contains("--path must not be empty");
         }
     }
 

@@ -37,7 +37,7 @@ public record SiteEditor(String text) {
      * Matches {@code a,b} and values that start like a YAML list, but not an IPv6 address in
      * brackets. Such a value would be stored as a single item that matches nothing.
      */
-    private static final Pattern LIST = Pattern.compile("[\\w*.-]+,[\\w*.,-]*|\\[[^:]*");
+    private static final Pattern LIST = Pattern.compile("[\\w*.-]+,[\\w*., -]*|\\[[^:]*");
 
     /** Adds a site, written in the same YAML style as the existing sites. */
     public SiteEditor add(String host, String origin) {
@@ -392,8 +392,10 @@ public record SiteEditor(String text) {
 
     private static String quoted(String value) {
         Check.argument(
-                value.matches("[!-~&&[^\"\\\\]]+"),
+                value.matches("[ -~&&[^\"\\\\]]+"),
                 "\"" + value + "\" is empty or contains an invalid character");
+        Check.argument(
+                value.equals(value.strip()), "\"" + value + "\" starts or ends with a space");
         return '"' + value + '"';
     }
 }

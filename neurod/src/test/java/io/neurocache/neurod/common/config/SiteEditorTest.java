@@ -292,4 +292,14 @@ class SiteEditorTest {
                         .set("a.example", List.of(), "ttl=1h")
                         .text());
     }
+
+    @Test
+    void straySpacesAreRejected() {
+        SiteEditor file = new SiteEditor("sites: { example.com: 'localhost:3000' }");
+
+        assertThatThrownBy(() -> file.set("example.com", List.of("/admin/ "), "ttl=1h"))
+                .hasMessageContaining("ends with a space");
+        assertThatThrownBy(() -> file.set("example.com", List.of(), "ignore-query=a, b"))
+                .hasMessageContaining("takes one value");
+    }
 }
