@@ -92,7 +92,8 @@ class BadClientIT {
      * An empty extension is malformed, so the node would send an alert if it parsed the extension.
      */
     @ParameterizedTest
-    @ValueSource(strings = {"0000", "002f"}) // server_name and certificate_authorities
+    // These are server_name, certificate_authorities and status_request.
+    @ValueSource(strings = {"0000", "002f", "0005"})
     void theRaftPortIgnoresTlsExtensionsThatContainNames(String type) throws Exception {
         String hello =
                 String.join(

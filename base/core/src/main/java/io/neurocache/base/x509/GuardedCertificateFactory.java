@@ -42,6 +42,12 @@ public final class GuardedCertificateFactory extends CertificateFactorySpi {
 
     private static final int MAX_INDEFINITE_LENGTHS = 64;
 
+    /** Roughly how much a certificate with many small fields grows when it is parsed. */
+    private static final int PARSED_BYTES_PER_BYTE = 20;
+
+    /** The largest parsed size of a certificate that may stay in the JDK's cache. */
+    private static final int MAX_CACHED_BYTES = 64 << 10;
+
     /** The deepest nesting in a real certificate, which occurs in an RSASSA-PSS public key. */
     private static final int MAX_DEPTH = 8;
 
@@ -100,8 +106,12 @@ public final class GuardedCertificateFactory extends CertificateFactorySpi {
             }
             ByteBuffer der = ByteBuffer.wrap(bytes);
             checkElement(der, 1);
-            checkParsedSize(der.flip());
-            return jdk.generateCertificate(input);
+            int parsedBytes = checkParsedSize(der.flip());
+            Certificate certificate = jdk.generateCertificate(input);
+            if (parsedBytes > MAX_CACHED_BYTES) {
+                clearCache();
+            }
+            return certificate;
         } catch (IOException | IllegalArgumentException | BufferUnderflowException e) {
             throw new CertificateException(MALFORMED, e);
         }
@@ -120,17 +130,31 @@ public final class GuardedCertificateFactory extends CertificateFactorySpi {
      * Limits the memory that the parsed certificate needs. For each element of indefinite length,
      * the JDK keeps a copy of all the bytes that follow. Because extensions can hide such elements
      * under any tag, this method counts every byte that might introduce one.
+     *
+     * @return an estimate of the parsed certificate's size in bytes
      */
-    private static void checkParsedSize(ByteBuffer der) throws CertificateException {
-        if (der.remaining() > MAX_BYTES) {
+    private static int checkParsedSize(ByteBuffer der) throws CertificateException {
+        if (der.limit() > MAX_BYTES) {
             throw new CertificateException("the certificate is larger than 32 KiB");
         }
         int count = 0;
         while (der.hasRemaining()) {
             if (der.get() == INDEFINITE_LENGTH && ++count > MAX_INDEFINITE_LENGTHS) {
-                throw new CertificateException(
-                        "the certificate could need too much memory to parse");
+                throw new CertificateException("parsing the certificate might use too much memory");
             }
+        }
+        return der.limit() * (PARSED_BYTES_PER_BYTE + count);
+    }
+
+    /**
+     * Empties the JDK's cache of 750 parsed certificates, so that large ones cannot fill the heap.
+     */
+    @SuppressWarnings("NullAway") // A null stream is the only way to clear the cache.
+    private void clearCache() {
+        try {
+            var _ = jdk.generateCertificate(null);
+        } catch (CertificateException _) {
+            // The JDK always reports the missing stream after it has cleared the cache.
         }
     }
 

@@ -3,6 +3,7 @@ package io.neurocache.base.x509;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotSame;
 
 import io.neurocache.base.x509.CertificateIssuer.Validity;
 import java.io.ByteArrayInputStream;
@@ -67,6 +68,15 @@ class GuardedCertificateFactoryTest {
         byte[] der = Der.sequence(Der.octetString(HexFormat.of().parseHex(hex.repeat(times))));
 
         assertThatThrownBy(() -> parse(der)).hasMessageContaining(message);
+    }
+
+    @Test
+    void largeCertificatesDoNotStayInTheCacheOfTheJdk() throws Exception {
+        var issuer = new CertificateIssuer(new SecureRandom());
+        var valid = new Validity(Instant.EPOCH, Instant.EPOCH.plusSeconds(1));
+        byte[] der = issuer.authority("x".repeat(2048), issuer.newKeys(), valid).getEncoded();
+
+        assertNotSame(parse(der), parse(der));
     }
 
     @Test

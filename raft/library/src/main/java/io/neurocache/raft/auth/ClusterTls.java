@@ -52,12 +52,12 @@ import org.jspecify.annotations.Nullable;
  * (RFC 5280 §4.2.1.12). If the extension is present but does not include {@code serverAuth}, the
  * certificate is valid for clients only.
  *
- * <p>Start a server's JVM with {@code
- * -Djdk.tls.server.disableExtensions=server_name,certificate_authorities}, as neurod does.
- * Otherwise, any client can delay all handshakes by sending names that the JDK takes seconds to
- * normalize. Also call {@link io.neurocache.base.x509.GuardedCertificateFactory#install}, or a
- * forged certificate can block all handshakes permanently. A forged certificate can also make the
- * JDK wait for DNS lookups, which neurod prevents with its {@code GuardedResolverProvider}.
+ * <p>In a server's JVM, set the system property {@code jdk.tls.server.disableExtensions} to {@code
+ * server_name,certificate_authorities,status_request,status_request_v2}, as neurod does. Otherwise,
+ * any client can stall or crash the server by sending names that are expensive to parse. Also call
+ * {@link io.neurocache.base.x509.GuardedCertificateFactory#install}, or a forged certificate can
+ * block all handshakes permanently. A forged certificate can also make the JDK wait for DNS
+ * lookups, which neurod prevents with its {@code GuardedResolverProvider}.
  *
  * <p>This class is thread-safe. The caller owns each SSL engine that this class returns.
  */
