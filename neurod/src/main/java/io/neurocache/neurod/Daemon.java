@@ -272,6 +272,7 @@ public final class Daemon {
     /** Runs a node until it stops, and returns true if it must be restarted with a new identity. */
     private boolean runNode(AccessToken token, DataDirectory data)
             throws StartException, IOException, InterruptedException {
+        String host = RaftSettings.host(settings, settings.join().identity().host());
         CertificateLoader loader = settings.certificateLoader(ensureSecret(), clock);
         ServerCertificates certificates =
                 StartException.attempt(
@@ -279,7 +280,7 @@ public final class Daemon {
                         "see --tls-cert and --tls-key in neurod --help",
                         () ->
                                 loader.load(
-                                        RaftSettings.edgeCertificate(settings),
+                                        RaftSettings.edgeCertificate(settings, host),
                                         settings.origins(),
                                         null));
         try (Node node = start(token, certificates, data)) {
@@ -402,6 +403,7 @@ public final class Daemon {
                                                 .filter(line -> !line.isBlank())
                                                 .forEach(line -> LOG.info("{}", line)));
         long renewedNanos = System.nanoTime();
+        String savedHost = settings.join().identity().host();
         long maintainedNanos = renewedNanos;
         while (true) {
             @Nullable Request request =
@@ -426,6 +428,10 @@ public final class Daemon {
                     systemd.ready(status(reloader));
                 } else if (System.nanoTime() - renewedNanos >= RENEWAL_PERIOD.toNanos()) {
                     renewedNanos = System.nanoTime();
+                    reloader.renew();
+                } else if (!savedHost.equals(node.joiner.savedHost())) {
+                    // The development certificate has to cover the new address.
+                    savedHost = node.joiner.savedHost();
                     reloader.renew();
                 } else {
                     reloader.reloadIfChanged();

@@ -421,7 +421,10 @@ final class Reloader {
         hasFollowed = false;
         CertificateLoader loader = settings.certificateLoader(security.requireSecret(), clock);
         ServerCertificates next =
-                loader.renew(RaftSettings.edgeCertificate(settings), origins, certificates);
+                loader.renew(
+                        RaftSettings.edgeCertificate(settings, node.joiner.host()),
+                        origins,
+                        certificates);
         try {
             if (!next.equals(certificates)) {
                 replace(origins, next, security);
@@ -441,7 +444,10 @@ final class Reloader {
         watch.watch(settings.files(next));
         CertificateLoader loader = settings.certificateLoader(security.requireSecret(), clock);
         ServerCertificates loaded =
-                loader.load(RaftSettings.edgeCertificate(settings), next, certificates);
+                loader.load(
+                        RaftSettings.edgeCertificate(settings, node.joiner.host()),
+                        next,
+                        certificates);
         replace(next, loaded, security);
         reportCertificates(loader.problems());
     }

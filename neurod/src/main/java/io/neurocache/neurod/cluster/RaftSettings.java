@@ -118,12 +118,13 @@ public final class RaftSettings {
     /**
      * Returns the source of the node's own certificate. A development certificate also covers the
      * hosts that the node advertises, so that clients on other machines can verify it.
+     *
+     * @param host the advertised {@linkplain #host host} of the Raft port
      */
-    public static CertificateSource edgeCertificate(Settings settings) {
+    public static CertificateSource edgeCertificate(Settings settings, String host) {
         if (!(settings.certificates() instanceof CertificateSource.Development local)) {
             return settings.certificates();
         }
-        String host = host(settings, settings.join().identity().host());
         return new CertificateSource.Development(
                 local.directory(), List.of(host, edgeAddress(settings, host, 0).host()));
     }

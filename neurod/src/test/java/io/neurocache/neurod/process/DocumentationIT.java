@@ -246,6 +246,21 @@ class DocumentationIT {
 
     @Test
     @Tag("long")
+    void theDevelopmentCertificateFollowsTheAddressOfAnInvitation() throws Exception {
+        Path data = folder.resolve("invited");
+        String request = "{\"address\":\"127.0.0.8\",\"ttl\":\"1h\",\"uses\":1}";
+        try (var host =
+                NeurodProcess.start(data, "--slab-size", "64m", "--raft-listen", "0.0.0.0:0")) {
+            assertThat(host.post("/admin/invite", request).statusCode()).isEqualTo(200);
+            host.awaitText("/admin/events", "Installed new certificates");
+
+            var certificate = Certificates.read(data.resolve("tls/cert.pem")).getFirst();
+            assertThat(certificate.getSubjectAlternativeNames()).contains(List.of(7, "127.0.0.8"));
+        }
+    }
+
+    @Test
+    @Tag("long")
     void siteSetKeepsTheSpacesInPathsAndValues() throws Exception {
         Path data = folder.resolve("spaces");
         String redirect = "redirect=https://example.com/ 301";

@@ -99,7 +99,7 @@ final class NeurodProcess implements AutoCloseable {
         List<String> all = new ArrayList<>();
         all.addAll(List.of("--edge-listen", "127.0.0.1:" + port, "--data-dir", data.toString()));
         List<String> given = Arrays.asList(options);
-        if (!given.contains("--config")) {
+        if (!given.contains("--config") && !given.contains("--raft-listen")) {
             all.addAll(List.of("--raft-listen", "127.0.0.1:0"));
         }
         all.addAll(given);

@@ -139,6 +139,14 @@ public final class Joiner implements AutoCloseable {
                 .anyMatch(other -> other.supersedes(own.term(), own.hasLeader()));
     }
 
+    /**
+     * Returns the host that {@code invite} or {@code join} chose, or an empty string if there is
+     * none.
+     */
+    public String savedHost() {
+        return identity.host();
+    }
+
     public String host() {
         return RaftSettings.host(settings, identity.host());
     }
