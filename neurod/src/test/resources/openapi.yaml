@@ -106,8 +106,8 @@ paths:
         acme: Your email address for the certificate authority.
         remove: The host of a site to remove.
         site: The host of a site to change.
-        path: The path patterns of the route to change, separated by spaces.
-        set: The settings to change, as KEY=VALUE pairs separated by spaces.
+        path: The path patterns of the route to change, separated by line feeds.
+        set: The settings to change, as KEY=VALUE pairs separated by line feeds.
       responses: { "200": { description: The contents of the file. The ETag header contains its version number. }, "400": *invalid }
     put:
       operationId: applyConfig

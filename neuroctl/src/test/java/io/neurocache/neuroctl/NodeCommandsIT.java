@@ -377,7 +377,8 @@ class NodeCommandsIT {
                 targets);
 
         assertEquals(2, run("cache", "purge", "--prefix", "img/", "--soft"));
-        assertThat(err.toString(UTF_8)).contains("any uploads among them would be deleted");
+        assertThat(err.toString(UTF_8))
+                .contains("any that were stored with cache put would be deleted");
         assertEquals(0, run("cache", "purge", "--prefix", "img/", "--soft", "--yes"));
         assertEquals("{\"soft\":true,\"prefix\":\"img/\"}", bodies.getLast());
         pages.put("/admin/purge", "{\"objects\":0,\"complete\":false,\"missing_nodes\":[2]}");

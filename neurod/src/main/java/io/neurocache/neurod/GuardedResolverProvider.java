@@ -40,7 +40,7 @@ public final class GuardedResolverProvider extends InetAddressResolverProvider {
         try {
             return InetAddress.getAllByName(PROBE)[0].isLoopbackAddress();
         } catch (UnknownHostException _) {
-            // With this property, the JDK reads a file and uses neither a provider nor DNS.
+            // If this property is set, the JDK resolves names from a file instead of using DNS.
             return System.getProperty("jdk.net.hosts.file") != null;
         } finally {
             thread.setContextClassLoader(original);

@@ -136,7 +136,9 @@ public final class CachePurgeCommand implements Action.OnEdge {
             io.confirm(
                     (count == null ? "all matching objects" : count)
                             + " would be purged on all edges"
-                            + (isSoft ? ", and any uploads among them would be deleted" : ""));
+                            + (isSoft
+                                    ? ", and any that were stored with cache put would be deleted"
+                                    : ""));
         }
         return count == null ? "; a token is required to count the objects" : ": " + count;
     }

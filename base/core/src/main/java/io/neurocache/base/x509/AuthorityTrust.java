@@ -72,7 +72,7 @@ public final class AuthorityTrust extends RejectingTrustManager {
             List<X509Certificate> chain, List<X509Certificate> unverified)
             throws CertificateException {
         if (unverified.contains(chain.getFirst())) {
-            // Use the same cause as the JDK, so that callers can recognize both failures alike.
+            // Use the same cause as the JDK, so that callers can handle both in the same way.
             throw new CertificateException(UNTRUSTED, new CertPathBuilderException(UNTRUSTED));
         }
         return chain.stream()

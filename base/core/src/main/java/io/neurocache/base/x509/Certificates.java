@@ -30,7 +30,10 @@ public final class Certificates {
 
     private static final char[] NO_PASSWORD = {};
 
-    /** Leaves room for two root certificates, or for the chain of a cluster with four secrets. */
+    /**
+     * Large enough for two root certificates, or for a node's chain, which has two small
+     * certificates for each of up to four cluster secrets.
+     */
     private static final int MAX_UNVERIFIED_BYTES = 4 << 10;
 
     private Certificates() {}
@@ -86,8 +89,8 @@ public final class Certificates {
 
     /**
      * Limits the total size of the certificates that a client may have forged. Anyone can append
-     * such certificates to a genuine chain and then stall the handshake. Until it times out, the
-     * JDK keeps them in their parsed form, which can be many times larger.
+     * such certificates to a genuine chain and then stall the handshake. The JDK keeps the parsed
+     * certificates, which can be many times larger, until the handshake times out.
      */
     static void checkUnverifiedSize(List<X509Certificate> unverified) throws CertificateException {
         int bytes = 0;

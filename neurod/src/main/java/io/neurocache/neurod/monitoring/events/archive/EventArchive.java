@@ -211,7 +211,8 @@ public final class EventArchive {
     }
 
     /**
-     * Returns whether only other nodes reported the entry, and it ended before this node started.
+     * Returns whether the entry ended before this node started and was reported only by other
+     * nodes.
      */
     boolean predatesThisNode(Archived entry) {
         return !entry.nodes().contains(self) && !Entries.reaches(entry, startedMillis);

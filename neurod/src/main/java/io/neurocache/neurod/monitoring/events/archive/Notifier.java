@@ -120,8 +120,8 @@ public final class Notifier {
             long started = lastPost(posts, "started", each);
             long ended = lastPost(posts, "ended", each);
             if (started < 0 && archive.predatesThisNode(each)) {
-                // The node that posted this incident may be gone, along with its record of the
-                // post.
+                // Another node may have sent this notification and then left the cluster, taking
+                // its delivery record with it.
                 continue;
             }
             if (started < 0 || (each.open() && ended >= started)) {
