@@ -6,6 +6,7 @@ import io.netty.handler.ssl.ApplicationProtocolConfig.SelectedListenerFailureBeh
 import io.netty.handler.ssl.ApplicationProtocolConfig.SelectorFailureBehavior;
 import io.netty.handler.ssl.ApplicationProtocolNames;
 import io.netty.handler.ssl.OpenSsl;
+import io.netty.handler.ssl.OpenSslContextOption;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslHandler;
@@ -54,6 +55,13 @@ import javax.net.ssl.X509TrustManager;
 public final class OriginTls {
     /** The timeout for sending close_notify when a connection is closed. */
     private static final long CLOSE_MILLIS = 1000;
+
+    /**
+     * The maximum size of a handshake message if the node has a client certificate. Netty then
+     * parses the CA names in the origin's certificate request. In TLS 1.2, anyone on the network
+     * path can forge those names, and parsing 64 KiB of them can take hundreds of megabytes.
+     */
+    private static final int MAX_MUTUAL_TLS_MESSAGE_BYTES = 24 << 10;
 
     private static final ApplicationProtocolConfig HTTP2_OR_1 =
             new ApplicationProtocolConfig(
@@ -242,7 +250,10 @@ public final class OriginTls {
                         .trustManager(trusted)
                         .endpointIdentificationAlgorithm(null);
         if (settings.key() != null) {
-            builder.keyManager(settings.key(), settings.chain());
+            builder.keyManager(settings.key(), settings.chain())
+                    .option(
+                            OpenSslContextOption.MAX_CERTIFICATE_LIST_BYTES,
+                            MAX_MUTUAL_TLS_MESSAGE_BYTES);
         }
         return builder.build();
     }

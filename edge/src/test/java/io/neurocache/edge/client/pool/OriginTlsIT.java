@@ -57,6 +57,7 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests TLS origins that have certificates from a private CA for localhost and 127.0.0.1. */
@@ -303,6 +304,22 @@ class OriginTlsIT {
                     -1,
                     get(rig, group(origin, TlsSettings.DEFAULT, "a.example"), "a.example")
                             .status());
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"20000, 200", "30000, -1"})
+    void limitsTheNamesInACertificateRequest(int nameBytes, int status) throws Exception {
+        ServerCertificate client = certificate("edge.example");
+        X509Certificate ca = Certificates.read(directory.resolve("ca.pem")).getFirst();
+        var issuer = new CertificateIssuer(new SecureRandom());
+        var valid = new CertificateIssuer.Validity(Instant.EPOCH, Instant.now());
+        var padding = issuer.authority("x".repeat(nameBytes), issuer.newKeys(), valid);
+        try (OriginRig rig = OriginRig.with(trusting);
+                FakeOrigin origin =
+                        presenting(certificate("a.example"), client.leaf(), ca, padding)) {
+            var tls = new TlsSettings("", List.of(), List.of(), client.key(), client.chain());
+            assertEquals(status, get(rig, group(origin, tls, "a.example"), "a.example").status());
         }
     }
 
