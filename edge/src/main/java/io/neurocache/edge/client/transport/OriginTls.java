@@ -7,12 +7,16 @@ import io.netty.handler.ssl.ApplicationProtocolConfig.SelectorFailureBehavior;
 import io.netty.handler.ssl.ApplicationProtocolNames;
 import io.netty.handler.ssl.OpenSsl;
 import io.netty.handler.ssl.OpenSslContextOption;
+import io.netty.handler.ssl.OpenSslCredential;
+import io.netty.handler.ssl.OpenSslCredentialBuilder;
+import io.netty.handler.ssl.ReferenceCountedOpenSslEngine;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslProvider;
 import io.neurocache.base.x509.AuthorityTrust;
 import io.neurocache.base.x509.Certificates;
+import io.neurocache.base.x509.RejectingTrustManager;
 import io.neurocache.edge.http.address.HostMap;
 import io.neurocache.edge.http.address.HostPort;
 import io.neurocache.edge.http.address.OriginAddress;
@@ -23,6 +27,8 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
+import java.security.PrivateKey;
+import java.security.cert.CertificateException;
 import java.security.cert.CertificateParsingException;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
@@ -35,6 +41,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import javax.net.ssl.SNIHostName;
+import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSession;
@@ -56,12 +63,8 @@ public final class OriginTls {
     /** The timeout for sending close_notify when a connection is closed. */
     private static final long CLOSE_MILLIS = 1000;
 
-    /**
-     * The maximum size of a handshake message if the node has a client certificate. Netty then
-     * parses the CA names in the origin's certificate request. In TLS 1.2, anyone on the network
-     * path can forge those names, and parsing 64 KiB of them can take hundreds of megabytes.
-     */
-    private static final int MAX_MUTUAL_TLS_MESSAGE_BYTES = 24 << 10;
+    /** The maximum size of an origin's certificate chain, which is parsed on an event loop. */
+    private static final int MAX_CHAIN_BYTES = 32 << 10;
 
     private static final ApplicationProtocolConfig HTTP2_OR_1 =
             new ApplicationProtocolConfig(
@@ -155,7 +158,34 @@ public final class OriginTls {
             parameters.setServerNames(List.of(new SNIHostName(server.host())));
             handler.engine().setSSLParameters(parameters);
         }
+        if (settings.key() != null
+                && handler.engine() instanceof ReferenceCountedOpenSslEngine engine) {
+            presentCertificate(engine, settings.key(), settings.chain());
+        }
         return handler;
+    }
+
+    /**
+     * Passes the client certificate directly to BoringSSL. With a key manager, Netty would parse
+     * the CA names in the origin's certificate request. In TLS 1.2, anyone on the network path can
+     * forge those names so that parsing them exhausts the heap.
+     */
+    private static void presentCertificate(
+            ReferenceCountedOpenSslEngine engine, PrivateKey key, List<X509Certificate> chain)
+            throws SSLException {
+        try {
+            OpenSslCredential credential =
+                    OpenSslCredentialBuilder.forX509(key, chain.toArray(X509Certificate[]::new))
+                            .build();
+            try {
+                engine.addCredential(credential);
+            } finally {
+                credential.release();
+            }
+        } catch (IllegalStateException | SSLException e) {
+            engine.release();
+            throw new SSLException("cannot use the client certificate", e);
+        }
     }
 
     /**
@@ -174,10 +204,7 @@ public final class OriginTls {
         TlsSettings settings = site.tls();
         X509Certificate leaf = (X509Certificate) session.getPeerCertificates()[0];
         if (!settings.pinned().isEmpty()) {
-            if (settings.pinned().stream()
-                    .noneMatch(each -> each.getPublicKey().equals(leaf.getPublicKey()))) {
-                throw new SSLException("the certificate does not match the pinned certificate");
-            }
+            // The key has already been checked during the handshake.
             return;
         }
         List<String> names = ServerCertificate.alternativeNames(leaf, HOST_TAGS);
@@ -215,7 +242,8 @@ public final class OriginTls {
             List<X509Certificate> own =
                     settings.pinned().isEmpty() ? settings.authorities() : settings.pinned();
             List<X509Certificate> named = own.isEmpty() ? readAll() : own;
-            TrustManager trusted = trust(named, own.isEmpty());
+            TrustManager trusted =
+                    settings.pinned().isEmpty() ? trust(named, own.isEmpty()) : trustKeys(named);
             known =
                     new Contexts(
                             context(settings, trusted, ApplicationProtocolConfig.DISABLED),
@@ -248,14 +276,27 @@ public final class OriginTls {
                         .protocols("TLSv1.3", "TLSv1.2")
                         .applicationProtocolConfig(protocols)
                         .trustManager(trusted)
+                        .option(OpenSslContextOption.MAX_CERTIFICATE_LIST_BYTES, MAX_CHAIN_BYTES)
                         .endpointIdentificationAlgorithm(null);
-        if (settings.key() != null) {
-            builder.keyManager(settings.key(), settings.chain())
-                    .option(
-                            OpenSslContextOption.MAX_CERTIFICATE_LIST_BYTES,
-                            MAX_MUTUAL_TLS_MESSAGE_BYTES);
+        if (settings.key() != null && !OpenSsl.isAvailable()) {
+            builder.keyManager(settings.key(), settings.chain());
         }
         return builder.build();
+    }
+
+    /** Returns a trust manager that accepts any certificate for one of the pinned keys. */
+    private static TrustManager trustKeys(List<X509Certificate> pinned) {
+        return new RejectingTrustManager() {
+            @Override
+            public void checkServerTrusted(X509Certificate[] chain, String type, SSLEngine engine)
+                    throws CertificateException {
+                if (pinned.stream()
+                        .noneMatch(each -> each.getPublicKey().equals(chain[0].getPublicKey()))) {
+                    throw new CertificateException(
+                            "the certificate does not match the pinned certificate");
+                }
+            }
+        };
     }
 
     private static TrustManager trust(List<X509Certificate> named, boolean withJdk)

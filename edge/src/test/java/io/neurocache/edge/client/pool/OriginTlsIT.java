@@ -57,7 +57,6 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests TLS origins that have certificates from a private CA for localhost and 127.0.0.1. */
@@ -307,19 +306,30 @@ class OriginTlsIT {
         }
     }
 
-    @ParameterizedTest
-    @CsvSource({"20000, 200", "30000, -1"})
-    void limitsTheNamesInACertificateRequest(int nameBytes, int status) throws Exception {
+    /**
+     * A key manager would withhold the certificate, because the origin does not name its issuer.
+     */
+    @Test
+    void ignoresTheNamesInACertificateRequest() throws Exception {
         ServerCertificate client = certificate("edge.example");
-        X509Certificate ca = Certificates.read(directory.resolve("ca.pem")).getFirst();
-        var issuer = new CertificateIssuer(new SecureRandom());
-        var valid = new CertificateIssuer.Validity(Instant.EPOCH, Instant.now());
-        var padding = issuer.authority("x".repeat(nameBytes), issuer.newKeys(), valid);
         try (OriginRig rig = OriginRig.with(trusting);
-                FakeOrigin origin =
-                        presenting(certificate("a.example"), client.leaf(), ca, padding)) {
+                FakeOrigin origin = presenting(certificate("a.example"), client.leaf())) {
             var tls = new TlsSettings("", List.of(), List.of(), client.key(), client.chain());
-            assertEquals(status, get(rig, group(origin, tls, "a.example"), "a.example").status());
+            assertThat(get(rig, group(origin, tls, "a.example"), "a.example").text())
+                    .contains("CN=edge.example");
+        }
+    }
+
+    @Test
+    void aPinAcceptsAnotherCertificateForTheSameKey() throws Exception {
+        ServerCertificate own = certificate("inner.example");
+        var keys = new KeyPair(own.leaf().getPublicKey(), own.key());
+        var expired = new CertificateIssuer.Validity(Instant.EPOCH, Instant.EPOCH);
+        var earlier = new CertificateIssuer(new SecureRandom()).authority("old", keys, expired);
+        try (OriginRig rig = OriginRig.with(trusting);
+                FakeOrigin origin = presenting(own)) {
+            var pinned = new TlsSettings("", List.of(), List.of(earlier), null, List.of());
+            assertEquals("a.example", get(rig, group(origin, pinned), "a.example").text());
         }
     }
 
