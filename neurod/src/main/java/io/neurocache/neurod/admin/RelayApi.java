@@ -325,7 +325,11 @@ final class RelayApi {
             throws IOException, InterruptedException {
         HttpRequest request = builder.timeout(timeout).build();
         long end = System.nanoTime() + timeout.toNanos();
-        HttpClient client = HttpClient.newBuilder().sslContext(trustingMembers()).build();
+        HttpClient client =
+                HttpClient.newBuilder()
+                        .sslContext(trustingMembers())
+                        .sslParameters(Certificates.onlyTls13())
+                        .build();
         // Enforce the deadline separately, because the request timeout only applies until the
         // response headers arrive.
         Future<?> limit =
@@ -384,6 +388,7 @@ final class RelayApi {
                     HttpClient.newBuilder()
                             .version(HttpClient.Version.HTTP_1_1)
                             .sslContext(trustingMembers())
+                            .sslParameters(Certificates.onlyTls13())
                             .build();
         }
         return ownClient;

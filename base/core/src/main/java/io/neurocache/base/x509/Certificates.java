@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLParameters;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
 
@@ -101,6 +102,17 @@ public final class Certificates {
             throw new CertificateException(
                     "the chain contains more than 4 KiB of certificates that cannot be verified");
         }
+    }
+
+    /**
+     * Returns new parameters that allow only TLS 1.3. In TLS 1.2, the JDK always parses the CA
+     * names in a server's certificate request, which an impostor can use to exhaust the client's
+     * heap.
+     */
+    public static SSLParameters onlyTls13() {
+        var parameters = new SSLParameters();
+        parameters.setProtocols(new String[] {"TLSv1.3"});
+        return parameters;
     }
 
     static boolean hasValidSignature(X509Certificate certificate, PublicKey issuerKey) {

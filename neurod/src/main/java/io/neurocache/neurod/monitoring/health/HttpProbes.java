@@ -28,6 +28,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import javax.net.ssl.SSLSocket;
 import javax.net.ssl.SSLSocketFactory;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -104,9 +105,11 @@ public final class HttpProbes implements Probe.Sender {
                             TCP_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS, Runnable::run)
                     .execute(() -> abort(socket));
             socket.connect(new InetSocketAddress(address.socket().host(), address.socket().port()));
-            Socket secure =
-                    tls.createSocket(
-                            socket, address.socket().host(), address.socket().port(), true);
+            SSLSocket secure =
+                    (SSLSocket)
+                            tls.createSocket(
+                                    socket, address.socket().host(), address.socket().port(), true);
+            secure.setSSLParameters(Certificates.onlyTls13());
             String request =
                     "GET %s HTTP/1.1\r\nHost: %s\r\nConnection: close\r\n\r\n"
                             .formatted(probe.target(secret.get()), HOST);
