@@ -316,10 +316,12 @@ public final class ResponseStore implements AutoCloseable {
      * that the policy selects. This method blocks.
      *
      * @param key the object's slab key
-     * @param bytes the size of the body
+     * @param meta the object's encoded metadata
+     * @param bodyBytes the size of the body, which may be 0
      * @param cost the cost of fetching from the object's origins
      */
-    public boolean admits(byte[] key, long bytes, FetchCost cost) {
+    public boolean admits(byte[] key, byte[] meta, long bodyBytes, FetchCost cost) {
+        long bytes = bodyBytes + key.length + meta.length;
         long keyHash = slab.keyHash(key);
         boolean isAdmitted = evictor.policy.admit(keyHash, bytes, cost);
         if (isAdmitted) {

@@ -104,7 +104,7 @@ class FullSlabSlowIT {
             ByteBuf body = Unpooled.copiedBuffer(BODY, US_ASCII);
             for (int i = 0; counters.evictions.sum() == 0; i++) {
                 byte[] key = ("o" + i).getBytes(US_ASCII);
-                if (store.admits(key, BODY.length(), FetchCost.DEFAULT)) {
+                if (store.admits(key, head, BODY.length(), FetchCost.DEFAULT)) {
                     SlabWriter writer = store.slab().writer(key, head, BODY.length());
                     writer.write(body.nioBuffer());
                     long stored = writer.commit();

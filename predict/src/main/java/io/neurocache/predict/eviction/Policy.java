@@ -29,7 +29,8 @@ public interface Policy {
      * every miss, even if the response cannot be stored.
      *
      * @param hash a well-distributed hash of the object's key
-     * @param bytes the space that the object would occupy, which must not exceed the capacity
+     * @param bytes the space that the object would occupy, which must be positive and must not
+     *     exceed the capacity
      * @param priceFactor the {@linkplain FetchCost#priceFactor cost of the fetch relative to the
      *     default}, which is 1 unless the origin has its own prices. The learned policy clamps it
      *     to roughly the range 2^-16 to 2^15, and conventional policies ignore it.

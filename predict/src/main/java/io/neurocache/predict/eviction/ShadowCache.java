@@ -16,6 +16,8 @@ import org.jspecify.annotations.Nullable;
 public final class ShadowCache {
     private final Policy policy;
     private final HashIndex index = new HashIndex();
+
+    /** The size of each object, or 0 for an ID that is not in use. */
     private final OffHeapTable bytesOf = new OffHeapTable(Long.BYTES);
 
     private @Nullable LongConsumer onEviction;
@@ -36,6 +38,7 @@ public final class ShadowCache {
      * in {@link Policy#admit}.
      */
     public boolean request(long hash, long bytes, float priceFactor) {
+        Check.argument(bytes > 0, "the size of an object must be positive", bytes);
         int id = index.find(hash);
         if (id != HashIndex.NONE) {
             policy.hit(id);

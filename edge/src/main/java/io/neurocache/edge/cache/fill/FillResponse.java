@@ -213,7 +213,8 @@ final class FillResponse {
         writer.finish(object -> {
             // Always admit the metadata of a sliced response, because its slices cannot be found
             // without it.
-            isAdmitted = head.isSliced() || store.admits(placement.key(), object.written(), cost);
+            isAdmitted =
+                    head.isSliced() || store.admits(placement.key(), meta, object.written(), cost);
             isPublished = isAdmitted && fillStore.publish(object, placement, purgeGuard);
         });
     }

@@ -21,7 +21,7 @@ public interface EvictionPolicy {
      * Returns whether a fetched object should be cached, considering what would have to be evicted
      * to make room. This is called once per fetch, before {@link #added}.
      *
-     * @param bytes the size of the object's body
+     * @param bytes the combined size of the object's key, metadata and body, which is positive
      * @param cost the cost of fetching from the object's origin, which each hit would save
      */
     boolean admit(long keyHash, long bytes, FetchCost cost);
@@ -54,7 +54,7 @@ public interface EvictionPolicy {
      * the method returns {@link #NONE} or the caller reaches its own limit.
      *
      * @param keyHash the key hash of the admitted object
-     * @param bytes the size of the admitted object's body
+     * @param bytes the size that was passed to {@link #admit}
      */
     default int surplus(long keyHash, long bytes) {
         return NONE;
