@@ -11,6 +11,8 @@ import { Origin } from "./origin.mjs";
 
 const NEUROD = fileURLToPath(new URL("../../../bin/neurod", import.meta.url));
 const PORTS = { first: 24_000, end: 25_000, perCluster: 10 };
+const LOGGED_ERROR =
+    /^\S+ ERROR |InvariantViolation|A task raised an exception|An exception(Caught| was thrown by)/;
 
 /** Polling options for the startup of nodes, which is slow on a busy machine. */
 export const STARTUP = { timeout: 240_000, intervals: [200] };
@@ -99,11 +101,14 @@ export class Cluster {
         return this.#awaitLeader(this.#processes.get(id).relaunch());
     }
 
+    /** Stops the nodes, and fails if any of them has logged an error. */
     async stop() {
         await Promise.all([...this.#processes.keys()].map((id) => this.kill(id)));
         this.origin.stop();
         this.#reservation?.close();
+        const lines = this.nodes.flatMap((node) => readFileSync(node.logFile, "utf8").split("\n"));
         rmSync(this.#folder, { recursive: true });
+        expect(lines.filter((line) => LOGGED_ERROR.test(line))).toEqual([]);
     }
 }
 

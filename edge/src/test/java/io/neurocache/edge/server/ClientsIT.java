@@ -12,6 +12,7 @@ import io.neurocache.edge.server.limits.RejectReason;
 import io.neurocache.edge.server.limits.ServerLimits;
 import io.neurocache.edge.testing.Http3Clients;
 import io.neurocache.edge.testing.TestOptions;
+import io.neurocache.testing.MayLogError;
 import io.neurocache.testing.TestSize;
 import java.io.IOException;
 import java.net.URI;
@@ -207,6 +208,7 @@ final class ClientsIT {
 
     @ParameterizedTest
     @EnumSource(Transport.class)
+    @MayLogError("thrown by the test's handler")
     void responds500IfTheHandlerThrows(Transport transport) throws Exception {
         HttpResponse<String> response =
                 transport
@@ -236,6 +238,7 @@ final class ClientsIT {
 
     @ParameterizedTest
     @EnumSource(Transport.class)
+    @MayLogError("than its Content-Length")
     void abortedResponsesAreErrorsForTheClient(Transport transport) throws Exception {
         HttpClient client = transport.client();
         int before = server.handler.broken.get();

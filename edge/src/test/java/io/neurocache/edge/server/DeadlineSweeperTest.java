@@ -3,6 +3,7 @@ package io.neurocache.edge.server;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.neurocache.edge.server.DeadlineSweeper.DeadlineCheck;
+import io.neurocache.testing.MayLogError;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
@@ -33,6 +34,7 @@ class DeadlineSweeperTest {
     }
 
     @Test
+    @MayLogError("planted")
     void aCheckThatThrowsIsRemovedAndTheOthersContinue() {
         DeadlineSweeper sweeper = new DeadlineSweeper(1, () -> 0, _ -> {});
         List<String> checked = new ArrayList<>();

@@ -215,6 +215,9 @@ public final class EchoHandler implements ExchangeHandler {
             }
             exchange.setListener(this);
             exchange.respond(new ResponseHead(200, fields.build()), Unpooled.EMPTY_BUFFER, true);
+            if (exchange.request().method().equals("HEAD")) {
+                position = length;
+            }
             writable();
         }
 

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.neurocache.edge.server.limits.RejectReason;
+import io.neurocache.testing.MayLogError;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
@@ -182,6 +183,7 @@ final class Http1IT {
 
     @ParameterizedTest
     @ValueSource(strings = {"/over", "/under"})
+    @MayLogError("than its Content-Length")
     void closesOnAResponseContentLengthMismatch(String target) throws IOException {
         String response =
                 server.exchange(
@@ -193,6 +195,7 @@ final class Http1IT {
     }
 
     @Test
+    @MayLogError("thrown by the test's handler")
     void responds500IfTheHandlerThrows() throws IOException {
         String response = server.exchange("GET /throw HTTP/1.1\r\nHost: a\r\n\r\n");
         assertThat(response).startsWith("HTTP/1.1 500 ");

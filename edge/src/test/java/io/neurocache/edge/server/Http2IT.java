@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.neurocache.edge.server.limits.RejectReason;
 import io.neurocache.edge.server.limits.ServerLimits;
 import io.neurocache.edge.testing.Http2Frames;
+import io.neurocache.testing.MayLogError;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -284,6 +285,7 @@ final class Http2IT {
     }
 
     @Test
+    @MayLogError("than its Content-Length")
     void resetsTheStreamIfTheHandlerViolatesItsContentLength() throws IOException {
         client.headers(1, true, get("/over"));
         assertEquals(2, client.await(Http2Frames.RST_STREAM).errorCode());

@@ -144,11 +144,8 @@ public final class Http3RawClient implements AutoCloseable {
     private static AutoCloseable connectRejected(URI uri, PacketFilter filter, String keyExchange)
             throws Exception {
         Channel socket = socket(filter, keyExchange);
-        Future<QuicChannel> connecting = begin(socket, uri, new Http3ClientConnectionHandler());
-        return () -> {
-            connecting.cancel(true);
-            end(socket);
-        };
+        var _ = begin(socket, uri, new Http3ClientConnectionHandler());
+        return () -> end(socket);
     }
 
     private static Channel socket(PacketFilter filter, String... groups) throws Exception {

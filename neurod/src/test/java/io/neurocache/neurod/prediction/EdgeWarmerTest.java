@@ -38,6 +38,7 @@ import io.neurocache.predict.warm.Forecast.Decision;
 import io.neurocache.predict.warm.OriginStats;
 import io.neurocache.predict.warm.WarmedCache.Reason;
 import io.neurocache.raft.ByteString;
+import io.neurocache.testing.MayLogError;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -818,6 +819,7 @@ class EdgeWarmerTest implements PredictionListener {
     }
 
     @Test
+    @MayLogError("StackOverflowError: for the test")
     void threadCountsEachFailureAndContinues() throws IOException {
         PredictionListener broken =
                 new PredictionListener() {

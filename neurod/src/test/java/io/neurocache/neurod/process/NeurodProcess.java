@@ -15,6 +15,7 @@ import io.neurocache.cluster.client.RaftClient;
 import io.neurocache.edge.http.address.OriginAddress;
 import io.neurocache.raft.auth.PortSecurity;
 import io.neurocache.raft.auth.SharedSecret;
+import io.neurocache.testing.LoggedErrors;
 import io.neurocache.testing.Subprocess;
 import io.neurocache.testing.TestTimeouts;
 import java.io.BufferedReader;
@@ -162,6 +163,7 @@ final class NeurodProcess implements AutoCloseable {
         try (BufferedReader lines = process.inputReader()) {
             for (String line = lines.readLine(); line != null; line = lines.readLine()) {
                 log.add(line);
+                LoggedErrors.inspect(line);
                 if (line.endsWith(" became leader")) {
                     electionNanos.add(System.nanoTime());
                 }

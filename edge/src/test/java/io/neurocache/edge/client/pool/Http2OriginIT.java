@@ -23,6 +23,7 @@ import io.neurocache.edge.testing.ClientOptions;
 import io.neurocache.edge.testing.FakeOrigin;
 import io.neurocache.edge.testing.Http2Frames;
 import io.neurocache.edge.testing.TestCertificates;
+import io.neurocache.testing.MayLogError;
 import io.neurocache.testing.TestTimeouts;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -345,6 +346,7 @@ class Http2OriginIT {
     }
 
     @Test
+    @MayLogError("than its Content-Length")
     void aBrokenBodyIsTruncated() {
         assertEquals(
                 Kind.TRUNCATED,

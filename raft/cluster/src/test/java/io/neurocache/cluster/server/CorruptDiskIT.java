@@ -13,6 +13,7 @@ import io.neurocache.cluster.protocol.ServerRequest;
 import io.neurocache.raft.ByteString;
 import io.neurocache.raft.server.MemberAddress;
 import io.neurocache.raft.store.StorageException;
+import io.neurocache.testing.MayLogError;
 import io.neurocache.testing.TestTimeouts;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -187,6 +188,7 @@ class CorruptDiskIT {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
+    @MayLogError("is corrupt; restart the server")
     void runtimeCorruptionReachesNoClientOrSnapshot(boolean isSnapshot) throws IOException {
         try (Servers servers = Servers.started(directory, 1)) {
             servers.put("only", "acknowledged");

@@ -29,6 +29,7 @@ import io.neurocache.raft.auth.SharedSecret;
 import io.neurocache.raft.transport.PendingHandshakes;
 import io.neurocache.raft.wire.ByteSink;
 import io.neurocache.raft.wire.ErrorCode;
+import io.neurocache.testing.MayLogError;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -276,6 +277,7 @@ class PortSecretIT {
     }
 
     @Test
+    @MayLogError("IOException: injected")
     void aHandlerThatFailsEndsOnlyThatRequest() throws IOException {
         var _ = startForGuests(CompletableFuture.failedFuture(new IOException("injected")));
         assertThat(askAsGuest(HASH, "invitation")).contains("Internal");

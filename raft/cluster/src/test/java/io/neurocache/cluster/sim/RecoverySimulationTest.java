@@ -16,6 +16,7 @@ import io.neurocache.raft.Message;
 import io.neurocache.raft.server.Lineage;
 import io.neurocache.raft.sim.SimRandom;
 import io.neurocache.raft.wire.ErrorCode;
+import io.neurocache.testing.MayLogError;
 import io.neurocache.testing.SeededTest;
 import io.neurocache.testing.Seeds;
 import io.neurocache.testing.TestSize;
@@ -38,6 +39,7 @@ import org.junit.jupiter.api.io.TempDir;
  * chooses the lost voters and the moments of the faults.
  */
 @ExtendWith(QuietLogs.class)
+@MayLogError("that the cluster was recovered without it")
 class RecoverySimulationTest {
     private static final int LEARNER = 6;
     private static final int RUNS = TestSize.of(1, 10);

@@ -14,6 +14,7 @@ import io.neurocache.raft.server.VersionRange;
 import io.neurocache.raft.sim.SimRandom;
 import io.neurocache.raft.sim.check.Violation;
 import io.neurocache.raft.wire.ErrorCode;
+import io.neurocache.testing.MayLogError;
 import io.neurocache.testing.SeededTest;
 import io.neurocache.testing.Seeds;
 import io.neurocache.testing.TestSize;
@@ -193,6 +194,7 @@ class UpgradeTest {
     }
 
     @Test
+    @MayLogError("upgrade this node")
     void stopsOnAnUnsupportedVersionInTheLog() {
         found(NEW);
         awaitVersion(2);

@@ -8,6 +8,7 @@ import io.netty.channel.DefaultEventLoop;
 import io.netty.channel.EventLoop;
 import io.neurocache.neurod.common.http.FakeExchange;
 import io.neurocache.neurod.common.http.RequestException;
+import io.neurocache.testing.MayLogError;
 import io.neurocache.testing.TestTimeouts;
 import java.time.Clock;
 import java.time.Instant;
@@ -514,6 +515,7 @@ class EventBusTest {
     }
 
     @Test
+    @MayLogError("a bug in a check")
     void ticksContinueAfterOneHasThrown() throws InterruptedException {
         CountDownLatch ticked = new CountDownLatch(1);
         inTick.add(() -> {
