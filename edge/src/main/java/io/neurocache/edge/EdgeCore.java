@@ -48,6 +48,7 @@ import io.neurocache.edge.model.config.Routes;
 import io.neurocache.edge.model.environment.EdgeClock;
 import io.neurocache.edge.model.environment.EdgeContext;
 import io.neurocache.edge.model.environment.EdgeEnvironment;
+import io.neurocache.edge.model.environment.ErrorBarrier;
 import io.neurocache.edge.model.environment.Worker;
 import io.neurocache.edge.model.exchange.ExchangeHandler;
 import io.neurocache.edge.model.exchange.RequestRecord;
@@ -107,7 +108,7 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
     private final Compressor compressor;
 
     private final StagedPutResolver resolver;
-    private final RequestHistory history = new RequestHistory();
+    private final RequestHistory history;
     private final SyntheticResponses responses;
     private final ActiveFills fills;
     private final PersonalizedPages personalizedPages;
@@ -172,12 +173,15 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
         this.outside = outside;
         Limits limits = config.limits();
         EdgeClock clock = environment.clock();
+        var barrier = new ErrorBarrier("recording the cache's activity", clock::nanoTime);
+        EdgeObservers safeObservers = observers.behind(barrier);
+        history = new RequestHistory(barrier);
 
         accessControl =
                 new AccessControl(new AccessTokens(config.token()), config.isLoopbackOnly(), clock);
         store =
                 ResponseStore.open(
-                        storage.slab(), storage.policy(), observers.evictions(), counters);
+                        storage.slab(), storage.policy(), safeObservers.evictions(), counters);
         objects =
                 new StoredObjects(
                         store,
@@ -193,7 +197,7 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
                         cluster,
                         objectCatalog,
                         counters,
-                        observers.cache());
+                        safeObservers.cache());
         keyRules = new KeyRuleFile(Path.of(storage.slab().home() + ".keys"));
         responses = new SyntheticResponses(clock::millis);
         upstreams = new UpstreamSelector(context, outside.origins(), outside.peers());
@@ -245,11 +249,11 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
         gate = new RouteGate(responses, upstreams, cache::sender, environment);
         // The history must see a stale hit before the observer does. Otherwise, the observer's
         // thread could report it through addHits first, and it would also count as a fresh hit.
-        Consumer<RequestRecord> addToHistory = history::add;
+        Consumer<RequestRecord> addToHistory = barrier.around(history::add);
         traffic =
                 new TrafficRecorder(
-                        addToHistory.andThen(observers.starts()),
-                        observers.responses(),
+                        addToHistory.andThen(safeObservers.starts()),
+                        safeObservers.responses(),
                         counters.bytesToPeers);
         inspector =
                 new CacheInspector(context, objects, fills, changes, history, personalizedPages);

@@ -71,6 +71,9 @@ public record Neurod(PrintStream out, PrintStream err, Daemon.Starter starter) {
         Runtime.getRuntime()
                 .addShutdownHook(
                         new Thread(() -> LOG_OUTPUT.awaitWritten(LOG_TIMEOUT), "log-flush"));
+        Thread.setDefaultUncaughtExceptionHandler((thread, e) ->
+                LoggerFactory.getLogger(Neurod.class)
+                        .error("an internal error has ended thread {}", thread.getName(), e));
         Daemon.Starter starter =
                 (settings, config, certificates, data, onFailure) -> {
                     Node node = Node.start(settings, config, certificates, data, onFailure);

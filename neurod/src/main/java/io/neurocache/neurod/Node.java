@@ -278,6 +278,7 @@ final class Node implements AutoCloseable {
                 Fallback.whileGrowing(
                         () -> prediction.status().failures(),
                         "prediction has failed with an internal error"));
+        monitor.watch(Fallback.NO_EVICTION_POLICY, eviction::policyFailure);
         monitor.watch(Fallback.NO_CERTIFICATE, certificateManager::problem);
         monitor.watch(Fallback.NO_SNAPSHOT, raft::snapshotFailure);
         monitor.watch(Fallback.NO_ARCHIVE, events.archive().store()::failure);

@@ -11,6 +11,7 @@ import io.neurocache.edge.EdgeObservers;
 import io.neurocache.edge.cache.upstream.PeerSet;
 import io.neurocache.edge.client.OriginOptions;
 import io.neurocache.edge.model.environment.EdgeEnvironment;
+import io.neurocache.edge.model.environment.ErrorBarrier;
 import io.neurocache.edge.model.exchange.Outcome;
 import io.neurocache.edge.model.exchange.RequestRecord;
 import io.neurocache.neurod.admin.OperatorHandler;
@@ -32,6 +33,7 @@ import io.neurocache.neurod.monitoring.events.NodeEvents;
 import io.neurocache.neurod.monitoring.events.archive.EventArchive;
 import io.neurocache.neurod.monitoring.health.ClusterHealth;
 import io.neurocache.neurod.monitoring.health.HttpProbes;
+import io.neurocache.neurod.monitoring.health.InternalErrors;
 import io.neurocache.neurod.monitoring.metrics.NodeMetrics;
 import io.neurocache.neurod.monitoring.metrics.ProcessStatus;
 import io.neurocache.neurod.monitoring.traffic.TrafficSampler;
@@ -121,7 +123,8 @@ final class Startup {
             NodeEvents events,
             OptionalAccessLog accessLog,
             RingObserver requests,
-            TrafficSampler traffic) {
+            TrafficSampler traffic,
+            InternalErrors internalErrors) {
         private EdgeObservers observers() {
             return new EdgeObservers(
                     requests, events.objects(), requests::responseStarted, this::responseEnded);
@@ -133,8 +136,11 @@ final class Startup {
                     || !response.request().method().equals("GET")) {
                 events.activity().record();
             }
-            traffic.responseEnded(response);
-            accessLog.responseEnded(response);
+            try {
+                accessLog.responseEnded(response);
+            } finally {
+                traffic.responseEnded(response);
+            }
         }
     }
 
@@ -143,6 +149,8 @@ final class Startup {
      * the shutdown.
      */
     Recorders openRecorders(Foundation foundation) throws StartException {
+        InternalErrors internalErrors = InternalErrors.watchLog();
+        open.add("log watcher", internalErrors::close);
         NodeEvents events =
                 StartException.attempt(
                         "cannot open the event archive",
@@ -160,7 +168,8 @@ final class Startup {
                 new OptionalAccessLog(settings.accessLog().orElse(null), settings.origins());
         open.add("access log", () -> accessLog.current().ifPresent(AccessLog::close));
         var requests = new RingObserver(events.objects(), System::nanoTime);
-        return new Recorders(events, accessLog, requests, new TrafficSampler(System.nanoTime()));
+        return new Recorders(
+                events, accessLog, requests, new TrafficSampler(System.nanoTime()), internalErrors);
     }
 
     /**
@@ -252,14 +261,15 @@ final class Startup {
                 new EdgeMembership(raft, settings.id(), place, shields, edge::replacePeers);
         RaftCluster cluster = foundation.cluster();
         var tokens = new ClusterTokens(raft, edge.accessControl(), cluster::isRemoved);
+        var observers = new ErrorBarrier("recording a purge", System::nanoTime);
         CacheListener updates =
                 cluster.listener(
                         membership,
                         edge,
                         (index, purge, found) -> {
                             tokens.purged(purge);
-                            recorders.requests().purged(purge);
-                            recorders.events().purged(index, purge, found);
+                            observers.run(() -> recorders.requests().purged(purge));
+                            observers.run(() -> recorders.events().purged(index, purge, found));
                         });
         try {
             raft.start(recorders.events().raftListener(onFailure), updates);
@@ -358,6 +368,7 @@ final class Startup {
                         member.certificateManager(),
                         recorders.events(),
                         recorders.traffic(),
+                        recorders.internalErrors(),
                         () -> recorders.accessLog().current().map(AccessLog::dropped).orElse(0L));
         var probes =
                 new HttpProbes(edge, () -> raft.security().requireSecret(), membership::hasKey);

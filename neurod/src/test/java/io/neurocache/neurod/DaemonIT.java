@@ -13,6 +13,7 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import io.neurocache.base.Check;
+import io.neurocache.base.FetchCost;
 import io.neurocache.base.x509.ClusterTrust;
 import io.neurocache.cluster.client.ClientConfig;
 import io.neurocache.cluster.client.Endpoint;
@@ -20,6 +21,7 @@ import io.neurocache.cluster.client.RaftClient;
 import io.neurocache.cluster.sim.QuietLogs;
 import io.neurocache.edge.handler.access.AccessToken;
 import io.neurocache.edge.model.config.Routes;
+import io.neurocache.edge.model.insight.EvictionPolicy;
 import io.neurocache.edge.model.tls.PemFiles;
 import io.neurocache.edge.model.tls.ServerCertificate;
 import io.neurocache.edge.server.ListenException;
@@ -36,9 +38,11 @@ import io.neurocache.neurod.common.config.TestSettings;
 import io.neurocache.neurod.monitoring.health.Fallback;
 import io.neurocache.neurod.monitoring.health.HealthMonitor;
 import io.neurocache.neurod.monitoring.health.Problem;
+import io.neurocache.neurod.prediction.eviction.MapWords;
 import io.neurocache.raft.auth.PortSecurity;
 import io.neurocache.raft.auth.SharedSecret;
 import io.neurocache.testing.FreePorts;
+import io.neurocache.testing.MayLogError;
 import io.neurocache.testing.TestTimeouts;
 import java.io.IOException;
 import java.io.InputStream;
@@ -1078,7 +1082,37 @@ final class DaemonIT {
     }
 
     @Test
+    @MayLogError("planted by the test")
+    void errorInABackgroundTaskIsReportedWhileTheNodeKeepsServing() throws Exception {
+        try (Running running = start()) {
+            running.node
+                    .edge
+                    .inspections()
+                    .execute(() -> Check.state(false, "planted by the test"));
+
+            running.awaitProblem("internal-error:n1");
+            assertThat(running.send("GET", "/health", ""))
+                    .startsWith("200")
+                    .contains("degraded", "internal-error");
+        }
+    }
+
+    @Test
+    @MayLogError("internal error in the eviction policy")
+    void failedEvictionPolicyIsReported() throws Exception {
+        try (Running running = start()) {
+            EvictionPolicy policy = running.node.metrics.parts().eviction().open(new MapWords());
+
+            // The learned policy throws, because a size must be positive.
+            assertThat(policy.admit(0, /* bytes= */ 0, FetchCost.DEFAULT)).isTrue();
+
+            running.awaitProblem("eviction-failed:n1/no-eviction-policy");
+        }
+    }
+
+    @Test
     @Tag("long")
+    @MayLogError("planted by the test")
     void throwingHealthCheckIsReportedWithOtherProblems() throws Exception {
         try (Running running = start()) {
             HealthMonitor monitor = running.node.metrics.health();

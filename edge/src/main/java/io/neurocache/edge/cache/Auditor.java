@@ -27,6 +27,7 @@ import io.neurocache.edge.model.coherence.Purge;
 import io.neurocache.edge.model.config.Route;
 import io.neurocache.edge.model.config.RouteKey;
 import io.neurocache.edge.model.environment.EdgeContext;
+import io.neurocache.edge.model.environment.ErrorBarrier;
 import io.neurocache.edge.model.environment.Worker;
 import io.neurocache.edge.model.exchange.Exchange;
 import io.neurocache.edge.model.exchange.Visitor;
@@ -96,6 +97,7 @@ final class Auditor {
     private static final int LINE_OVERHEAD_BYTES = 128;
 
     private final EdgeContext context;
+    private final ErrorBarrier barrier;
     private final StoredResponses stored;
     private final UpstreamSelector upstreams;
     private final Invalidator invalidator;
@@ -144,6 +146,7 @@ final class Auditor {
             PersonalizedPages pages,
             Worker worker) {
         this.context = context;
+        this.barrier = new ErrorBarrier("checking a hit", context.clock()::nanoTime);
         this.stored = stored;
         this.upstreams = upstreams;
         this.invalidator = invalidator;
@@ -191,6 +194,16 @@ final class Auditor {
      *     serving it
      */
     boolean divertsHit(Exchange exchange, CacheRequest request, ObjectRef object, boolean isStale) {
+        try {
+            return startCheck(exchange, request, object, isStale);
+        } catch (RuntimeException | Error e) {
+            barrier.report(e);
+            return false;
+        }
+    }
+
+    private boolean startCheck(
+            Exchange exchange, CacheRequest request, ObjectRef object, boolean isStale) {
         Route route = request.route();
         if (route == null || request.peer() != null || !context.observer().allowsChecks()) {
             return false;

@@ -5,6 +5,7 @@ import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.EventLoop;
 import io.neurocache.base.Check;
+import io.neurocache.base.InvariantViolation;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.HttpVersion;
 import io.neurocache.edge.http.MappedBytes;
@@ -580,7 +581,12 @@ abstract class BaseExchange extends RoutedExchange implements RequestBodyReader.
     }
 
     private void abortInvalidResponse(String problem) {
-        LOG.error("{} {}: the handler sent {}", protocol(), request().method(), problem);
+        LOG.error(
+                "{} {}: the handler sent {}",
+                protocol(),
+                request().method(),
+                problem,
+                new InvariantViolation("a response is invalid"));
         abort();
     }
 

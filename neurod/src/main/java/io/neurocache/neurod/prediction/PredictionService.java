@@ -5,6 +5,7 @@ import io.neurocache.cluster.protocol.Content;
 import io.neurocache.cluster.protocol.ModelNames;
 import io.neurocache.cluster.server.ClusterAccess;
 import io.neurocache.edge.EdgeCore;
+import io.neurocache.edge.model.environment.ErrorBarrier;
 import io.neurocache.neurod.cluster.ClusterStore;
 import io.neurocache.neurod.common.config.PrefetchBudget;
 import io.neurocache.predict.eviction.EvictionAdvisor;
@@ -43,9 +44,6 @@ public final class PredictionService implements AutoCloseable {
      */
     private static final long BACKLOG_NANOS = 20_000_000;
 
-    /** The minimum interval between logged failures. Failures in between are only counted. */
-    private static final long LOG_INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(1);
-
     private static final int MAX_TASKS = 64;
 
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
@@ -69,7 +67,6 @@ public final class PredictionService implements AutoCloseable {
 
     // These fields are accessed only by the prediction thread.
     private @Nullable EdgeWarmer warmer;
-    private long loggedNanos;
 
     /**
      * Starts the prediction thread. The caller must close this service before closing the edge.
@@ -98,20 +95,16 @@ public final class PredictionService implements AutoCloseable {
     }
 
     private void run() {
+        var barrier = new ErrorBarrier("predicting requests", requests::nanos);
         while (!isClosed) {
             try {
                 runOnce();
             } catch (RuntimeException | Error e) {
                 heartbeat.rest();
+                // Start over, because the request history may be inconsistent.
                 warmer = null;
-                long nanos = requests.nanos();
-                if (failures.incrementAndGet() == 1 || nanos - loggedNanos >= LOG_INTERVAL_NANOS) {
-                    loggedNanos = nanos;
-                    LOG.error(
-                            "internal error in prediction; discarding its request history and"
-                                    + " restarting it",
-                            e);
-                }
+                failures.incrementAndGet();
+                barrier.report(e);
                 LockSupport.parkNanos(BATCH_NANOS);
             }
         }

@@ -2,6 +2,7 @@ package io.neurocache.neurod.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.netty.util.internal.PlatformDependent;
 import io.neurocache.base.FetchCost;
 import io.neurocache.cluster.server.CacheListener;
 import io.neurocache.cluster.server.ClusterServer;
@@ -98,8 +99,11 @@ final class SimEdge implements EdgeEnvironment, EdgeClock {
     private long causeIndex;
     private boolean isAlive = true;
 
-    /** Unwinds a stalled thread whose process has ended. */
-    private static final class Killed extends Error {}
+    /**
+     * Unwinds a stalled thread whose process has ended. It is not an {@link Error}, because an
+     * error barrier would catch that.
+     */
+    private static final class Killed extends Exception {}
 
     SimEdge(NodeSimulation simulation, int id, ClusterServer server, SlabDisk disk)
             throws IOException {
@@ -351,7 +355,7 @@ final class SimEdge implements EdgeEnvironment, EdgeClock {
         causeIndex = cause;
         try {
             task.run();
-        } catch (RuntimeException | Error e) {
+        } catch (Throwable e) {
             // A thread that was killed in a stall finds its slab closed while it unwinds.
             if (isAlive) {
                 throw e;
@@ -382,7 +386,7 @@ final class SimEdge implements EdgeEnvironment, EdgeClock {
         simulation.stall(() ->
                 !isAlive || (isAwake() && (world.nowNanos() > end || (awaitsLease && isLeased()))));
         if (!isAlive) {
-            throw new Killed();
+            PlatformDependent.throwException(new Killed());
         }
         world.trace("n" + id + " goes on");
         running = stalled;

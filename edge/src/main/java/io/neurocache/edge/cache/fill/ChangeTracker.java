@@ -14,6 +14,7 @@ import io.neurocache.edge.model.coherence.Cluster;
 import io.neurocache.edge.model.config.Route;
 import io.neurocache.edge.model.config.RouteKey;
 import io.neurocache.edge.model.environment.EdgeContext;
+import io.neurocache.edge.model.environment.ErrorBarrier;
 import io.neurocache.edge.model.environment.SteadyClock;
 import io.neurocache.edge.model.exchange.Visitor;
 import io.neurocache.edge.model.insight.AuditLog;
@@ -43,6 +44,7 @@ public final class ChangeTracker {
     private final Cluster cluster;
     private final EdgeCounters counters;
     private final StaleRules rules;
+    private final ErrorBarrier barrier;
     private final UncheckedResponses unchecked = new UncheckedResponses();
 
     /** Creates a tracker that consults and updates the given rules. */
@@ -51,13 +53,15 @@ public final class ChangeTracker {
         this.cluster = context.cluster();
         this.counters = context.counters();
         this.rules = rules;
+        this.barrier = new ErrorBarrier("estimating how often responses change", clock::nanoTime);
     }
 
     /**
      * Returns whether a visitor may get an expired response because it has probably not changed.
      */
     public boolean mayServe(Route route, String key, ObjectRef object, Visitor visitor) {
-        return decide(route, key, object, ageMillis(object), visitor.network()) == Decision.SERVE;
+        return barrier.test(() ->
+                decide(route, key, object, ageMillis(object), visitor.network()) == Decision.SERVE);
     }
 
     /**
@@ -178,6 +182,10 @@ public final class ChangeTracker {
      * @param startMillis when the refetch began
      */
     void refetched(FillRequest request, ObjectRef old, long startMillis, Comparison result) {
+        barrier.run(() -> learn(request, old, startMillis, result));
+    }
+
+    private void learn(FillRequest request, ObjectRef old, long startMillis, Comparison result) {
         Route route = request.client().route();
         Freshness freshness = old.head().freshness();
         // The response to a request with credentials says nothing about the shared copy.

@@ -8,8 +8,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Receives an event for each stored object and each cache miss. The methods are called on event
- * loops while requests are being handled, so implementations must return quickly, must not throw,
- * and should avoid allocating.
+ * loops while requests are being handled, so implementations must return quickly and should avoid
+ * allocating.
  *
  * <p>Objects are identified by their {@linkplain io.neurocache.edge.http.rules.CacheKey cache
  * keys}.

@@ -3,6 +3,7 @@ package io.neurocache.edge.model.insight;
 import io.neurocache.edge.http.rules.CacheKey;
 import io.neurocache.edge.http.rules.Storability;
 import io.neurocache.edge.model.coherence.NameHashes;
+import io.neurocache.edge.model.environment.ErrorBarrier;
 import io.neurocache.edge.model.exchange.Outcome;
 import io.neurocache.edge.model.exchange.RequestRecord;
 import java.util.ArrayList;
@@ -39,17 +40,20 @@ public final class RequestHistory {
     private static final int HALVE_AFTER = 1_024;
 
     private final Bucket[] buckets = new Bucket[MAX_KEYS / BUCKET_KEYS];
+    private final ErrorBarrier barrier;
 
     private volatile String lastPage = "";
 
-    public RequestHistory() {
+    /** Creates an empty history, whose updates run behind the given barrier. */
+    public RequestHistory(ErrorBarrier barrier) {
+        this.barrier = barrier;
         Arrays.setAll(buckets, _ -> new Bucket());
     }
 
     /** Updates the entry for a key while holding its bucket's lock. */
     private void update(String key, Consumer<Entry> change) {
         long hash = NameHashes.key(key);
-        bucket(hash).update(hash, change);
+        barrier.run(() -> bucket(hash).update(hash, change));
     }
 
     private Bucket bucket(long hash) {

@@ -49,15 +49,11 @@ public final class TrafficRecorder implements ResponseListener {
      */
     private final List<String> names = new CopyOnWriteArrayList<>(List.of(OTHER));
 
-    private final FastThreadLocal<LoopTraffic> ofLoop =
-            new FastThreadLocal<>() {
-                @Override
-                protected LoopTraffic initialValue() {
-                    LoopTraffic traffic = new LoopTraffic();
-                    loops.add(traffic);
-                    return traffic;
-                }
-            };
+    /**
+     * The current thread's counters. A thread keeps this variable alive, so it must not refer back
+     * to the recorder.
+     */
+    private final FastThreadLocal<LoopTraffic> ofLoop = new FastThreadLocal<>();
 
     /** The counters that belong to a single event loop. */
     private static final class LoopTraffic {
@@ -107,7 +103,7 @@ public final class TrafficRecorder implements ResponseListener {
     public void responseEnded(RequestRecord response) {
         Outcome outcome = response.outcome();
         if (outcome.isFromEndClient()) {
-            ofLoop.get().count(response, outcome);
+            ofCurrentLoop().count(response, outcome);
         } else if (outcome == Outcome.TO_PEER) {
             bytesToPeers.add(response.bodyBytes());
         }
@@ -116,6 +112,16 @@ public final class TrafficRecorder implements ResponseListener {
             misses.count(reason);
         }
         next.responseEnded(response);
+    }
+
+    private LoopTraffic ofCurrentLoop() {
+        LoopTraffic traffic = ofLoop.getIfExists();
+        if (traffic == null) {
+            traffic = new LoopTraffic();
+            loops.add(traffic);
+            ofLoop.set(traffic);
+        }
+        return traffic;
     }
 
     /**

@@ -5,6 +5,7 @@ import io.neurocache.edge.http.rules.ContentCoding;
 import io.neurocache.edge.http.rules.DictionaryRules;
 import io.neurocache.edge.model.coherence.Cluster;
 import io.neurocache.edge.model.environment.EdgeContext;
+import io.neurocache.edge.model.environment.ErrorBarrier;
 import io.neurocache.edge.model.environment.Worker;
 import io.neurocache.edge.model.insight.EdgeCounters;
 import io.neurocache.edge.store.CompressedCopies;
@@ -52,6 +53,7 @@ public final class Compressor implements AutoCloseable {
     private final Dictionaries dictionaries;
     private final Set<Integer> waiting = ConcurrentHashMap.newKeySet();
     private final Worker worker;
+    private final ErrorBarrier barrier;
     private volatile String brotliFailure = "";
 
     /**
@@ -63,6 +65,7 @@ public final class Compressor implements AutoCloseable {
         this.variants = objects.variants();
         this.cluster = context.cluster();
         this.counters = context.counters();
+        this.barrier = new ErrorBarrier("compressing a response", context.clock()::nanoTime);
         this.dictionaries = new Dictionaries(store);
         this.worker = context.environment().lowPriorityWorker("edge-compress");
     }
@@ -120,6 +123,9 @@ public final class Compressor implements AutoCloseable {
                 leaveUncompressed(object, key);
             }
         } catch (IOException noSpace) {
+            leaveUncompressed(object, key);
+        } catch (RuntimeException | Error e) {
+            barrier.report(e);
             leaveUncompressed(object, key);
         } finally {
             writer.abort();

@@ -11,6 +11,7 @@ import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.ResponseHead;
 import io.neurocache.edge.http.rules.Storability;
+import io.neurocache.edge.model.environment.ErrorBarrier;
 import io.neurocache.edge.model.exchange.Outcome;
 import io.neurocache.edge.model.exchange.RequestRecord;
 import io.neurocache.edge.testing.EdgeRig;
@@ -30,7 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 class RequestHistoryTest {
     private static final String PAGE = "https://example.com/page";
 
-    private final RequestHistory history = new RequestHistory();
+    private final RequestHistory history = new RequestHistory(new ErrorBarrier("testing", () -> 0));
 
     private static OriginResponse response(int status, Storability.@Nullable Reason reason) {
         return new OriginResponse(1, status, 2, "origin:80", reason, Fields.EMPTY, "");

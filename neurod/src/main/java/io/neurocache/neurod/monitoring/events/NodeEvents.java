@@ -7,6 +7,7 @@ import io.neurocache.cluster.server.ClusterListener;
 import io.neurocache.cluster.server.ClusterServerConfig;
 import io.neurocache.edge.Edge;
 import io.neurocache.edge.model.coherence.Purge;
+import io.neurocache.edge.model.environment.ErrorBarrier;
 import io.neurocache.neurod.common.config.Origins;
 import io.neurocache.neurod.monitoring.events.archive.EventArchive;
 import io.neurocache.neurod.monitoring.events.archive.EventArchive.Kind;
@@ -111,33 +112,35 @@ public final class NodeEvents implements AutoCloseable {
      *     block
      */
     public ClusterListener raftListener(Consumer<String> onFailure) {
+        // An exception from a listener would stop Raft, and with it the node.
+        var barrier = new ErrorBarrier("recording a Raft event", System::nanoTime);
         return new ClusterListener() {
             @Override
             public void leaderChanged(long term, int newLeader) {
                 leader = newLeader;
-                raft.leaderChanged(term, newLeader);
+                barrier.run(() -> raft.leaderChanged(term, newLeader));
             }
 
             @Override
             public void sent(Message message) {
-                raft.sent(message);
+                barrier.run(() -> raft.sent(message));
             }
 
             @Override
             public void membersChanged(List<Reply.Member> members) {
                 projection.members = List.copyOf(members);
                 activity.record();
-                raft.members(members, leader == self);
+                barrier.run(() -> raft.members(members, leader == self));
             }
 
             @Override
             public void votersChosen(String text) {
-                raft.votersChosen(text);
+                barrier.run(() -> raft.votersChosen(text));
             }
 
             @Override
             public void receivedSideChannel(int from, ByteString body) {
-                peerEventSync.received(from, body);
+                barrier.run(() -> peerEventSync.received(from, body));
             }
 
             @Override

@@ -33,6 +33,11 @@ public enum Fallback {
             Kind.MODELS_FAILED,
             "cannot keep the cache warm",
             "See the node's log for the error, and please report it as a bug."),
+    NO_EVICTION_POLICY(
+            Kind.EVICTION_FAILED,
+            "has fallen back to LRU eviction",
+            "The cache keeps working, but its hit ratio may be lower until you restart the node."
+                    + " See the node's log for the error, and please report it as a bug."),
     NO_CERTIFICATE(
             Kind.CERTIFICATE_ORDER_FAILED,
             "could not get a certificate",

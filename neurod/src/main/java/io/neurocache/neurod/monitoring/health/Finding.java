@@ -34,6 +34,8 @@ record Finding(
         PEER_UNREACHABLE(Severity.WARNING, 26),
         CLOCK(Severity.WARNING, 6),
         FENCED(Severity.ERROR, 3),
+        INTERNAL_ERROR(Severity.WARNING, 0),
+        EVICTION_FAILED(Severity.WARNING, 0),
         CHECK_FAILED(Severity.WARNING, 0),
         THREAD_STALLED(Severity.ERROR, 0),
         DISK_STALLED(Severity.ERROR, 0),

@@ -94,6 +94,7 @@ public final class HealthMonitor {
     private final TrafficCheck traffic;
     private final ClusterHealth cluster;
     private final ChangeWatch changes;
+    private final InternalErrors internalErrors;
     private final Map<Fallback, Supplier<String>> fallbacks = new ConcurrentHashMap<>();
     private final UploadCheck uploads = new UploadCheck();
     private final Path data;
@@ -136,6 +137,7 @@ public final class HealthMonitor {
             NodeEvents events,
             ClusterHealth cluster,
             ChangeWatch changes,
+            InternalErrors internalErrors,
             Path data,
             LongSupplier droppedLogLines) {
         this.edge = edge;
@@ -145,6 +147,7 @@ public final class HealthMonitor {
         this.traffic = new TrafficCheck(edge);
         this.cluster = cluster;
         this.changes = changes;
+        this.internalErrors = internalErrors;
         this.data = data;
         this.droppedLogLines = droppedLogLines;
     }
@@ -197,6 +200,10 @@ public final class HealthMonitor {
                         Units.label(fallback),
                         findings,
                         () -> fallback(findings, fallback, cause.get())));
+        checks.run(
+                "log",
+                findings,
+                () -> internalErrors.check(findings, raft.status().node(), cluster.uptimeMillis()));
         checks.run("uploads", findings, () -> uploads(findings));
         resources(findings);
         checks.run("configuration", findings, () -> configuration(findings, ended));

@@ -1,6 +1,7 @@
 package io.neurocache.neurod.monitoring.health;
 
 import io.neurocache.base.Heartbeat;
+import io.neurocache.edge.model.environment.ErrorBarrier;
 import io.neurocache.neurod.monitoring.events.Activity;
 import java.util.List;
 import java.util.concurrent.ArrayBlockingQueue;
@@ -8,11 +9,9 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.slf4j.event.Level;
 
 /**
  * Runs a node's health checks once a second on a dedicated thread that never performs disk I/O.
@@ -34,7 +33,8 @@ public final class Watchdog implements AutoCloseable {
                     Thread.ofPlatform().daemon().name("watchdog").factory());
     private final ExecutorService files =
             Executors.newSingleThreadExecutor(Thread.ofPlatform().daemon().name("files").factory());
-    private final AtomicBoolean hasFailed = new AtomicBoolean();
+    private final ErrorBarrier barrier =
+            new ErrorBarrier("running a health check or saving a file", System::nanoTime);
 
     /** Holds an element if the current wait should end early. */
     private final BlockingQueue<Boolean> wakeup = new ArrayBlockingQueue<>(1);
@@ -55,10 +55,10 @@ public final class Watchdog implements AutoCloseable {
     private void run(Runnable check, Runnable fileWork, BooleanSupplier isIdle) {
         try {
             while (!checks.isShutdown()) {
-                guard(check);
+                barrier.run(check);
                 wakeup.clear();
                 boolean mayRest = isIdle.getAsBoolean();
-                filesHeartbeat.submit(files, () -> guard(fileWork));
+                filesHeartbeat.submit(files, () -> barrier.run(fileWork));
                 // Leave at least a second between checks, even after a wakeup or a process pause.
                 // Heartbeats age with every check, so rapid checks would make threads look stuck.
                 if (!mayRest
@@ -79,18 +79,6 @@ public final class Watchdog implements AutoCloseable {
     /** Returns the heartbeat of the thread that performs file operations. */
     public Heartbeat filesHeartbeat() {
         return filesHeartbeat;
-    }
-
-    // Catch all errors, because an error would otherwise end the thread and all later checks.
-    @SuppressWarnings("CatchingUnchecked")
-    private void guard(Runnable task) {
-        try {
-            task.run();
-        } catch (RuntimeException | Error e) {
-            LOG.atLevel(hasFailed.getAndSet(true) ? Level.DEBUG : Level.ERROR)
-                    .setCause(e)
-                    .log("internal error in a health check");
-        }
     }
 
     /** Stops both threads, waiting a few seconds for running tasks to finish. */

@@ -11,6 +11,7 @@ import io.neurocache.neurod.cluster.acme.CertificateManager;
 import io.neurocache.neurod.monitoring.events.NodeEvents;
 import io.neurocache.neurod.monitoring.health.ClusterHealth;
 import io.neurocache.neurod.monitoring.health.HealthMonitor;
+import io.neurocache.neurod.monitoring.health.InternalErrors;
 import io.neurocache.neurod.monitoring.metrics.CollectionSchedule.Demand;
 import io.neurocache.neurod.monitoring.traffic.ChangeWatch;
 import io.neurocache.neurod.monitoring.traffic.SiteCounts;
@@ -62,6 +63,7 @@ public final class NodeMetrics implements AutoCloseable {
             CertificateManager certificates,
             NodeEvents events,
             TrafficSampler traffic,
+            InternalErrors internalErrors,
             LongSupplier droppedLogLines) {}
 
     /**
@@ -81,6 +83,7 @@ public final class NodeMetrics implements AutoCloseable {
                         parts.events,
                         cluster,
                         changes,
+                        parts.internalErrors,
                         data,
                         parts.droppedLogLines);
         this.history =

@@ -138,6 +138,13 @@ public final class EvictionManager {
         return saveFailure;
     }
 
+    /** Returns why LRU has replaced the configured policy, or an empty string if it has not. */
+    public String policyFailure() {
+        return running.filter(PolicyEviction::hasFailed).isPresent()
+                ? "its eviction policy has failed with an internal error"
+                : "";
+    }
+
     public String label() {
         return eviction.label();
     }

@@ -6,7 +6,9 @@ import io.neurocache.edge.model.insight.EvictionPolicy;
 import io.neurocache.edge.model.insight.ObjectWords;
 import io.neurocache.edge.model.insight.ReadBuffer;
 import io.neurocache.predict.eviction.EvictionAdvisor;
+import io.neurocache.predict.eviction.FailSafePolicy;
 import io.neurocache.predict.eviction.GuardStats;
+import io.neurocache.predict.eviction.LearnedPolicy;
 import io.neurocache.predict.eviction.Policy;
 import io.neurocache.predict.eviction.PolicyConfig;
 import io.neurocache.predict.eviction.SlabPolicy;
@@ -17,11 +19,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.IntConsumer;
 import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Adapts a single-threaded eviction {@link Policy} for concurrent use by the edge. Keys are divided
@@ -37,9 +42,13 @@ import org.jspecify.annotations.Nullable;
  * object's number within that shard. The place is cleared when the object is removed, so that any
  * hits still in the buffer are ignored.
  *
+ * <p>If a shard's policy fails, that shard continues with LRU; see {@link FailSafePolicy}.
+ *
  * <p>This class is thread-safe.
  */
 public final class PolicyEviction implements EvictionPolicy {
+    private static final Logger LOG = LoggerFactory.getLogger(PolicyEviction.class);
+
     private static final int BYTES = 0;
     private static final int PLACE = 1;
 
@@ -73,6 +82,7 @@ public final class PolicyEviction implements EvictionPolicy {
 
     private final Shard[] shards;
     private final long maxWholeBytes;
+    private volatile boolean hasFailed;
 
     /**
      * A random offset that is added to every stored place. The words may be kept in a file, so the
@@ -200,15 +210,25 @@ public final class PolicyEviction implements EvictionPolicy {
      * empty if the policy does not learn or its state is invalid.
      */
     Optional<ValueTables> tables() {
-        return shards[0].policy.learned().flatMap(learned -> shards[0].locked(learned::tables));
+        return shards[0].locked(() -> shards[0].policy.learned().flatMap(LearnedPolicy::tables));
     }
 
     /** Returns a new advisor for the first shard, or empty if the policy does not learn. */
     Optional<EvictionAdvisor> advisor() {
-        return shards[0]
-                .policy
-                .learned()
-                .map(learned -> new EvictionAdvisor(learned, shards[0]::run));
+        Shard first = shards[0];
+        Consumer<Runnable> lock = task -> first.run(() -> first.policy.runUnlessFailed(task));
+        return first.locked(first.policy::learned)
+                .map(learned -> new EvictionAdvisor(learned, lock));
+    }
+
+    /** Returns whether LRU has replaced the policy of any shard because of an internal error. */
+    boolean hasFailed() {
+        return hasFailed;
+    }
+
+    private void failed(Throwable cause) {
+        hasFailed = true;
+        LOG.error("internal error in the eviction policy; using LRU until the next restart", cause);
     }
 
     /**
@@ -219,7 +239,7 @@ public final class PolicyEviction implements EvictionPolicy {
         final ReentrantLock lock = new ReentrantLock();
         final ReadBuffer hits = new ReadBuffer();
         final IntConsumer applyHit = this::applyHit;
-        final Policy policy;
+        final FailSafePolicy policy;
         final SlabPolicy inSlab;
         private final long firstPlace;
 
@@ -234,7 +254,10 @@ public final class PolicyEviction implements EvictionPolicy {
         private int firstFree = 1;
 
         Shard(int index, long bytes, Function<PolicyConfig, Policy> policies) {
-            policy = policies.apply(new PolicyConfig(bytes, 1));
+            policy =
+                    new FailSafePolicy(
+                            policies.apply(new PolicyConfig(bytes, 1)),
+                            PolicyEviction.this::failed);
             inSlab = new SlabPolicy(policy, bytes);
             firstPlace = (long) index << Integer.SIZE;
         }

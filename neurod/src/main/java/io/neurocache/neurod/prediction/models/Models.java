@@ -134,7 +134,7 @@ public final class Models implements Agent, AutoCloseable {
                 T result = call.apply(loaded.agent());
                 forecasts.add(objects);
                 return result;
-            } catch (RuntimeException e) {
+            } catch (RuntimeException | Error e) {
                 failure = "the " + loaded.name() + " models failed: " + e.getMessage();
                 LOG.warn("{}; continuing with {}", failure, RATE.name(), e);
                 replace(RATE);
@@ -151,7 +151,7 @@ public final class Models implements Agent, AutoCloseable {
             try {
                 replace(loader.load(each));
                 break;
-            } catch (ModelException | RuntimeException | LinkageError e) {
+            } catch (ModelException | RuntimeException | Error e) {
                 failure = "cannot load the " + each.name() + " models: " + e.getMessage();
             }
         }

@@ -5,7 +5,7 @@ import java.util.HashMap;
 import java.util.Map;
 
 /** Stores the policy's per-object data on the heap. */
-final class MapWords implements ObjectWords {
+public final class MapWords implements ObjectWords {
     private final Map<Integer, long[]> words = new HashMap<>();
 
     @Override

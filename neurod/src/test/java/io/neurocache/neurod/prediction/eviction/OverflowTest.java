@@ -2,6 +2,7 @@ package io.neurocache.neurod.prediction.eviction;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.neurocache.base.InvariantViolation;
 import io.neurocache.edge.model.insight.EvictionPolicy;
 import io.neurocache.edge.model.insight.ObjectWords;
 import io.neurocache.edge.testing.Conversation;
@@ -9,10 +10,14 @@ import io.neurocache.edge.testing.EdgeRig;
 import io.neurocache.edge.testing.FakeOrigin;
 import io.neurocache.edge.testing.VirtualEdge;
 import io.neurocache.neurod.common.config.Eviction;
+import io.neurocache.predict.eviction.Policy;
+import io.neurocache.testing.MayLogError;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -30,6 +35,19 @@ class OverflowTest {
         var manager = new EvictionManager(eviction, EdgeRig.SLAB_BYTES, folder.resolve("values"));
 
         assertKeepsStoring(manager::open);
+    }
+
+    @Test
+    @MayLogError("planted by the test")
+    void lruTakesOverFromAPolicyThatFailsOnceTheCacheIsFull() throws IOException {
+        var eviction = new AtomicReference<PolicyEviction>();
+
+        assertKeepsStoring(words -> {
+            eviction.set(new PolicyEviction(words, EdgeRig.SLAB_BYTES, 1, _ -> new BrokenPolicy()));
+            return eviction.get();
+        });
+
+        assertThat(eviction.get().hasFailed()).isTrue();
     }
 
     private void assertKeepsStoring(Function<ObjectWords, EvictionPolicy> policy)
@@ -65,5 +83,22 @@ class OverflowTest {
                         "Content-Length: " + body.length(),
                         "",
                         body));
+    }
+
+    /** A policy that throws when it has to choose a victim. */
+    private static final class BrokenPolicy implements Policy {
+        @Override
+        public void added(int id, long hash, long bytes) {}
+
+        @Override
+        public void hit(int id) {}
+
+        @Override
+        public void removed(int id) {}
+
+        @Override
+        public int victim() {
+            throw new InvariantViolation("planted by the test");
+        }
     }
 }

@@ -129,7 +129,7 @@ class ModelsTest {
     private static final class FailingAgent implements Agent {
         @Override
         public float[] expectedVisitsIfRefreshed(List<Expiry> batch, double now) {
-            throw new IllegalStateException("not finite");
+            throw new AssertionError("not finite");
         }
 
         @Override

@@ -4,6 +4,7 @@ import io.netty.buffer.Unpooled;
 import io.neurocache.base.Heartbeat;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.ResponseHead;
+import io.neurocache.edge.model.environment.ErrorBarrier;
 import io.neurocache.edge.model.exchange.Exchange;
 import io.neurocache.neurod.common.http.BlockingRequests;
 import io.neurocache.neurod.common.http.EncodedBody;
@@ -28,7 +29,6 @@ import java.util.function.LongUnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.slf4j.event.Level;
 
 /**
  * Collects events from all parts of the node, appends them to the in-memory {@link Journal}, and
@@ -257,17 +257,14 @@ public final class EventBus implements EventLog {
     // notifications.
     @SuppressWarnings("CatchingUnchecked")
     private void run(LongUnaryOperator ticker) {
-        Level level = Level.ERROR;
+        var barrier = new ErrorBarrier("publishing events", System::nanoTime);
         while (!isClosed && !Thread.currentThread().isInterrupted()) {
             try {
                 runOnce(ticker);
             } catch (InterruptedException _) {
                 Thread.currentThread().interrupt();
-            } catch (RuntimeException e) {
-                LOG.atLevel(level)
-                        .setCause(e)
-                        .log("internal error on the event bus; some events may have been lost");
-                level = Level.DEBUG;
+            } catch (RuntimeException | Error e) {
+                barrier.report(e);
             }
         }
         readers.forEach(LiveReader::end);
