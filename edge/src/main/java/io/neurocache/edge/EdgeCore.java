@@ -346,9 +346,6 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
      */
     @Override
     public int apply(long index, Purge purge) {
-        if (purge.isSoft()) {
-            cache.softPurged();
-        }
         applyNotices(index, purge);
         return objects.apply(index, keyRules.asStored(purge));
     }

@@ -128,7 +128,7 @@ public final class Cache {
     private final EdgeCounters counters;
     private final Uploads uploads;
     private final KeyHints hints;
-    private final StalePolicy stalePolicy;
+
     private final CacheErrors errors;
     private final Responder responder;
     private final Forwarder forwarder;
@@ -166,7 +166,7 @@ public final class Cache {
         var throttle = new Throttle(allowance, counters);
         var originLog = new OriginLog(clock, history);
         var backoff = new UploadBackoff(cluster);
-        this.stalePolicy = new StalePolicy(clock, changes, fills, upstreams.origins());
+        var stalePolicy = new StalePolicy(cluster, changes, fills, upstreams.origins());
         this.errors = new CacheErrors(responses, upstreams::self);
         this.responder = new Responder(clock, upstreams, allowance);
         this.forwarder =
@@ -260,11 +260,6 @@ public final class Cache {
     public void routesReplaced() {
         hints.routesReplaced();
         auditor.routesReplaced();
-    }
-
-    /** Records that a soft purge is about to be applied. */
-    public void softPurged() {
-        stalePolicy.softPurged();
     }
 
     /**

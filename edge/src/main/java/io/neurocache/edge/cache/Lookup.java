@@ -211,7 +211,7 @@ final class Lookup {
                         verdict, reuse, leaseRule, source, directives.onlyIfCached());
         if (action != Action.SERVE || request.isRefresh(exchange.visitor())) {
             Requester requester =
-                    requester(exchange, request, attempt, head, freshness, reuse, now);
+                    requester(exchange, request, attempt, object, freshness, reuse, now);
             action = adjust(action, requester, request);
         }
 
@@ -350,19 +350,21 @@ final class Lookup {
             Exchange exchange,
             CacheRequest request,
             Attempt attempt,
-            StoredHead head,
+            ObjectRef object,
             Freshness freshness,
             Reuse reuse,
             long nowMillis) {
+        StoredHead head = object.head();
         boolean isExcluded =
                 !head.isFor(request.unkeyedFields())
                         && !RequestRules.mayReplaceErrors(head.audience(), request);
         boolean acceptsStale =
-                request.staleIfError().mayServeUnreachable(freshness, nowMillis)
-                        && stalePolicy.takesStale(exchange, request, head);
+                request.staleIfError().covers(freshness, nowMillis)
+                        && stalePolicy.takesStale(exchange, request, object);
         if (request.peer() == null) {
             boolean isCrawler =
-                    reuse == Reuse.STALE && stalePolicy.isGoodForCrawler(request, head, nowMillis);
+                    reuse == Reuse.STALE
+                            && stalePolicy.isGoodForCrawler(request, object, nowMillis);
             return new RequestRules.Client(isExcluded, isCrawler, acceptsStale);
         }
         boolean isDueRefresh =

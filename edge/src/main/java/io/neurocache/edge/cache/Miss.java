@@ -452,7 +452,7 @@ final class Miss implements WaitingRequest, SlicedBody.Owner {
             retry();
             return;
         }
-        if (!stalePolicy.takesStale(exchange, request, held.head())) {
+        if (!stalePolicy.takesStale(exchange, request, held.object())) {
             finish(() -> errors.reportToPeer(exchange, originStatus));
             return;
         }
@@ -507,9 +507,14 @@ final class Miss implements WaitingRequest, SlicedBody.Owner {
     public OriginListener pass(
             ResponseHead head, OriginCall call, Runnable unwanted, Storability.Reason reason) {
         exchange.missed(MissReason.UNCACHEABLE);
+        boolean hasCopy = stale != null && stale.fallback() == Fallback.ALLOWED;
         PassThrough relay =
                 forwarder.create(
-                        exchange, request, CacheStatus.Reason.URI_MISS, reason, waitingSinceNanos);
+                        exchange,
+                        request,
+                        hasCopy ? CacheStatus.Reason.STALE : CacheStatus.Reason.URI_MISS,
+                        reason,
+                        waitingSinceNanos);
         finish(() -> relay.startBodyless(call, unwanted));
         return relay;
     }
@@ -546,10 +551,9 @@ final class Miss implements WaitingRequest, SlicedBody.Owner {
                 || held.fallback() == Fallback.FORBIDDEN
                 || isPurged
                 || lookup.isPurged(held.object(), key())
-                || !stalePolicy.takesStale(exchange, request, held.head())) {
+                || !stalePolicy.takesStale(exchange, request, held.object())) {
             error(failure, status);
-        } else if (request.staleIfError()
-                .mayServeUnreachable(held.head().freshness(), clock.millis())) {
+        } else if (stalePolicy.coversOutage(request, held.head(), clock.millis())) {
             serveStale(CacheStatus.NO_STATUS);
         } else {
             error(failure, StaleIfError.errorStatus(status, held.head().freshness()));

@@ -339,8 +339,7 @@ final class PassThrough implements OriginListener {
             originLog.recordPass(
                     request, startNanos, fromOrigin, upstream, obstacle == null ? why : obstacle);
         }
-        if (reason == CacheStatus.Reason.URI_MISS
-                && (why == null || request.head().method().equals("GET"))) {
+        if (isMiss() && (why == null || request.head().method().equals("GET"))) {
             Fields fields = request.head().fields();
             long now = clock.nanoTime();
             privateKeys.passed(request.key(), fields, fromOrigin.status(), why, now);
@@ -348,6 +347,11 @@ final class PassThrough implements OriginListener {
         return PeerRequestInfo.of(exchange.request().fields()) == null
                 ? forClient(fromOrigin, why)
                 : forPeer(fromOrigin);
+    }
+
+    /** Returns whether the request was looked up in the cache, as opposed to bypassing it. */
+    private boolean isMiss() {
+        return reason == CacheStatus.Reason.URI_MISS || reason == CacheStatus.Reason.STALE;
     }
 
     /** Returns the reason the response is not cacheable, or null if it could have been stored. */
@@ -381,10 +385,7 @@ final class PassThrough implements OriginListener {
         if (!fromOrigin.fields().contains("Date")) {
             fields.add("Date", HttpDate.format(clock.wallMillis()));
         }
-        String detail =
-                why == null || (notStored == null && reason != CacheStatus.Reason.URI_MISS)
-                        ? ""
-                        : why.detail();
+        String detail = why == null || (notStored == null && !isMiss()) ? "" : why.detail();
         CacheStatus status =
                 new CacheStatus.Forwarded(
                         reason, fromOrigin.status(), purgeDetail.isEmpty() ? detail : purgeDetail);
@@ -498,7 +499,7 @@ final class PassThrough implements OriginListener {
 
         @Override
         public void closed(boolean complete) {
-            if (!complete && !ended && reason == CacheStatus.Reason.URI_MISS) {
+            if (!complete && !ended && isMiss()) {
                 throttle.abandoned(exchange, receivedBytes, bodyLength);
             }
             ended = true;

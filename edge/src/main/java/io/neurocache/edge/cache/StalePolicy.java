@@ -8,9 +8,9 @@ import io.neurocache.edge.client.OriginClient;
 import io.neurocache.edge.http.CopyVersion;
 import io.neurocache.edge.http.rules.CacheControl;
 import io.neurocache.edge.http.rules.Freshness;
+import io.neurocache.edge.model.coherence.Cluster;
 import io.neurocache.edge.model.config.Route;
 import io.neurocache.edge.model.config.RouteKey;
-import io.neurocache.edge.model.environment.SteadyClock;
 import io.neurocache.edge.model.exchange.Exchange;
 import io.neurocache.edge.store.ObjectRef;
 import io.neurocache.edge.store.StoredHead;
@@ -34,28 +34,16 @@ final class StalePolicy {
      */
     private static final int MAX_FILLS_FOR_FILES = 64;
 
-    private final SteadyClock clock;
+    private final Cluster cluster;
     private final ChangeTracker changes;
     private final ActiveFills fills;
     private final OriginClient origins;
 
-    /**
-     * The time of the most recent soft purge. It is initialized to the startup time, because
-     * earlier purges are unknown.
-     */
-    private volatile long softPurgeMillis;
-
-    StalePolicy(SteadyClock clock, ChangeTracker changes, ActiveFills fills, OriginClient origins) {
-        this.clock = clock;
+    StalePolicy(Cluster cluster, ChangeTracker changes, ActiveFills fills, OriginClient origins) {
+        this.cluster = cluster;
         this.changes = changes;
         this.fills = fills;
         this.origins = origins;
-        this.softPurgeMillis = clock.millis();
-    }
-
-    /** Records that a soft purge is about to be applied. */
-    void softPurged() {
-        softPurgeMillis = clock.millis();
     }
 
     /**
@@ -119,7 +107,8 @@ final class StalePolicy {
      * Returns whether the client is a crawler and the route allows crawlers to receive this stale
      * response.
      */
-    boolean isGoodForCrawler(CacheRequest request, StoredHead head, long nowMillis) {
+    boolean isGoodForCrawler(CacheRequest request, ObjectRef object, long nowMillis) {
+        StoredHead head = object.head();
         Route route = request.route();
         long limitMillis = route == null ? 0 : route.get(RouteKey.STALE_FOR_CRAWLERS).toMillis();
         Freshness freshness = head.freshness();
@@ -128,10 +117,16 @@ final class StalePolicy {
                         < freshness.freshnessLifetimeMillis() + limitMillis
                 && freshness.yieldsToStaleRule()
                 && head.status() == 200
-                && !mayBeSoftPurged(head)
+                && !mayBeSoftPurged(request, object)
                 && Crawlers.matches(
                         Objects.requireNonNullElse(
                                 request.head().fields().first("User-Agent"), ""));
+    }
+
+    /** Returns whether a response may be served while its origin is not responding. */
+    boolean coversOutage(CacheRequest request, StoredHead head, long nowMillis) {
+        return request.staleIfError()
+                .covers(head.freshnessUnder(cluster.activePurges(), request.key()), nowMillis);
     }
 
     /**
@@ -140,19 +135,20 @@ final class StalePolicy {
      * of its own. Peers are never sent soft-purged responses, because they could not tell that
      * those responses are stale.
      */
-    boolean takesStale(Exchange exchange, CacheRequest request, StoredHead head) {
+    boolean takesStale(Exchange exchange, CacheRequest request, ObjectRef object) {
         return request.peer() == null
                 || (CopyVersion.of(exchange.request().fields()) == null
                         && !exchange.visitor().isPrefetching(request.head())
-                        && !mayBeSoftPurged(head));
+                        && !mayBeSoftPurged(request, object));
     }
 
     /**
-     * Returns whether a response is old enough to have been soft-purged. The check relies on
-     * timestamps because, after a background sweep, a soft-purged response looks like any other
-     * expired response.
+     * Returns whether a response may have been soft-purged. A background sweep replaces such a
+     * response with a marked copy and then drops the purge, so a response that has been replaced
+     * counts too.
      */
-    private boolean mayBeSoftPurged(StoredHead head) {
-        return head.freshness().responseTimeMillis() <= softPurgeMillis;
+    private boolean mayBeSoftPurged(CacheRequest request, ObjectRef object) {
+        return object.head().freshnessUnder(cluster.activePurges(), request.key()).isSoftPurged()
+                || !object.isCurrent();
     }
 }

@@ -478,6 +478,13 @@ public final class StoredHead {
         return activePurges.softPurgeMillis(asOfIndex(), key, encodedTags());
     }
 
+    /** Returns the freshness, taking into account any soft purge that has not been swept yet. */
+    public Freshness freshnessUnder(ActivePurges activePurges, String key) {
+        return verdict(activePurges, key) == ActivePurges.Verdict.SOFT_PURGED
+                ? freshness().staleFrom(softPurgeMillis(activePurges, key))
+                : freshness();
+    }
+
     /** Returns the headers, decoding them on the first call. This method is not thread-safe. */
     public Fields fields() {
         Fields read = fields;

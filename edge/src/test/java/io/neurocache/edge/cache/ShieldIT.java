@@ -432,6 +432,17 @@ class ShieldIT {
     }
 
     @Test
+    void softPurgeOfOtherPagesDoesNotWithholdTheOwnersStaleCopy() throws Exception {
+        start();
+        age = 700;
+        shield.ask("GET", "a", "/p");
+        fails = true;
+        purge("sports", true);
+
+        assertGets("HTTP/1.1 200", "v1", front.ask("GET", "a", "/p"));
+    }
+
+    @Test
     void doesNotServeAPeersSoftPurgedCopy() throws Exception {
         start();
         shield.ask("GET", "a", "/p");

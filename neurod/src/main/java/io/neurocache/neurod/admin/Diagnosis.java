@@ -352,7 +352,9 @@ record Diagnosis(
                                 ? "The cached copy has expired; the next request revalidates it"
                                         + " with the origin."
                                 : "The cached copy has expired but is still being served because"
-                                        + " the origin is not responding.";
+                                        + " the origin is failing: "
+                                        + error.detail()
+                                        + ".";
         // Quote the stored lifetime only for a fresh copy, because a soft purge may have shortened
         // the lifetime of a stale copy.
         String specified = left >= 0 ? "a lifetime of " + lifetime + "." : "the lifetime.";
@@ -395,7 +397,7 @@ record Diagnosis(
         return needsOrigin
                 && error.stage() != OriginError.Stage.BODY
                 && route != null
-                && !route.staleIfError().mayServeUnreachable(freshness, now);
+                && !route.staleIfError().covers(freshness, now);
     }
 
     /** Returns the diagnosis for a response that was already stale when it arrived. */
@@ -414,16 +416,16 @@ record Diagnosis(
 
     /** Returns the diagnosis for a cached copy that may not be served while the origin is down. */
     private static Diagnosis unservable(OriginError error, Freshness freshness, long now) {
-        StaleIfError oneDay = new StaleIfError(0, 86_400, /* isUnreachableStated= */ true);
+        StaleIfError oneDay = new StaleIfError(86_400, /* isExplicit= */ true);
         return Code.ORIGIN_FAILED.of(
                 error.upstream()
                         + ": "
                         + error.detail()
                         + ". The cached copy must be revalidated first, so visitors get an error.",
-                oneDay.mayServeUnreachable(freshness, now)
+                oneDay.covers(freshness, now)
                         ? Change.toRoute(
                                 "Check the origin. To serve expired copies while it is down:",
-                                "stale-if-unreachable: 1d")
+                                "stale-if-error: 1d")
                         : Change.of("Check that the origin is running and reachable."));
     }
 

@@ -333,7 +333,7 @@ class AutoStaleTest {
         "302, Location: /login, 1",
         "200, Cache-Control: private, 1",
         "400, X-Reason: unknown, 0",
-        "500, X-Reason: broken, 0"
+        "501, X-Reason: broken, 0"
     })
     void aWithdrawnPageIsServedOnlyOnceMore(int newStatus, String header, int outdated)
             throws Exception {

@@ -32,6 +32,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -717,7 +718,7 @@ class ExplainTest {
             origin.close();
             assertEquals("hello", rig.get("/page").body());
             String json = explain(rig, origins, "/page");
-            assertThat(json).contains("served because the origin is not responding");
+            assertThat(json).contains("served because the origin is failing: connection refused");
             assertThat(json).contains("\"outcomes\":[\"origin\",\"stale\"]");
         }
     }
@@ -733,7 +734,8 @@ class ExplainTest {
                         "hi");
         FakeOrigin origin = FakeOrigin.inMemory(FakeOrigin.always(shared));
         Origins origins = origins(origin);
-        try (VirtualEdge rig = start(origins)) {
+        try (origin;
+                VirtualEdge rig = start(origins)) {
             rig.get("/page");
             rig.pass(Duration.ofSeconds(8));
             String key = "http://127.0.0.1:" + rig.port() + "/page";
@@ -742,11 +744,55 @@ class ExplainTest {
             assertThat(explain(rig, origins, "/page"))
                     .contains("has expired")
                     .doesNotContain("lifetime of");
+        }
+    }
+
+    @Test
+    void suggestsStaleIfErrorForACopyWithSharedMaxAge() throws Exception {
+        FakeOrigin origin =
+                FakeOrigin.inMemory(
+                        FakeOrigin.always(
+                                FakeOrigin.lines(
+                                        "HTTP/1.1 200 OK",
+                                        "Cache-Control: s-maxage=5",
+                                        "Content-Length: 2",
+                                        "",
+                                        "hi")));
+        Origins origins = origins(origin);
+        try (VirtualEdge rig = start(origins)) {
+            rig.get("/page");
+            rig.pass(Duration.ofSeconds(8));
             origin.close();
             assertThat(rig.get("/page").statusCode()).isEqualTo(504);
             String json = explain(rig, origins, "/page");
             assertThat(code(json)).isEqualTo("origin-failed");
-            assertThat(line(json)).isEqualTo("stale-if-unreachable: 1d");
+            assertThat(line(json)).isEqualTo("stale-if-error: 1d");
+        }
+    }
+
+    @Test
+    void namesTheErrorThatAStaleCopyReplaces() throws Exception {
+        var status = new AtomicInteger(200);
+        try (FakeOrigin origin =
+                FakeOrigin.inMemory(
+                        FakeOrigin.each((_, with) ->
+                                with.send(
+                                        FakeOrigin.lines(
+                                                "HTTP/1.1 " + status + " Status",
+                                                "Cache-Control: max-age=5",
+                                                "Content-Length: 2",
+                                                "",
+                                                "hi"))))) {
+            Origins origins = origins(origin);
+            try (VirtualEdge rig = start(origins)) {
+                rig.get("/page");
+                rig.pass(Duration.ofSeconds(8));
+                status.set(500);
+
+                assertThat(rig.get("/page").statusCode()).isEqualTo(200);
+                assertThat(explain(rig, origins, "/page"))
+                        .contains("still being served", "status 500");
+            }
         }
     }
 

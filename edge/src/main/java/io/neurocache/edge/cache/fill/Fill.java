@@ -682,6 +682,9 @@ final class Fill implements OriginListener {
             case Freshen() -> freshen(received);
             case ServeStale() -> {
                 stopAskingAsStranger();
+                if (waiting.initiator() != null) {
+                    reports.replacedError(request.key(), call().upstream(), head.status());
+                }
                 close(() -> delivery.serveStale(head.status()));
             }
             case Pass(var reason) -> pass(received, reason);

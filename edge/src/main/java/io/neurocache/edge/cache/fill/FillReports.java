@@ -100,6 +100,17 @@ final class FillReports {
         }
     }
 
+    /** Records an error response that clients did not see because they got a stale response. */
+    void replacedError(String key, String upstream, int status) {
+        history.failed(
+                key,
+                new OriginError(
+                        clock.millis(),
+                        upstream,
+                        "it responded with status " + status,
+                        OriginError.Stage.HEAD));
+    }
+
     /** Reports a response that has been published. */
     void stored(String key, ObjectRef object, CacheObserver.FillInfo how) {
         counters.stored.increment();

@@ -14,7 +14,9 @@ import io.neurocache.edge.http.rules.CacheTag;
 import io.neurocache.edge.http.rules.CompressionRules;
 import io.neurocache.edge.http.rules.Conditional;
 import io.neurocache.edge.http.rules.Freshening;
+import io.neurocache.edge.http.rules.Freshness;
 import io.neurocache.edge.http.rules.ResponseTimes;
+import io.neurocache.edge.http.rules.StaleIfError;
 import io.neurocache.edge.http.rules.Storability;
 import io.neurocache.edge.http.rules.VaryKey;
 import io.neurocache.edge.model.coherence.ActivePurges.Verdict;
@@ -173,18 +175,31 @@ final class Validation implements AutoCloseable {
                 fetch.caller());
     }
 
-    /** Returns whether the stored response may replace an error with this status (RFC 5861 §4). */
+    /**
+     * Returns whether the stored response may replace an error with this status (RFC 5861 §4). A
+     * cached error is never served stale, because it would keep newer errors from being cached.
+     */
     boolean canReplace(int status) {
+        if (status == 429 && !stale.head().isFor(request.unkeyedFields())) {
+            // A client with credentials has its own rate limit, and needs to know that it has
+            // exceeded it.
+
+            return false;
+        }
         long now = clock.millis();
         return fallback == StaleResponse.Fallback.ALLOWED
-                && request.staleIfError().mayReplace(status, stale.head().freshness(), now);
+                && !StaleIfError.isOutage(stale.head().status())
+                && request.staleIfError().mayReplace(status, freshness(), now);
     }
 
     /** Returns whether the stored response may be served if the origin is unreachable. */
     boolean canReplaceFailure() {
         return fallback == StaleResponse.Fallback.ALLOWED
-                && request.staleIfError()
-                        .mayServeUnreachable(stale.head().freshness(), clock.millis());
+                && request.staleIfError().covers(freshness(), clock.millis());
+    }
+
+    private Freshness freshness() {
+        return stale.head().freshnessUnder(cluster.activePurges(), request.key());
     }
 
     /**

@@ -21,10 +21,12 @@ import org.jspecify.annotations.Nullable;
  *     {@code SteadyClock}. All times passed to this record's methods must come from the same clock.
  * @param correctedInitialAgeMillis the age of the response when it arrived (§4.2.3)
  * @param freshnessLifetimeMillis the age at which the response becomes stale (§4.2.1)
+ * @param shortenedSeconds how much shorter the route has made the lifetime than the origin
+ *     specified, or 0 after a soft purge
  * @param staleWhileRevalidateSeconds how long the expired response may be served while it is being
  *     revalidated
  * @param staleIfErrorSeconds how long the expired response may be served if the origin fails, or
- *     {@link CacheControl#ABSENT} to use the route's {@link StaleIfError} settings
+ *     {@link CacheControl#ABSENT} to use the route's {@link StaleIfError} setting
  * @param alwaysValidate whether the response must be revalidated before every use, as with {@code
  *     no-cache}
  * @param staleForbidden whether the origin forbids serving the response stale, even to clients that
@@ -36,6 +38,7 @@ public record Freshness(
         long responseTimeMillis,
         long correctedInitialAgeMillis,
         long freshnessLifetimeMillis,
+        int shortenedSeconds,
         long staleWhileRevalidateSeconds,
         long staleIfErrorSeconds,
         boolean alwaysValidate,
@@ -44,11 +47,13 @@ public record Freshness(
         Source source) {
 
     /** The number of bytes that {@link #writeTo} writes. */
-    public static final int ENCODED_BYTES = 5 * Long.BYTES + 2;
+    public static final int ENCODED_BYTES = 4 * Long.BYTES + 2 * Integer.BYTES + 2;
 
     private static final ValueLayout.OfLong LONG =
             ValueLayout.JAVA_LONG_UNALIGNED.withOrder(ByteOrder.BIG_ENDIAN);
 
+    private static final ValueLayout.OfInt INT =
+            ValueLayout.JAVA_INT_UNALIGNED.withOrder(ByteOrder.BIG_ENDIAN);
     private static final long HEURISTIC_DIVISOR = 10;
     private static final long MAX_HEURISTIC_MILLIS = 24L * 3600 * 1000;
     private static final int ALWAYS_VALIDATE_BIT = 1;
@@ -117,7 +122,7 @@ public record Freshness(
     }
 
     public Freshness {
-        if (correctedInitialAgeMillis < 0 || freshnessLifetimeMillis < 0) {
+        if (correctedInitialAgeMillis < 0 || freshnessLifetimeMillis < 0 || shortenedSeconds < 0) {
             throw new IllegalArgumentException("ages and lifetimes must not be negative");
         }
         if (staleWhileRevalidateSeconds < 0 || staleIfErrorSeconds < CacheControl.ABSENT) {
@@ -141,13 +146,23 @@ public record Freshness(
         if (!stated.source.isExplicit()) {
             long forever = CacheControl.MAX_DELTA_SECONDS * 1000;
             return new Freshness(
-                    stated.responseTimeMillis, 0, forever, 0, 0, false, false, false, Source.FIXED);
+                    stated.responseTimeMillis,
+                    0,
+                    forever,
+                    0,
+                    0,
+                    0,
+                    false,
+                    false,
+                    false,
+                    Source.FIXED);
         }
         return stated.staleForbidden
                 ? new Freshness(
                         stated.responseTimeMillis,
                         stated.correctedInitialAgeMillis,
                         stated.freshnessLifetimeMillis,
+                        0,
                         0,
                         0,
                         stated.alwaysValidate,
@@ -167,9 +182,14 @@ public record Freshness(
         long receivedDate = HttpDate.parse(fields, "Date", now);
         // If Date is missing, use the response's arrival time (RFC 9110 §6.6.1).
         long dateValue = receivedDate == HttpDate.INVALID ? wholeSecond(now) : receivedDate;
-        Lifetime original = lifetime(response, directives, dateValue, now, policy);
-        Lifetime lifetime = withinLimits(original, response.status(), policy);
-        boolean isShortened = lifetime.millis() < original.millis();
+        Lifetime lifetime =
+                withinLimits(
+                        lifetime(response, directives, dateValue, now, policy),
+                        response.status(),
+                        policy);
+        int shortenedSeconds =
+                lifetime(response, directives, dateValue, now, StorePolicy.DEFAULT)
+                        .explicitSecondsBeyond(lifetime);
         // The route may ignore directives only if the lifetime is positive and not heuristic.
         boolean isStated = lifetime.millis() > 0 && lifetime.source() != Source.HEURISTIC;
         Set<Directive> ignored = isStated ? policy.ignored() : Set.of();
@@ -180,8 +200,8 @@ public record Freshness(
         // Allow stale-while-revalidate together with s-maxage, although RFC 9111 §4.2.4 forbids
         // serving such a response stale. Many sites send "s-maxage=60, stale-while-revalidate=300",
         // or configure the equivalent on a route, and expect both directives to work.
-        // A response that expires early because of max-ttl must remain usable during an outage.
-        boolean shared = directives.sharedMaxAge() != CacheControl.ABSENT && !isShortened;
+        // A response whose lifetime the route has shortened must remain usable during an outage.
+        boolean shared = directives.sharedMaxAge() != CacheControl.ABSENT && shortenedSeconds == 0;
         long whileRevalidate = directives.staleWhileRevalidate();
         if (whileRevalidate == CacheControl.ABSENT) {
             whileRevalidate = policy.staleWhileRevalidateSeconds();
@@ -190,6 +210,7 @@ public record Freshness(
                 responseTimes.responseTimeMillis(),
                 correctedInitialAge(fields, responseTimes),
                 lifetime.millis(),
+                shortenedSeconds,
                 explicitlyForbidden ? 0 : whileRevalidate,
                 explicitlyForbidden ? 0 : directives.staleIfError(),
                 noCache,
@@ -229,6 +250,15 @@ public record Freshness(
 
         static Lifetime byPolicy(long millis, Source source) {
             return millis == 0 ? NONE : new Lifetime(millis, source);
+        }
+
+        /**
+         * Returns by how much this lifetime exceeds another, or 0 if the origin did not specify it.
+         */
+        int explicitSecondsBeyond(Lifetime other) {
+            return source.isExplicit()
+                    ? Math.clamp((millis - other.millis) / 1000, 0, Integer.MAX_VALUE)
+                    : 0;
         }
     }
 
@@ -417,6 +447,7 @@ public record Freshness(
                 responseTimeMillis + millis,
                 correctedInitialAgeMillis,
                 freshnessLifetimeMillis,
+                shortenedSeconds,
                 staleWhileRevalidateSeconds,
                 staleIfErrorSeconds,
                 alwaysValidate,
@@ -430,6 +461,7 @@ public record Freshness(
                 responseTimeMillis,
                 correctedInitialAgeMillis,
                 lifetimeMillis,
+                isPurged ? 0 : shortenedSeconds,
                 staleWhileRevalidateSeconds,
                 staleIfErrorSeconds,
                 validates,
@@ -450,7 +482,8 @@ public record Freshness(
         buffer.putLong(responseTimeMillis)
                 .putLong(correctedInitialAgeMillis)
                 .putLong(freshnessLifetimeMillis)
-                .putLong(staleWhileRevalidateSeconds)
+                .putInt(shortenedSeconds)
+                .putInt((int) staleWhileRevalidateSeconds)
                 .putLong(staleIfErrorSeconds)
                 .put((byte) flags)
                 .put((byte) source.code);
@@ -474,7 +507,8 @@ public record Freshness(
                     bytes.get(LONG, at),
                     bytes.get(LONG, at + Long.BYTES),
                     bytes.get(LONG, at + 2 * Long.BYTES),
-                    bytes.get(LONG, at + 3 * Long.BYTES),
+                    bytes.get(INT, at + 3 * Long.BYTES),
+                    Integer.toUnsignedLong(bytes.get(INT, at + 3 * Long.BYTES + Integer.BYTES)),
                     bytes.get(LONG, at + 4 * Long.BYTES),
                     (flags & ALWAYS_VALIDATE_BIT) != 0,
                     (flags & STALE_FORBIDDEN_BIT) != 0,

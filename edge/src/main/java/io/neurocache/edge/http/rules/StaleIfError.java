@@ -3,29 +3,28 @@ package io.neurocache.edge.http.rules;
 import io.neurocache.base.Check;
 
 /**
- * A route's settings for serving stale responses when the origin fails (RFC 5861 §4, RFC 9111
- * §4.2.4, §4.3.3). A {@code stale-if-error} directive in the response takes precedence over these
- * durations.
+ * Decides whether an expired response may be served during an outage of the origin (RFC 5861 §4,
+ * RFC 9111 §4.2.4, §4.3.3). The origin's directives take precedence over the route's setting.
  *
- * @param errorSeconds how long an expired response may be served in place of a server error, or 0
- *     to disable this
- * @param unreachableSeconds how long an expired response may be served if the origin does not
- *     respond at all. RFC 9111 §4.2.4 allows this without the origin's permission. If {@code
- *     errorSeconds} is longer, it is used instead.
- * @param isUnreachableStated whether the operator set {@code unreachableSeconds} explicitly, in
- *     which case it overrides {@code s-maxage}
+ * @param seconds the route's {@code stale-if-error} setting, which is how long a response may be
+ *     served after it has expired, or 0 to disable this
+ * @param isExplicit whether the operator chose the duration. Only then does it apply in full to
+ *     responses that have {@code s-maxage} or no lifetime.
  */
-public record StaleIfError(
-        long errorSeconds, long unreachableSeconds, boolean isUnreachableStated) {
+public record StaleIfError(long seconds, boolean isExplicit) {
     /**
-     * Settings under which a stale response is served only if it has its own {@code stale-if-error}
-     * directive.
+     * The setting under which a stale response is served only if it has its own {@code
+     * stale-if-error} directive.
      */
-    public static final StaleIfError NONE = new StaleIfError(0, 0, false);
+    public static final StaleIfError NONE = new StaleIfError(0, false);
 
     public StaleIfError {
-        Check.argument(
-                errorSeconds >= 0 && unreachableSeconds >= 0, "the duration must not be negative");
+        Check.argument(seconds >= 0, "the duration must not be negative");
+    }
+
+    /** Returns whether a status means that the origin is failing or overloaded. */
+    public static boolean isOutage(int status) {
+        return status == 429 || status == 500 || status == 502 || status == 503 || status == 504;
     }
 
     /**
@@ -33,25 +32,32 @@ public record StaleIfError(
      * given status.
      */
     public boolean mayReplace(int status, Freshness stored, long nowMillis) {
-        boolean isFailure = status == 500 || status == 502 || status == 503 || status == 504;
-        return isFailure && isWithin(errorSeconds, stored, nowMillis);
+
+        // The origin checks access to a response without a lifetime on every request. A client
+        // could
+        // bypass that check by provoking an error, for example by exceeding a rate limit.
+        boolean isShareable =
+                stored.freshnessLifetimeMillis() > 0
+                        || stored.staleIfErrorSeconds() > 0
+                        || isExplicit;
+        return isOutage(status) && isShareable && covers(stored, nowMillis);
     }
 
-    /**
-     * Returns whether the stored response may be served when the origin sent no valid response or
-     * was not contacted.
-     */
-    public boolean mayServeUnreachable(Freshness stored, long nowMillis) {
-        // An explicit setting overrides s-maxage, but the default does not.
-        long allowed = isUnreachableStated || !stored.staleForbidden() ? unreachableSeconds : 0;
-        return isWithin(Math.max(errorSeconds, allowed), stored, nowMillis);
-    }
-
-    private static boolean isWithin(long routeSeconds, Freshness stored, long nowMillis) {
-        long own = stored.staleIfErrorSeconds();
-        long seconds = own == CacheControl.ABSENT ? routeSeconds : own;
+    /** Returns whether the stored response may be served during an outage at the given time. */
+    public boolean covers(Freshness stored, long nowMillis) {
+        long windowMillis = windowSeconds(stored) * 1000;
         long staleMillis = stored.currentAgeMillis(nowMillis) - stored.freshnessLifetimeMillis();
-        return !stored.alwaysValidate() && seconds > 0 && staleMillis < seconds * 1000;
+        return !stored.alwaysValidate() && windowMillis > 0 && staleMillis < windowMillis;
+    }
+
+    private long windowSeconds(Freshness stored) {
+        if (stored.staleIfErrorSeconds() != CacheControl.ABSENT) {
+            // The origin's limit, which is 0 for must-revalidate, counts from the end of the
+            // lifetime that the origin specified.
+            return stored.staleIfErrorSeconds() + Math.min(seconds, stored.shortenedSeconds());
+        }
+        // At this point, staleForbidden can only come from s-maxage.
+        return !stored.staleForbidden() || isExplicit || stored.isSoftPurged() ? seconds : 0;
     }
 
     /**

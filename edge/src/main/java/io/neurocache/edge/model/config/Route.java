@@ -473,12 +473,10 @@ public final class Route {
                         .anyMatch(each -> !each.rule.source().preset().isEmpty());
     }
 
-    /** Returns the settings for serving stale responses when the origin fails. */
+    /** Returns the setting for serving stale responses when the origin fails. */
     public StaleIfError staleIfError() {
         return new StaleIfError(
-                get(RouteKey.STALE_IF_ERROR).toSeconds(),
-                get(RouteKey.STALE_IF_UNREACHABLE).toSeconds(),
-                find(RouteKey.STALE_IF_UNREACHABLE) != null);
+                get(RouteKey.STALE_IF_ERROR).toSeconds(), find(RouteKey.STALE_IF_ERROR) != null);
     }
 
     /**

@@ -327,15 +327,9 @@ public final class RouteKey<T> {
                                             .toPlainString()
                                     + "%");
 
-    /** How long a stale response may be served while the origins return errors (RFC 5861 §4). */
+    /** How long a stale response may be served during an outage of the origins (RFC 5861 §4). */
     public static final RouteKey<Duration> STALE_IF_ERROR =
-            string("stale-if-error", RouteKey::lifetime).byDefault(Duration.ZERO);
-
-    /**
-     * How long a stale response may be served while no origin responds at all (RFC 9111 §4.2.4).
-     */
-    public static final RouteKey<Duration> STALE_IF_UNREACHABLE =
-            string("stale-if-unreachable", RouteKey::lifetime).byDefault(Duration.ofDays(1));
+            string("stale-if-error", RouteKey::lifetime).byDefault(Duration.ofDays(1));
 
     public static final RouteKey<Duration> STALE_FOR_CRAWLERS =
             string("stale-for-crawlers", RouteKey::lifetime).byDefault(Duration.ZERO);

@@ -1,7 +1,7 @@
 package io.neurocache.edge.model.insight;
 
 /**
- * Describes the origin's most recent failure to send a complete response for a URL.
+ * Describes the origin's most recent failure to send a usable response for a URL.
  *
  * @param timeMillis the time of the failure according to the edge's monotonic clock, or according
  *     to the wall clock when this record is part of a {@link UrlReport}
@@ -15,7 +15,7 @@ public record OriginError(long timeMillis, String upstream, String detail, Stage
          * URLs.
          */
         CONNECTION,
-        /** The origin did not send response headers. */
+        /** The origin sent no response headers, or an error that a stale response replaced. */
         HEAD,
         /** The origin started a response but did not finish the body. */
         BODY

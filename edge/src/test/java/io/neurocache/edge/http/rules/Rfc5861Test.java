@@ -14,14 +14,14 @@ import org.junit.jupiter.params.provider.ValueSource;
 @DisplayName("RFC 5861 §4: stale-if-error")
 class Rfc5861Test {
 
-    private static final StaleIfError HOUR = new StaleIfError(3600, 0, false);
+    private static final StaleIfError HOUR = new StaleIfError(3600, true);
 
     private static boolean afterError(String response, StaleIfError rule) {
         return rule.mayReplace(500, freshness("Cache-Control", response), after(10));
     }
 
     private static boolean afterSilence(String response, StaleIfError rule) {
-        return rule.mayServeUnreachable(freshness("Cache-Control", response), after(10));
+        return rule.covers(freshness("Cache-Control", response), after(10));
     }
 
     private static boolean isFailure(int status) {
@@ -60,17 +60,6 @@ class Rfc5861Test {
         assertFalse(afterSilence("max-age=5, stale-if-error=1", HOUR));
     }
 
-    @Test
-    @DisplayName("RFC 9111 §4.2.4: a disconnected cache may serve stale without anybody's word")
-    void disconnected() {
-        StaleIfError hour = new StaleIfError(0, 3600, false);
-        assertTrue(afterSilence("max-age=5", hour));
-
-        assertFalse(afterError("max-age=5", hour));
-        assertFalse(afterSilence("max-age=5, stale-if-error=1", hour));
-        assertFalse(afterSilence("max-age=5, must-revalidate", hour));
-    }
-
     @ParameterizedTest
     @DisplayName("RFC 9111 §4.2.4: never where the response prohibits it; §5.2.2.2: 504 instead")
     @ValueSource(strings = {"must-revalidate", "proxy-revalidate", "no-cache"})
@@ -85,11 +74,10 @@ class Rfc5861Test {
     @DisplayName(
             "RFC 9111 §4.2.4: s-maxage prohibits it, unless the response or the operator allows it")
     void sharedMaxAge() {
-        StaleIfError byDefault = new StaleIfError(0, 3600, false);
-        StaleIfError stated = new StaleIfError(0, 3600, true);
+        StaleIfError byDefault = new StaleIfError(3600, false);
+
         assertFalse(afterSilence("s-maxage=2", byDefault));
-        assertTrue(afterSilence("s-maxage=2", stated));
-        assertFalse(afterError("s-maxage=2", stated));
+        assertFalse(afterError("s-maxage=2", byDefault));
         assertTrue(afterSilence("s-maxage=2", HOUR));
         assertTrue(afterError("s-maxage=2", HOUR));
         assertFalse(afterError("s-maxage=2, must-revalidate", HOUR));

@@ -40,7 +40,7 @@ final class TrafficCheck {
 
     private static final String HINT =
             "Check the origin server and the network path to it. Stale pages are served for as long"
-                    + " as stale-if-unreachable or stale-if-error allows.";
+                    + " as stale-if-error allows.";
 
     private final Edge edge;
     private final RecentErrors clientErrors = new RecentErrors();

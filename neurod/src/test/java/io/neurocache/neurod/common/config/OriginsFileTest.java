@@ -99,7 +99,6 @@ final class OriginsFileTest {
                             error-ttl: 1m
                             set-cookie: strip
                             stale-if-error: 1d
-                            stale-if-unreachable: 2d
                             when-partitioned: serve-stale
                             stale-when-partitioned: 5m
                             connect-timeout: 500ms
@@ -109,12 +108,12 @@ final class OriginsFileTest {
 
         assertEquals(
                 "**, host shop.example, method POST PUT, header User-Agent=***, cookie session*,"
-                    + " query v=***: ignore-query *, !page; sort-query on; origin"
-                    + " http://[::1]:9000; preserve-host off; purge-from 10.0.0.0/8,"
-                    + " 0:0:0:0:0:0:0:1/128; default-ttl 0s; error-ttl 1m; set-cookie strip;"
-                    + " stale-if-error 1d; stale-if-unreachable 2d; when-partitioned serve-stale;"
-                    + " stale-when-partitioned 5m; connect-timeout 500ms; response-timeout 1m;"
-                    + " prefetch off",
+                        + " query v=***: ignore-query *, !page; sort-query on; origin"
+                        + " http://[::1]:9000; preserve-host off; purge-from 10.0.0.0/8,"
+                        + " 0:0:0:0:0:0:0:1/128; default-ttl 0s; error-ttl 1m; set-cookie strip;"
+                        + " stale-if-error 1d; when-partitioned serve-stale;"
+                        + " stale-when-partitioned 5m; connect-timeout 500ms; response-timeout 1m;"
+                        + " prefetch off",
                 describe(routes.list().getFirst()));
         Route route = routes.all().getFirst().route();
         assertEquals(
