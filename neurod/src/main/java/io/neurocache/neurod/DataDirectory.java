@@ -215,7 +215,7 @@ public final class DataDirectory implements AutoCloseable {
         Path secret = path.resolve(Settings.SECRET_FILE);
         if (!reset.secret().isEmpty()) {
             AtomicFiles.writeSecret(secret, reset.secret().getBytes(US_ASCII));
-        } else if (identity.state() == Identity.State.FOUNDER) {
+        } else if (identity.hasFounded()) {
             Files.deleteIfExists(secret);
         }
         if (reset.directoryId() != 0) {

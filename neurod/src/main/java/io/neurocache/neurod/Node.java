@@ -407,6 +407,8 @@ final class Node implements AutoCloseable {
     private String unavailableReason() {
         if (joiner.isSwitching()) {
             return "this node is switching to another cluster";
+        } else if (joiner.hasLeft()) {
+            return OperatorHandler.LEFT;
         } else if (joiner.isSuperseded()) {
             return "--join points to another cluster, which appears to have replaced this node's"
                     + " cluster";

@@ -172,6 +172,9 @@ final class Reloader {
                     useShared();
                 }
             }
+            if (next.number() > 0) {
+                node.joiner.returnToService();
+            }
             if (node.applications.refresh(origins)) {
                 replace(origins, certificates, node.raft.security());
             }

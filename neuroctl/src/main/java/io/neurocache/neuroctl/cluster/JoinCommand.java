@@ -201,7 +201,8 @@ public sealed interface JoinCommand extends Action.OnEdge {
     }
 
     /**
-     * Waits until the node is ready after a restart.
+     * Waits until the node is ready after a restart. A node that has left its cluster counts as
+     * ready, although it fails its health check.
      *
      * @param change a description of what has already happened, for the error message on timeout
      */
@@ -211,8 +212,10 @@ public sealed interface JoinCommand extends Action.OnEdge {
         while (System.nanoTime() - end < 0) {
             try {
                 EdgeClient.Response health = node.get("/health/ready");
-                reason = Json.parse(health.text()).path("reason").asText();
-                if (health.status() == 200) {
+                JsonNode body = Json.parse(health.text());
+                reason = body.path("reason").asText();
+                if (health.status() == 200
+                        || body.path("status").asText().equals(AdminReply.LEFT)) {
                     return;
                 }
             } catch (IOException e) {

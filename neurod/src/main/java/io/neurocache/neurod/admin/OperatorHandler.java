@@ -68,6 +68,12 @@ public final class OperatorHandler implements ExchangeHandler {
 
     private static final Health DRAINING =
             new Health("draining", null, new Checks("draining", null), null);
+
+    /** The reason that {@code /health} gives after {@code neuroctl leave}. */
+    public static final String LEFT =
+            "this node has left its cluster; to use it again, run neuroctl join or neuroctl config"
+                    + " apply";
+
     private static final String STARTING = "waiting for the cluster's configuration";
     private static final String DEGRADED = "degraded";
 
@@ -395,7 +401,12 @@ public final class OperatorHandler implements ExchangeHandler {
         if (isDraining) {
             Responses.json(exchange, 503, DRAINING);
         } else if (!reason.isEmpty()) {
-            String status = reason.equals(STARTING) ? "starting" : "unavailable";
+            String status =
+                    switch (reason) {
+                        case STARTING -> "starting";
+                        case LEFT -> AdminReply.LEFT;
+                        default -> "unavailable";
+                    };
             Responses.json(exchange, 503, report(status, reason, exchange));
         } else if (members.isDrained()) {
             Responses.json(exchange, 503, report("draining", "drained by an operator", exchange));

@@ -80,7 +80,7 @@ public final class RaftSettings {
             String edge = edgeAddress(settings, host, settings.listen().port()).toString();
             // Once the node that founded the cluster has peers, it must not bootstrap again. By
             // then the membership is in the Raft log, and the peers can repair a corrupt log.
-            return identity.state() == Identity.State.FOUNDER && identity.peers().isEmpty()
+            return identity.hasFounded() && identity.peers().isEmpty()
                     ? List.of(new MemberAddress(own, host, settings.raftListen().port(), edge))
                     : List.of();
         }

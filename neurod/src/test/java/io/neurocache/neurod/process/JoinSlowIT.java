@@ -112,6 +112,7 @@ class JoinSlowIT {
                 members("a", "127.0.0.1", a.raftPort()));
 
         neuroctl(c, 0, "leave", "--yes");
+        assertEquals(503, send(c, "GET", "/health", "").statusCode());
         assertEquals(
                 List.of(addresses(1, a), addresses(2, b)), members("a", "127.0.0.1", a.raftPort()));
         assertNotEquals(secret("a"), secret("c"));

@@ -167,7 +167,7 @@ public final class JoinApi {
             // Change the advertised address only while this node is alone. Once it has peers, a
             // wrong address would cut it off from them.
             String host = chooseHost(body, joiner.host());
-            joiner.update(old -> old.with(host, old.peers(), ""));
+            joiner.update(old -> old.with(host, old.peers(), "").inService());
             joiner.announce();
         }
         byte[] random = new byte[Invitation.BYTES];
@@ -379,7 +379,7 @@ public final class JoinApi {
         if (!body.force && !joiner.cluster.isRemoved()) {
             removeFromCluster();
         }
-        joiner.update(Identity::founding);
+        joiner.update(Identity::leaving);
         return settings.id();
     }
 

@@ -125,6 +125,24 @@ public final class Joiner implements AutoCloseable {
         return identity.reset() != null || identity.open() != settings.join().identity().open();
     }
 
+    /**
+     * Returns whether this node has left a cluster and has not been put back into service since.
+     */
+    public boolean hasLeft() {
+        return identity.state() == State.LEFT && settings.nodes().isEmpty() && !isSwitching();
+    }
+
+    /**
+     * Puts this node back into service if it {@linkplain #hasLeft has left} a cluster.
+     *
+     * @throws IOException if the change cannot be saved
+     */
+    public void returnToService() throws IOException {
+        if (hasLeft()) {
+            update(Identity::inService);
+        }
+    }
+
     public boolean isWaiting() {
         return identity.state() == State.WAITING;
     }

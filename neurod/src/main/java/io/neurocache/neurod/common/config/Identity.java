@@ -50,7 +50,11 @@ public record Identity(
     public enum State {
         FOUNDER,
         JOINED,
-        WAITING
+        WAITING,
+        /**
+         * The node has left its cluster and founded an empty one, which has not been put to use.
+         */
+        LEFT
     }
 
     /**
@@ -119,6 +123,25 @@ public record Identity(
      */
     public Identity founding() {
         return new Identity(State.FOUNDER, 1, host, List.of(), "", new Reset(0, ""), zone, false);
+    }
+
+    /** Works like {@link #founding}, but records that the node has left another cluster. */
+    public Identity leaving() {
+        return founding().in(State.LEFT);
+    }
+
+    /** Returns a copy that no longer records that the node has left a cluster. */
+    public Identity inService() {
+        return state == State.LEFT ? in(State.FOUNDER) : this;
+    }
+
+    private Identity in(State next) {
+        return new Identity(next, id, host, peers, vote, reset, zone, open);
+    }
+
+    /** Returns whether the node started its current cluster itself. */
+    public boolean hasFounded() {
+        return state == State.FOUNDER || state == State.LEFT;
     }
 
     /** Returns a copy with the given host, peers and vote, and with no pending reset. */

@@ -18,6 +18,9 @@ public interface AdminReply {
      */
     String RESTARTS = "NeuroCache-Restarts";
 
+    /** The status in {@code /health} of a node that is running but has left its cluster. */
+    String LEFT = "left";
+
     /**
      * The response from {@code /admin/session}, which reports the client's permissions.
      *
