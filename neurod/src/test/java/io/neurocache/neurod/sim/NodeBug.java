@@ -224,7 +224,7 @@ enum NodeBug implements SimulatedBug {
 
     @Override
     public void run(long candidate) {
-        NodeSimulation.live(candidate, null);
+        NodeSimulation.liveWithoutDownloads(candidate, null);
     }
 
     /** Returns whether purges are confirmed soon although a node is partitioned. */

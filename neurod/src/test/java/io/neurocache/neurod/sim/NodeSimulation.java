@@ -20,6 +20,7 @@ import io.neurocache.edge.testing.Unobserved;
 import io.neurocache.neurod.common.config.ConfigException;
 import io.neurocache.neurod.common.config.OriginsFile;
 import io.neurocache.raft.sim.SimRandom;
+import io.neurocache.testing.LoggedErrors;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -77,6 +78,7 @@ final class NodeSimulation implements Edges {
     private final Map<Integer, Long> discardIndexes = new HashMap<>();
     private final Map<String, Long> purgeIndexes = new HashMap<>();
     private @Nullable LeaseTroubles troubles;
+    private @Nullable Downloads downloads;
     private boolean isCalm;
     private boolean hasChecks;
     private @Nullable Routes scriptedRoutes;
@@ -111,6 +113,14 @@ final class NodeSimulation implements Edges {
 
     /** Runs the simulation of a seed; throws if a rule is broken. */
     static ServerSimulation.Outcome live(long seed, @Nullable Consumer<String> tracer) {
+        return live(seed, false, new TreeMap<>(), NodeSimulation::withDownloads, tracer);
+    }
+
+    /**
+     * Runs a much faster simulation without {@link Downloads}, for searches that need many runs.
+     */
+    static ServerSimulation.Outcome liveWithoutDownloads(
+            long seed, @Nullable Consumer<String> tracer) {
         return live(seed, false, new TreeMap<>(), UnaryOperator.identity(), tracer);
     }
 
@@ -224,10 +234,10 @@ final class NodeSimulation implements Edges {
     @Override
     public CacheListener started(int id, SimulatedServer server) {
         if (!disks.containsKey(id)) {
-            // Simulations with checks send bursts of requests, whose concurrent fills need more
-            // space.
+            // Downloads, and the bursts of requests in simulations with checks, need more space.
+            boolean isWhole = hasChecks || downloads != null;
             Path home = directory.resolve("slab" + id);
-            unchecked(() -> disks.put(id, new SlabDisk(home, random, /* isWhole= */ hasChecks)));
+            unchecked(() -> disks.put(id, new SlabDisk(home, random, isWhole)));
         }
         SlabDisk disk = disks.get(id);
         if (disk.hasBackup() && random.chance(plan.oldSlabPermille())) {
@@ -303,6 +313,9 @@ final class NodeSimulation implements Edges {
     @Override
     public void startClients() {
         traffic.start();
+        if (downloads != null) {
+            downloads.start();
+        }
         if (plan.hasWrongClocks()) {
             traffic.every(1_000, this::stepAWallClock);
         }
@@ -421,7 +434,23 @@ final class NodeSimulation implements Edges {
         awaitRelease(List.copyOf(edges.keySet()), 2 * REQUEST_SECONDS);
         traffic.checkUploads();
         zones.check(all);
+        if (downloads != null) {
+            zones.confuse(false);
+            downloads.check(all);
+        }
         awaitRelease(all, REQUEST_SECONDS);
+        // Check the log here instead of after the test, so that the failure names the seed.
+        LoggedErrors.assertNone();
+    }
+
+    /** Waits until a response has arrived and its edge has no fetch in progress. */
+    void awaitResponse(int id, String path, BooleanSupplier hasArrived) {
+        simulation.await(
+                "n" + id + " does not serve " + path,
+                REQUEST_SECONDS,
+                () ->
+                        hasArrived.getAsBoolean()
+                                && Objects.requireNonNull(edge(id)).core().activeFills() == 0);
     }
 
     private void awaitRelease(List<Integer> ids, int seconds) {
@@ -515,6 +544,11 @@ origins:
         return this;
     }
 
+    private NodeSimulation withDownloads() {
+        downloads = new Downloads(this);
+        return this;
+    }
+
     boolean hasChecks() {
         return hasChecks;
     }
@@ -544,6 +578,9 @@ origins:
     Origin.Response respond(RequestHead request, long askedIndex) {
         if (scriptedOrigin != null && !request.authority().equals(Key.HOST)) {
             return scriptedOrigin.apply(request);
+        }
+        if (Downloads.isForFile(request) && !origin.isDown()) {
+            return Downloads.respond(request);
         }
         return signedIn != null && request.authority().equals(Application.HOST) && !origin.isDown()
                 ? signedIn.respond(request)

@@ -26,22 +26,25 @@ import io.neurocache.edge.model.exchange.Exchange;
 import io.neurocache.edge.model.exchange.ExchangeHandler;
 import io.neurocache.edge.model.insight.EvictionPolicy;
 import io.neurocache.edge.model.tls.PeerKey;
-import io.neurocache.edge.testing.LruPolicy;
 import io.neurocache.neurod.cluster.CatalogReporter;
 import io.neurocache.neurod.cluster.EdgeMembership;
 import io.neurocache.neurod.cluster.RaftCatalog;
 import io.neurocache.neurod.cluster.RaftCluster;
+import io.neurocache.neurod.common.config.Eviction;
 import io.neurocache.neurod.monitoring.health.ClusterHealth;
 import io.neurocache.neurod.monitoring.health.Probe;
 import io.neurocache.neurod.monitoring.health.SimulatedWatchdog;
+import io.neurocache.neurod.prediction.eviction.PolicyEviction;
 import io.neurocache.raft.sim.SimRandom;
 import io.neurocache.slab.SlabConfig;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.SequencedSet;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
@@ -150,7 +153,13 @@ final class SimEdge implements EdgeEnvironment, EdgeClock {
                                         _ ->
                                                 !simulation.plan().hasColdPages()
                                                         || random.chance(600)),
-                                words -> new Evicting(new LruPolicy(words))),
+                                words ->
+                                        new Evicting(
+                                                new PolicyEviction(
+                                                        words,
+                                                        SlabConfig.MIN_SIZE_BYTES,
+                                                        1,
+                                                        Eviction.DEFAULT.kind()::create))),
                         new EdgeCore.Outside(this, loops.getFirst(), upstreams, upstreams),
                         cluster,
                         new RaftCatalog(server, id),
@@ -460,47 +469,52 @@ final class SimEdge implements EdgeEnvironment, EdgeClock {
                 .asWorker();
     }
 
-    /** Evicts objects although the slab is far from full. */
+    /**
+     * Runs the real policy, but sometimes also evicts the oldest object. The policy would otherwise
+     * keep the popular pages, whose evictions must race with purges.
+     */
     private final class Evicting implements EvictionPolicy {
-        private final EvictionPolicy lru;
+        private final EvictionPolicy policy;
+        private final SequencedSet<Integer> oldestFirst = new LinkedHashSet<>();
 
-        Evicting(EvictionPolicy lru) {
-            this.lru = lru;
+        Evicting(EvictionPolicy policy) {
+            this.policy = policy;
         }
 
         @Override
         public int surplus(long keyHash, long bytes) {
             if (simulation.isCalm() || !random.chance(simulation.plan().evictPermille())) {
-                return NONE;
+                return policy.surplus(keyHash, bytes);
             }
             simulation.mayLoseUploads();
-            return victim();
+            return oldestFirst.isEmpty() ? NONE : oldestFirst.getFirst();
         }
 
         @Override
         public boolean admit(long keyHash, long bytes, FetchCost cost) {
-            return true;
+            return policy.admit(keyHash, bytes, cost);
         }
 
         @Override
         public void added(int object, long keyHash, long bytes) {
-            lru.added(object, keyHash, bytes);
+            oldestFirst.add(object);
+            policy.added(object, keyHash, bytes);
         }
 
         @Override
         public void hit(int object) {
-            // Ignore hits. The policy buffers them by real thread ID, which would make runs
-            // nondeterministic.
+            policy.hit(object);
         }
 
         @Override
         public void removed(int object) {
-            lru.removed(object);
+            oldestFirst.remove(object);
+            policy.removed(object);
         }
 
         @Override
         public int victim() {
-            return lru.victim();
+            return policy.victim();
         }
     }
 }

@@ -1,6 +1,7 @@
 package io.neurocache.neurod.sim;
 
 import io.neurocache.base.Check;
+import io.neurocache.base.Crc32c;
 import io.neurocache.edge.EdgeCore;
 import io.neurocache.raft.sim.SimRandom;
 import io.neurocache.slab.Reclaimer;
@@ -9,10 +10,12 @@ import io.neurocache.slab.SlabConfig;
 import java.io.IOException;
 import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.Arrays;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -22,6 +25,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class SlabDisk {
     private static final int BLOCK_BYTES = 4096;
+    private static final int SEED_OFFSET = 24;
+    private static final int CHECKSUM_OFFSET = 44;
 
     /** The slab fills its file from the start, and most simulations store less than this. */
     private static final int TYPICAL_BYTES = 2 << 20;
@@ -64,8 +69,19 @@ final class SlabDisk {
     private static byte[] empty(SlabDisk created) throws IOException {
         if (empty == null) {
             empty = created.read(FILE_BYTES);
+            clearHashSeed(empty);
         }
         return empty;
+    }
+
+    /**
+     * Replaces the superblock's random seed, because the eviction policy's decisions depend on the
+     * hashes of the keys.
+     */
+    private static void clearHashSeed(byte[] slab) {
+        Arrays.fill(slab, SEED_OFFSET, SEED_OFFSET + 2 * Long.BYTES, (byte) 0);
+        ByteBuffer superblock = ByteBuffer.wrap(slab).order(ByteOrder.LITTLE_ENDIAN);
+        superblock.putInt(CHECKSUM_OFFSET, Crc32c.of(superblock.slice(0, CHECKSUM_OFFSET)));
     }
 
     Path file() {

@@ -10,6 +10,9 @@ public enum Eviction {
     /** The learned policy, adjusted by an agent trained with proximal policy optimization (PPO). */
     PPO;
 
+    /** The policy of a node that is started without the option. */
+    public static final Eviction DEFAULT = PPO;
+
     public PolicyKind kind() {
         return this == PPO ? PolicyKind.LEARNED : PolicyKind.valueOf(name());
     }

@@ -89,7 +89,7 @@ final class SettingsReader {
         boolean hasOrigins = originsErrors.count() == before;
         Origins origins = hasOrigins || !isShared ? parsed : Origins.NONE;
         List<Disk> disks = disks(dataDirectory);
-        Eviction eviction = choice(Flag.EVICTION, Eviction.PPO);
+        Eviction eviction = choice(Flag.EVICTION, Eviction.DEFAULT);
         SecurityFiles raftSecurity = raftSecurity();
         Nodes.Member listed = nodes.find(id);
         OwnPort edgePort = edgePort(listed, sites);
