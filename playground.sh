@@ -653,7 +653,7 @@ interrupted() {
 }
 
 main() {
-  local once=no
+  local once=no errors
   case ${1:-} in
     '') ;;
     --once) once=yes ;;
@@ -682,6 +682,7 @@ main() {
   start_origin
   start_cluster
   demo
+  errors=$("$root/.ci/check-logs" "$state"/neurod-?.log) || failed "no errors in the nodes' logs" "$errors"
   say
   if [ "$failures" -eq 0 ]; then
     say "${green}All $steps steps passed.${plain}"

@@ -9,7 +9,7 @@ from application import NEW_TEXT, PASSWORD, USER
 from browser import Browser, Image
 from node import ORIGIN_PORT, SITE, Node
 from observation import Observation
-from system import REPOSITORY, eventually, expect
+from system import REPOSITORY, eventually, expect, expect_clean_logs
 
 # The node reports a finding only after 30 similar requests have reached the origin.
 VISITS = 40
@@ -42,6 +42,7 @@ def check_application(application, record):
         record("upload", checks.upload_works)
         record("findings", checks.findings_are_right)
         record("origin requests match its log", lambda: checks.counts_match_log(earlier_requests))
+    record("no errors in the log", lambda: expect_clean_logs(*application.logs.glob("neurod*.log")))
 
 
 def guest():

@@ -8,7 +8,7 @@ from pathlib import Path
 
 from browser import Browser
 from node import ORIGIN_PORT, SITE, Node
-from system import REPOSITORY, expect, run
+from system import REPOSITORY, expect, expect_clean_logs, run
 
 PUBLIC_SITE = "https://shop.example"
 PAGE = "Hello from the origin"
@@ -52,6 +52,7 @@ def check_readme(logs, record):
             Path(node.home, "origins.yaml").write_text(quote(r"^```yaml\n(sites:[^`]+)"))
             record("origins.yaml", lambda: starts(node, "neurod --origins origins.yaml", PUBLIC_SITE))
         origin.shutdown()
+    record("no errors in the log", lambda: expect_clean_logs(*logs.glob("*.log")))
     record("keys and files", stores_keys_and_files)
 
 

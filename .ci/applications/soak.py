@@ -20,7 +20,7 @@ from application import PASSWORD, USER
 from apps.django import Django
 from apps.wordpress import WordPress
 from browser import Browser
-from system import REPOSITORY, Failure, background, eventually, expect, run
+from system import REPOSITORY, Failure, background, eventually, expect, expect_clean_logs, run
 
 APPLICATIONS = [WordPress, Django]
 NETWORK_ERRORS = (OSError, http.client.HTTPException)
@@ -50,6 +50,7 @@ def check(minutes, logs):
     quarter = max(1, len(soak.memory) // 4)
     early, late = statistics.median(soak.memory[quarter:2 * quarter]), statistics.median(soak.memory[-quarter:])
     print(f"Anonymous memory of n1: {early:.0f} MiB in the second quarter of the run, {late:.0f} MiB in the last")
+    expect_clean_logs(*logs.glob("n?.log"))
     expect(not any(soak.counts[name] for name in VIOLATIONS), f"some responses were wrong; see the logs in {logs}")
     for name in ("hits", "edits purged automatically", "purges confirmed", "purges pending"):
         expect(soak.counts[name], f"the run is inconclusive, because it had no {name}")

@@ -70,6 +70,11 @@ def expect_listener(port):
         expect(probe.connect_ex(("127.0.0.1", port)) == 0, f"nothing is listening on port {port}")
 
 
+def expect_clean_logs(*logs):
+    """Checks that no node has logged an error or a violated invariant."""
+    run(REPOSITORY / ".ci/check-logs", *logs)
+
+
 def install_debian_packages(packages):
     states = run("dpkg-query", "--show", "--showformat=${Package} ${db:Status-Status}\n").splitlines()
     missing = [package for package in packages if f"{package} installed" not in states]

@@ -11,7 +11,7 @@ import time
 from pathlib import Path
 
 from results import compare, read_page
-from system import REPOSITORY, Failure, expect, install_debian_packages, run
+from system import REPOSITORY, Failure, expect, expect_clean_logs, install_debian_packages, run
 
 RESULTS = REPOSITORY / "target/conformance"
 
@@ -68,9 +68,8 @@ def test(name):
     (logs / "results.txt").write_text("".join(f"{result}\n" for result in results))
     passed = sum(not result.problem for result in results)
     print(f"{name}: {passed} of {len(results)} cases passed in {time.monotonic() - started:.0f} s")
+    expect_clean_logs(logs / "node.log")
     problems = compare(results, read_page(name))
-    errors = [line for line in (logs / "node.log").read_text().splitlines() if " ERROR " in line]
-    problems += [f"the node logged an error: {line}" for line in errors[:10]]
     expect(not problems, "\n  ".join([f"{name} had unexpected results:", *problems]))
 
 
