@@ -18,6 +18,7 @@ from apps.mediawiki import MediaWiki
 from apps.nextjs import NextJs
 from apps.wordpress import WordPress
 from checks import check_application
+from day import comparison
 from node import ORIGIN_PORT, SITE
 from readme import check_readme
 from report import Table
@@ -30,13 +31,21 @@ RESULTS = REPOSITORY / "target/applications"
 
 def main():
     parser = argparse.ArgumentParser(prog=".ci/run applications", description=__doc__)
-    parser.add_argument("names", nargs="*", default=NAMES, metavar="NAME", help=f"{', '.join(NAMES)} (default: all)")
+    parser.add_argument("names", nargs="*", metavar="NAME", help=f"{', '.join(NAMES)} (default: all)")
     parser.add_argument("--serve", choices=APPLICATIONS, help="start one application without a node, until Ctrl+C")
     parser.add_argument("--soak", type=int, metavar="MINUTES", help="test a cluster under edits, kills and restarts")
+    parser.add_argument(
+        "--day", action="store_true",
+        help=f"compare a node with nginx and Varnish on an ordinary day of these sites: {', '.join(comparison.SITES)}")
+    parser.add_argument("--minutes", type=float, default=7, help="the length of that day's traffic (default: 7)")
     parser.add_argument("--isolated", action="store_true", help=argparse.SUPPRESS)
     options = parser.parse_args()
-    for name in options.names:
-        expect(name in NAMES, f"unknown name {name}; choose from {', '.join(NAMES)}")
+    known = comparison.SITES if options.day else NAMES
+    names = options.names or known
+    for name in names:
+        expect(name in known, f"unknown name {name}; choose from {', '.join(known)}")
+    expect(not (options.day and options.soak), "choose either --day or --soak")
+    expect(options.minutes >= 1, "--minutes must be at least 1")
     expect(options.soak is None or options.soak > 0, "--soak requires at least one minute")
     expect(os.geteuid() == 0, "run this command as root, because it installs packages and creates namespaces")
     signal.signal(signal.SIGTERM, signal.default_int_handler)
@@ -45,24 +54,28 @@ def main():
         serve(options.serve)
     elif options.isolated and options.soak:
         soak.check(options.soak, new_log_directory("soak"))
+    elif options.isolated and options.day:
+        comparison.check({name: new_log_directory(f"day/{name}") for name in names}, options.minutes)
     elif options.isolated:
-        check(options.names)
+        check(names)
     else:
         install_debian_packages(["curl", "iproute2"])
         if options.soak:
             soak.prepare()
+        elif options.day:
+            comparison.install_tools()
+            prepare(comparison.SITES[name] for name in names)
         else:
-            prepare(options.names)
+            prepare(APPLICATIONS[name] for name in names if name in APPLICATIONS)
         # In the new namespaces, the default ports are free, the internet is unreachable, and no process can
         # outlive the suite.
         unshare = ["unshare", "--net", "--pid", "--mount-proc", "--kill-child"]
         os.execvp("unshare", [*unshare, sys.executable, "-Bu", SUITE, "--isolated", *sys.argv[1:]])
 
 
-def prepare(names):
-    for name in names:
-        if name in APPLICATIONS:
-            APPLICATIONS[name].install()
+def prepare(applications):
+    for application in applications:
+        application.install()
     if os.environ.get("NEURO_BUILD") != "never":
         print("== building NeuroCache")
         run(REPOSITORY / "bin/build")

@@ -1,12 +1,13 @@
 """The interface between the checks and an application, and the code that similar applications share."""
 
 import hashlib
+import re
 import secrets
-import shutil
 from abc import ABC, abstractmethod
 from contextlib import ExitStack
 
-from system import INSTALLS, SUITE, background, eventually, expect_listener, install_debian_packages, run, stop
+from system import (
+    INSTALLS, SUITE, background, eventually, expect_listener, install_debian_packages, install_npm_project, run, stop)
 
 # The editor's account. The name must not appear on any public page, because the checks use it to detect leaks.
 USER = "Marguerite"
@@ -15,8 +16,18 @@ PASSWORD = secrets.token_hex(8)
 NEW_TEXT = "Second edition"
 
 
+def edition_text(number):
+    """Returns the text of a numbered edit, for tests that edit a page many times."""
+    return f"Edition {number}"
+
+
+def edition_of(response):
+    """Returns the number of the edit that a page shows, or 0 if the page has not been edited."""
+    return int(match[1]) if (match := re.search(r"Edition (\d+)", response.text)) else 0
+
+
 class Application(ExitStack, ABC):
-    """A newly created site. Its processes stop when the context ends."""
+    """A site. Its processes stop when the context ends."""
 
     name: str
     debian_packages = []
@@ -26,19 +37,13 @@ class Application(ExitStack, ABC):
     edited_pages: list
     # The pages that show the name USER, but only to the signed-in editor.
     personal_pages: list
-    # A page that guests can open, but that must not be cached.
-    login_page: str
-    # A page with a form for guests.
-    form_page: str
-    # A URL pattern for the pages that are personalized on purpose (see observation.py), if the site has them.
-    planted_page = None
-    # The time that an edit may take to appear. With 0, the very next request must get the new page.
-    edit_seconds = 0
 
     def __init__(self, directory, logs, port, url):
         """Prepares a site that keeps its data in `directory`, listens on `port` and is visited at `url`."""
         super().__init__()
         self.directory = directory
+        # The ordinary day also starts sites from copies of an existing directory.
+        self.is_new = not any(directory.iterdir())
         self.logs = logs
         self.port = port
         self.url = url
@@ -52,9 +57,10 @@ class Application(ExitStack, ABC):
 
     @abstractmethod
     def start(self):
-        """Creates the site and starts its server.
+        """Creates the site if it is new, and starts its server.
 
-        The server must write one line per request to `access_log`, ending with the size of the response body.
+        The server must write one line per request to `access_log`. The line must end with the request line, the
+        status and the size of the response body.
         """
 
     @abstractmethod
@@ -62,20 +68,8 @@ class Application(ExitStack, ABC):
         """Submits the login form as USER."""
 
     @abstractmethod
-    def send_form(self, guest, message):
-        """Submits a public form and returns a page that shows the message."""
-
-    @abstractmethod
-    def upload(self, editor, image):
-        """Uploads an image and checks that it arrived intact."""
-
-    @abstractmethod
     def edit(self, editor):
         """Publishes NEW_TEXT, either by editing the pages or by deploying a new version."""
-
-    @abstractmethod
-    def forge_edit(self, stranger):
-        """Sends the requests of an edit without permission."""
 
     def spawn(self, *command, **options):
         return self.enter_context(background(*command, log=self.logs / "origin.log", **options))
@@ -86,7 +80,32 @@ class Application(ExitStack, ABC):
         return process
 
 
-class PhpApplication(Application):
+class CheckedApplication(Application):
+    """An application that has everything that the checks in checks.py need."""
+
+    # A page that guests can open, but that must not be cached.
+    login_page: str
+    # A page with a form for guests.
+    form_page: str
+    # A URL pattern for the pages that are personalized on purpose (see observation.py), if the site has them.
+    planted_page = None
+    # The time that an edit may take to appear. With 0, the very next request must get the new page.
+    edit_seconds = 0
+
+    @abstractmethod
+    def send_form(self, guest, message):
+        """Submits a public form and returns a page that shows the message."""
+
+    @abstractmethod
+    def upload(self, editor, image):
+        """Uploads an image and checks that it arrived intact."""
+
+    @abstractmethod
+    def forge_edit(self, stranger):
+        """Sends the requests of an edit without permission."""
+
+
+class PhpApplication(CheckedApplication):
     """An application that runs in Apache with mod_php."""
 
     debian_packages = ["apache2", "libapache2-mod-php", "php-cli", "php-curl", "php-gd"]
@@ -97,7 +116,7 @@ class PhpApplication(Application):
         self.serve("/usr/sbin/apache2", "-DFOREGROUND", "-f", SUITE / "sites/apache.conf", env=variables)
 
 
-class NpmApplication(Application):
+class NpmApplication(CheckedApplication):
     """An application whose content changes with a deployment. Both of its releases are built in advance."""
 
     # The name of the project's directory in sites/.
@@ -109,33 +128,24 @@ class NpmApplication(Application):
 
     @classmethod
     def install(cls):
-        source, target = SUITE / "sites" / cls.project, INSTALLS / cls.project
-        files = sorted(path for path in source.rglob("*") if path.is_file())
-        digest = hashlib.sha256(b"".join(bytes(path.relative_to(source)) + path.read_bytes() for path in files))
-        stamp = target / f"built-{digest.hexdigest()}"
-        if stamp.exists():
-            return
-        print(f"== installing and building {cls.name}")
-        if target.exists():
-            shutil.rmtree(target)
-        shutil.copytree(source, target)
-        run("npm", "install", "--ignore-scripts", "--no-audit", "--no-fund", cwd=target)
-        for release in ("First", "Second"):
-            run("npm", "run", "build", cwd=target, env={"RELEASE": release})
-        stamp.touch()
+        super().install()
+        install_npm_project(SUITE / "sites" / cls.project, releases=["First", "Second"])
 
     @abstractmethod
     def server_arguments(self, release):
         """Returns the arguments with which Node.js serves a release."""
 
     def start(self, release="First"):
+        self.serve_release(INSTALLS / self.project, release)
+
+    def serve_release(self, project, release):
         variables = {
             "RELEASE": release, "HOST": "127.0.0.1", "PORT": str(self.port), "ACCESS_LOG": self.access_log,
-            "PASSWORD": PASSWORD, "SESSION": hashlib.sha256(PASSWORD.encode()).hexdigest(),
+            "PASSWORD": PASSWORD, "SESSION": hashlib.sha256(PASSWORD.encode()).hexdigest(), "DATA": self.directory,
         }
         self.server = self.serve(
             "node", "--require", SUITE / "sites/access-log.cjs", *self.server_arguments(release),
-            cwd=INSTALLS / self.project, env=variables)
+            cwd=project, env=variables)
 
     def sign_in(self, browser, password):
         browser.submit(self.login_page, {"password": password})

@@ -5,13 +5,16 @@ import http.client
 import re
 import secrets
 import ssl
+import subprocess
 from contextlib import closing
 from dataclasses import dataclass, field
+from functools import cached_property
 from html.parser import HTMLParser
 from urllib.parse import urlencode, urljoin, urlsplit
 
 from system import Failure, expect
 
+NETWORK_ERRORS = (OSError, http.client.HTTPException)
 NAVIGATION_HEADERS = {
     "User-Agent": "Mozilla/5.0 (X11; Linux x86_64; rv:140.0) Gecko/20100101 Firefox/140.0",
     "Accept": "text/html,application/xhtml+xml,application/xml;q=0.9,*/*;q=0.8",
@@ -37,7 +40,16 @@ class Response:
     url: str
     status: int
     headers: http.client.HTTPMessage
-    body: bytes
+    encoded_body: bytes
+
+    @cached_property
+    def body(self):
+        encoding = self.headers["Content-Encoding"]
+        if not encoding or not self.encoded_body:
+            return self.encoded_body
+        if encoding == "gzip":
+            return gzip.decompress(self.encoded_body)
+        return subprocess.check_output([{"br": "brotli", "zstd": "zstd"}[encoding], "-dc"], input=self.encoded_body)
 
     @property
     def text(self):
@@ -71,6 +83,7 @@ class Browser:
         self.address = address
         self.cookies = dict(cookies)
         self.current_page = None
+        self.navigation_headers = NAVIGATION_HEADERS
 
     def get(self, url, headers=None):
         return self._follow(self.send("GET", url, headers=headers))
@@ -92,15 +105,22 @@ class Browser:
 
     def send(self, method, url, body=None, headers=None):
         """Sends a single request, without following redirects."""
+        response = self.fetch(method, url, body, self.navigation_headers | (headers or {}))
+        if response.status == 200 and response.headers.get_content_type() == "text/html":
+            self.current_page = response.url
+        return response
+
+    def fetch(self, method, url, body, headers):
+        """Sends a request without leaving the current page. Several threads may call this method at once."""
         parts = urlsplit(urljoin(self.site, url))
-        headers = NAVIGATION_HEADERS | {"Host": parts.netloc} | (headers or {})
+        headers = {"Host": parts.netloc} | headers
         if self.current_page:
             headers.setdefault("Referer", self.current_page)
         if method != "GET":
             headers["Origin"] = f"{parts.scheme}://{parts.netloc}"
         if self.cookies:
-            headers["Cookie"] = "; ".join(f"{name}={value}" for name, value in self.cookies.items())
-        with closing(self.connect(parts)) as connection:
+            headers["Cookie"] = "; ".join(f"{name}={value}" for name, value in self.cookies.copy().items())
+        with self.borrow_connection(parts) as connection:
             connection.source_address = self.address and (self.address, 0)
             connection.request(method, parts.path + (parts.query and "?" + parts.query), body, headers)
             reply = connection.getresponse()
@@ -109,12 +129,12 @@ class Browser:
             name, _, value = cookie.split(";")[0].partition("=")
             self.cookies[name] = value
             if "max-age=0" in cookie.lower():
-                del self.cookies[name]
-        if reply.headers["Content-Encoding"] == "gzip":
-            content = gzip.decompress(content)
-        if reply.status == 200 and reply.headers.get_content_type() == "text/html":
-            self.current_page = parts.geturl()
+                self.cookies.pop(name, None)
         return Response(parts.geturl(), reply.status, reply.headers, content)
+
+    def borrow_connection(self, url):
+        """Returns a context that holds a connection. Subclasses can override this method to reuse connections."""
+        return closing(self.connect(url))
 
     def connect(self, url):
         """Returns a connection for a request. Subclasses can override this method to choose another server."""

@@ -32,28 +32,32 @@ class Node(ExitStack):
         }
 
     def start(self, command):
-        """Runs the command in a pseudo-terminal, and waits for the node to print its startup summary."""
+        """Runs the command in a pseudo-terminal, and waits for the node to print its startup summary.
+
+        A node that has stopped can be started again. It keeps its data, and appends to its log.
+        """
         screen, terminal = pty.openpty()
         self.log.touch()
+        summaries = self.output().count("Home page")
         threading.Thread(target=self._record, args=[screen], daemon=True).start()
-        process = subprocess.Popen(
+        self.process = process = subprocess.Popen(
             shlex.split(command), cwd=self.home, env=os.environ | self.env,
             stdin=terminal, stdout=terminal, stderr=terminal)
         self.callback(stop, process)
         os.close(terminal)
-        eventually(lambda: process.poll() is not None or self.expect_output("Home page"))
+        eventually(lambda: process.poll() is not None or self.expect_output("Home page", times=summaries + 1))
         expect(process.poll() is None, f"{command} exited:\n{self.output()}")
 
     def _record(self, screen):
         # Linux reports the end of a terminal's output as an I/O error.
-        with open(screen, "rb", buffering=0) as source, open(self.log, "wb", buffering=0) as log, suppress(OSError):
+        with open(screen, "rb", buffering=0) as source, open(self.log, "ab", buffering=0) as log, suppress(OSError):
             shutil.copyfileobj(source, log)
 
     def output(self):
         return self.log.read_text()
 
-    def expect_output(self, text):
-        expect(text in self.output(), f"the node has not printed {text!r}:\n{self.output()}")
+    def expect_output(self, text, times=1):
+        expect(self.output().count(text) >= times, f"the node has not printed {text!r}:\n{self.output()}")
 
     def shell(self, command):
         """Runs a command as the user who started the node, and returns its output."""

@@ -16,14 +16,13 @@ from concurrent.futures import ThreadPoolExecutor
 from contextlib import ExitStack, closing
 from pathlib import Path
 
-from application import PASSWORD, USER
+from application import PASSWORD, USER, edition_of, edition_text
 from apps.django import Django
 from apps.wordpress import WordPress
-from browser import Browser
+from browser import NETWORK_ERRORS, Browser
 from system import REPOSITORY, Failure, background, eventually, expect, expect_clean_logs, run
 
 APPLICATIONS = [WordPress, Django]
-NETWORK_ERRORS = (OSError, http.client.HTTPException)
 VIOLATIONS = ["failed responses", "leaked responses", "purged responses"]
 GUESTS_PER_SITE = 3
 # A JVM keeps growing while it warms up, so shorter runs report its memory usage but do not check it.
@@ -163,7 +162,7 @@ class Site:
         source = f"{response} from n{guest.server.id}"
         if USER in response.text:
             self.soak.count("leaked responses", source)
-        edition = int(match[1]) if (match := re.search(r"Edition (\d+)", response.text)) else 0
+        edition = edition_of(response)
         if page in self.application.edited_pages and edition < oldest[guest.server.id]:
             self.soak.count("purged responses", f"{source} has edition {edition}, not {oldest[guest.server.id]}")
 
@@ -176,7 +175,7 @@ class Site:
         self.edition += 1
         self.editor.saw_purge = False
         editor = self.editor if self.edition % 2 else OriginVisitor(self.application, self.session)
-        self.application.edit(editor, f"Edition {self.edition}")
+        self.application.edit(editor, edition_text(self.edition))
         if self.editor.saw_purge:
             self.soak.count("edits purged automatically")
             pending = set()

@@ -1,9 +1,12 @@
 """Helpers for installing packages, running processes and waiting for results."""
 
+import hashlib
 import os
 import shlex
+import shutil
 import socket
 import subprocess
+import tempfile
 import time
 from contextlib import contextmanager
 from pathlib import Path
@@ -82,3 +85,30 @@ def install_debian_packages(packages):
         print("== installing", *missing)
         run("apt-get", "update")
         run("apt-get", "install", "-y", "--no-install-recommends", *missing, env={"DEBIAN_FRONTEND": "noninteractive"})
+
+
+def install_npm_project(source, releases=()):
+    """Copies a project to INSTALLS, installs its packages and builds its releases, unless the copy is up to date."""
+    target = INSTALLS / source.name
+    files = sorted(path for path in source.rglob("*") if path.is_file())
+    digest = hashlib.sha256(b"".join(bytes(path.relative_to(source)) + path.read_bytes() for path in files))
+    stamp = target / f"built-{digest.hexdigest()}"
+    if stamp.exists():
+        return
+    print(f"== installing {source.name}")
+    if target.exists():
+        shutil.rmtree(target)
+    shutil.copytree(source, target)
+    run("npm", "install", "--ignore-scripts", "--no-audit", "--no-fund", cwd=target)
+    for release in releases:
+        run("npm", "run", "build", cwd=target, env={"RELEASE": release})
+    stamp.touch()
+
+
+@contextmanager
+def download_directory(name):
+    """Yields a temporary directory in INSTALLS, so that an interrupted download is not mistaken for a complete one."""
+    print(f"== downloading {name}")
+    INSTALLS.mkdir(parents=True, exist_ok=True)
+    with tempfile.TemporaryDirectory(dir=INSTALLS) as directory:
+        yield Path(directory)

@@ -1,12 +1,12 @@
 """A small blog on Debian's Django and Gunicorn, which is edited in Django's admin site."""
 
-from application import NEW_TEXT, PASSWORD, USER, Application
+from application import NEW_TEXT, PASSWORD, USER, CheckedApplication
 from system import SUITE, expect, run
 
 EDIT_PAGE = "/admin/blog/post/1/change/"
 
 
-class Django(Application):
+class Django(CheckedApplication):
     name = "Django"
     debian_packages = ["python3-django", "gunicorn"]
     public_pages = edited_pages = ["/posts/1/", "/"]
@@ -14,16 +14,19 @@ class Django(Application):
     login_page = "/admin/login/?next=/admin/"
     form_page = "/contact/"
     planted_page = "/planted/{}/"
+    # The Python package in sites/django that has the settings and the installer.
+    project = "blog"
 
     def start(self):
         variables = {
             "PYTHONPATH": SUITE / "sites/django", "PYTHONDONTWRITEBYTECODE": "1",
-            "DJANGO_SETTINGS_MODULE": "blog.settings", "DATA": self.directory, "SECRET_KEY": PASSWORD,
+            "DJANGO_SETTINGS_MODULE": f"{self.project}.settings", "DATA": self.directory, "SECRET_KEY": PASSWORD,
         }
-        run("/usr/bin/python3", "-m", "blog.install", USER, PASSWORD, env=variables)
+        if self.is_new:
+            run("/usr/bin/python3", "-m", f"{self.project}.install", USER, PASSWORD, env=variables)
         self.serve(
             "/usr/bin/gunicorn", f"--bind=127.0.0.1:{self.port}", f"--access-logfile={self.access_log}", "--preload",
-            "--access-logformat=%(t)s %(r)s %(s)s %(B)s",
+            "--access-logformat=%(t)s %(r)s %(s)s %(B)s", "--workers=3",
             "django.core.wsgi:get_wsgi_application()", env=variables)
 
     def sign_in(self, browser, password):

@@ -4,7 +4,8 @@ import json
 import shutil
 
 from application import NEW_TEXT, PASSWORD, USER, PhpApplication
-from system import SUITE, eventually, expect, run
+from database import Database
+from system import SUITE, expect, run
 
 FILES = SUITE / "sites/wordpress"
 
@@ -21,23 +22,19 @@ class WordPress(PhpApplication):
     planted_page = "/sample-page/?planted={}"
 
     def start(self):
-        self._start_database()
-        root = self.directory / "www"
+        self.database = Database(self)
+        self.database.start()
+        if self.is_new:
+            self.create(self.directory / "www")
+        self.start_apache(FILES / "apache.conf")
+
+    def create(self, root, release="/usr/share/wordpress"):
         # Debian links some files to /etc and to other packages. Copying their targets gives a self-contained site.
-        run("cp", "--recursive", "--dereference", "/usr/share/wordpress", root)
+        run("cp", "--recursive", "--dereference", release, root)
         shutil.copy(FILES / "wp-config.php", root)
         (root / "wp-content/mu-plugins").mkdir(exist_ok=True)
         shutil.copy(FILES / "planted.php", root / "wp-content/mu-plugins")
         run("php", FILES / "install.php", self.url, USER, PASSWORD, cwd=root)
-        self.start_apache(FILES / "apache.conf")
-
-    def _start_database(self):
-        data, socket = f"--datadir={self.directory}/database", f"--socket={self.directory}/database.sock"
-        options = ["--no-defaults", data, "--user=www-data", "--innodb-log-file-size=8M"]
-        shutil.chown(self.directory, "www-data")
-        run("mariadb-install-db", *options)
-        self.spawn("/usr/sbin/mariadbd", *options, socket, "--skip-networking", "--skip-grant-tables")
-        eventually(lambda: run("mariadb", "--no-defaults", socket, "--execute=CREATE DATABASE wordpress"))
 
     def sign_in(self, browser, password):
         browser.submit(self.login_page, {"log": USER, "pwd": password})

@@ -1,9 +1,9 @@
-// Adds an access log to a Node.js server, because neither Next.js nor Astro writes one.
+// Adds an access log to a Node.js server, in the format that the suite expects.
 const { subscribe } = require("node:diagnostics_channel");
 const { appendFileSync } = require("node:fs");
 
 subscribe("http.server.request.start", ({ request, response }) => {
-  const line = `${request.method} ${request.url}`;
+  const line = `${request.method} ${request.url} HTTP/${request.httpVersion}`;
   let bytes = 0;
   for (const name of ["write", "end"]) {
     const send = response[name].bind(response);
@@ -12,5 +12,5 @@ subscribe("http.server.request.start", ({ request, response }) => {
       return send(chunk, ...rest);
     };
   }
-  response.on("close", () => appendFileSync(process.env.ACCESS_LOG, `${line} ${bytes}\n`));
+  response.on("close", () => appendFileSync(process.env.ACCESS_LOG, `${line} ${response.statusCode} ${bytes}\n`));
 });

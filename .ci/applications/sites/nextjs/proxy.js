@@ -1,6 +1,6 @@
 import { NextResponse } from "next/server";
 
-export const config = { matcher: ["/members", "/account", "/upload"] };
+export const config = { matcher: ["/members", "/account", "/upload", "/edit"] };
 
 export function proxy(request) {
   const isSignedIn = request.cookies.get("member")?.value === process.env.SESSION;

@@ -1,5 +1,5 @@
 <?php
-define('DB_NAME', 'wordpress');
+define('DB_NAME', 'site');
 define('DB_USER', 'root');
 define('DB_PASSWORD', '');
 define('DB_HOST', 'localhost:' . dirname(__DIR__) . '/database.sock');

@@ -1,0 +1,99 @@
+"""Runs the three caches. Each one listens on the node's default port and has the same amount of space."""
+
+import os
+import re
+import shutil
+from abc import ABC, abstractmethod
+from contextlib import ExitStack
+from pathlib import Path
+from urllib.parse import urlsplit
+
+from day.content import CACHE_MIB
+from node import ORIGIN_PORT, SITE, Node
+from system import SUITE, background, eventually, expect, expect_listener, stop
+
+PORT = urlsplit(SITE).port
+
+
+class Cache(ExitStack, ABC):
+    """A cache in front of a site. It stops when the context ends."""
+
+    name: str
+
+    def __init__(self, site):
+        super().__init__()
+        self.site = site
+        self.directory = site.directory.parent / "cache"
+        self.log = site.logs / "cache.log"
+
+    @abstractmethod
+    def start(self):
+        """Starts `process`, and waits until it is ready."""
+
+    def restart(self):
+        stop(self.process)
+        self.start()
+
+    def cpu_seconds(self):
+        # The four fields after the first eleven are the times of the process and of its finished children.
+        fields = [stat.rpartition(")")[2].split()[11:15] for stat in _read_process_tree(self.process.pid, "stat")]
+        return sum(int(ticks) for times in fields for ticks in times) / os.sysconf("SC_CLK_TCK")
+
+    def memory_mib(self):
+        """Returns the resident memory of the cache's processes, and counts the pages that they share only once."""
+        files = "".join(_read_process_tree(self.process.pid, "smaps_rollup"))
+        return sum(map(int, re.findall(r"^Pss: +(\d+)", files, re.MULTILINE))) / 1024
+
+    def _configure(self, suffix):
+        """Copies the common configuration and the site's own part to a directory that the cache's user can read."""
+        source = SUITE / "day" / self.name.lower()
+        self.directory.mkdir(exist_ok=True)
+        common = (source / f"common{suffix}").read_text()
+        (self.directory / f"common{suffix}").write_text(common.replace("CACHE_SIZE", f"{CACHE_MIB}m"))
+        shutil.copy(source / f"{self.site.key}{suffix}", self.directory / f"site{suffix}")
+        return self.directory / f"common{suffix}"
+
+    def _serve(self, *command):
+        self.process = self.enter_context(background(*command, log=self.log))
+        eventually(lambda: self.process.poll() is not None or expect_listener(PORT))
+        expect(self.process.poll() is None, f"{self.name} did not start:\n{self.log.read_text()}")
+
+
+class NeuroCache(Cache):
+    name = "NeuroCache"
+
+    def __init__(self, site):
+        super().__init__(site)
+        self.node = self.enter_context(Node(self.log))
+
+    def start(self):
+        self.node.start(f"neurod localhost:{ORIGIN_PORT} --slab-size {CACHE_MIB}m")
+        self.process = self.node.process
+
+
+class Nginx(Cache):
+    name = "nginx"
+
+    def start(self):
+        self._serve("/usr/sbin/nginx", "-p", self.directory, "-c", self._configure(".conf"), "-e", "stderr")
+
+
+class Varnish(Cache):
+    name = "Varnish"
+
+    def start(self):
+        # By default, Varnish aborts a large download if it has to evict more than 50 objects to make room.
+        self._serve(
+            "/usr/sbin/varnishd", "-F", "-a", f"127.0.0.1:{PORT}", "-f", self._configure(".vcl"),
+            "-n", self.directory / "state", "-s", f"malloc,{CACHE_MIB}m", "-p", "nuke_limit=1000")
+
+
+def _read_process_tree(pid, name):
+    """Yields a file in /proc for a process and for each of its descendants that is still running."""
+    try:
+        yield Path(f"/proc/{pid}/{name}").read_text()
+        children = Path(f"/proc/{pid}/task/{pid}/children").read_text().split()
+    except (FileNotFoundError, ProcessLookupError):
+        return
+    for child in children:
+        yield from _read_process_tree(child, name)

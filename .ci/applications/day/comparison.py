@@ -1,0 +1,126 @@
+"""Compares a node with nginx and Varnish on an ordinary day of a real site. See docs/internals/testing.md."""
+
+import ctypes
+import multiprocessing
+import os
+import tempfile
+import time
+from concurrent.futures import ProcessPoolExecutor
+from pathlib import Path
+from threading import BrokenBarrierError
+
+from day import traffic
+from day.caches import PORT, NeuroCache, Nginx, Varnish
+from day.recording import record
+from day.replay import Replay
+from day.sites import DjangoMagazine, GhostMagazine, NextJsMagazine, WordPressShop
+from day.visitor import Visitor
+from node import ORIGIN_PORT, SITE
+from report import Table
+from system import SUITE, Failure, expect, expect_clean_logs, install_debian_packages, install_npm_project, run
+
+SITES = {site.key: site for site in (WordPressShop, GhostMagazine, NextJsMagazine, DjangoMagazine)}
+CACHES = [NeuroCache, Nginx, Varnish]
+# Without a delay, the three origins would compete for the CPU by rendering the same page at the same moment.
+STAGGER_SECONDS = 0.7
+CLONE_NEWNET = 0x40000000
+
+
+def install_tools():
+    install_debian_packages(["brotli", "chromium", "mariadb-server", "nginx", "varnish", "zstd"])
+    install_npm_project(SUITE / "day/recorder")
+
+
+def check(logs_by_site, minutes):
+    problems = []
+    for name, logs in logs_by_site.items():
+        try:
+            with tempfile.TemporaryDirectory() as directory:
+                comparison = Comparison(SITES[name], Path(directory), logs, round(minutes * 60))
+                problems += [f"{name}: {problem}" for problem in comparison.run()]
+        except Failure as failure:
+            problems.append(f"{name} could not finish the day: {failure}")
+    expect(not problems, "\n  ".join(["the day did not go well:", *problems]))
+
+
+class Comparison:
+    """One site's day. The caches run at the same time, so other work on the machine affects them equally."""
+
+    def __init__(self, kind, directory, logs, seconds):
+        self.kind = kind
+        self.directory = directory
+        self.logs = logs
+        self.seconds = seconds
+        self.clicks = traffic.plan(kind, seconds)
+        # The servers do not run as root.
+        directory.chmod(0o755)
+
+    def run(self):
+        """Prints and saves the table, and returns the problems."""
+        print(f"== {self.kind.name}: creating the site and recording its pages")
+        self._record()
+        print(f"== {self.kind.name}: replaying {len(self.clicks)} clicks in {self.seconds} s")
+        table, problems = Table(self.kind.name), []
+        # Forked processes inherit the password, which is different in every run.
+        fork = multiprocessing.get_context("fork")
+        with fork.Manager() as manager, ProcessPoolExecutor(len(CACHES), fork) as processes:
+            barrier = manager.Barrier(len(CACHES))
+            results = [processes.submit(self._replay, cache, barrier) for cache in CACHES]
+            for cache, result in zip(CACHES, results):
+                # A broken barrier means that another process has failed, and that one has the reason.
+                if not isinstance(result.exception(), BrokenBarrierError):
+                    column, found = result.result()
+                    problems += [f"{cache.name}: {problem}" for problem in found]
+                    for title, value in column.items():
+                        table.add(cache.name, title, str(value))
+        (self.logs / "results.md").write_text(f"{table}\n")
+        print(f"\n{table}")
+        try:
+            expect_clean_logs(self.logs / NeuroCache.name / "cache.log")
+        except Failure as failure:
+            problems.append(f"the node logged errors: {failure}")
+        return problems
+
+    def _record(self):
+        """Creates the site, and records its pages without a cache in front of it."""
+        _enter_new_network()
+        (self.directory / "recording/site").mkdir(parents=True)
+        with self._site("recording", PORT) as site:
+            site.start()
+            views = [
+                click for click in self.clicks
+                if click.person.role != traffic.CRAWLER and not click.path.startswith(site.media_url)]
+            people = {click.person.role: click.person for click in views}
+            cookies = {role: Visitor(site, person).cookies for role, person in people.items()}
+            self.recordings = record(site, sorted({(click.person.role, click.path) for click in views}), cookies)
+
+    def _replay(self, cache_kind, barrier):
+        """Runs in a separate process for each cache. Returns the cache's column of the table and its problems."""
+        def await_others(period):
+            barrier.wait()
+            time.sleep((CACHES.index(cache_kind) + period) % len(CACHES) * STAGGER_SECONDS)
+
+        try:
+            _enter_new_network()
+            run("cp", "--archive", "recording", cache_kind.name, cwd=self.directory)
+            with self._site(cache_kind.name, ORIGIN_PORT) as site, cache_kind(site) as cache:
+                site.start()
+                replay = Replay(site, cache, self.clicks, self.recordings)
+                cache.start()
+                replay.run(self.seconds, await_others)
+                return replay.score.column(), list(replay.score.problems())
+        except BaseException:
+            barrier.abort()
+            raise
+
+    def _site(self, name, port):
+        (self.logs / name).mkdir()
+        return self.kind(self.directory / name / "site", self.logs / name, port, SITE)
+
+
+def _enter_new_network():
+    """Moves this process to a network in which all ports are free and the visitors' addresses are local."""
+    result = ctypes.CDLL(None, use_errno=True).unshare(CLONE_NEWNET)
+    expect(result == 0, f"cannot create a network namespace: {os.strerror(ctypes.get_errno())}")
+    run("ip", "link", "set", "lo", "up")
+    run("ip", "route", "add", "local", str(traffic.NETWORK), "dev", "lo")

@@ -1,0 +1,78 @@
+"""Takes one cache and its own copy of a site through the day."""
+
+import time
+from concurrent.futures import ThreadPoolExecutor
+
+from application import edition_text
+from browser import NETWORK_ERRORS
+from day.score import Score
+from day.traffic import EDITOR
+from day.visitor import Visitor
+from system import Failure
+
+
+class Replay:
+    """The day consists of periods of traffic, each of which begins with an event.
+
+    The traffic pauses during an event, so every click sees the same state of the site behind all three caches.
+    """
+
+    def __init__(self, site, cache, clicks, recordings):
+        self.site = site
+        self.cache = cache
+        self.clicks = clicks
+        self.recordings = recordings
+        self.score = Score(site, clicks)
+
+    def run(self, seconds, await_others):
+        """Replays the day. Before each period, it calls `await_others` with the period's number."""
+        # The pages that are stored after the second edit reach an age of two minutes during the outage.
+        events = {
+            0: self._sign_in, 0.1: self._edit, 0.25: self._edit, 0.5: self._stop_database, 0.7: self._start_database,
+            0.8: self.cache.restart, 0.9: self._edit}
+        times = [share * seconds for share in [*events, 1]]
+        for number, (event, start, end) in enumerate(zip(events.values(), times, times[1:])):
+            event()
+            await_others(number)
+            cpu_seconds = self.cache.cpu_seconds()
+            self._send_traffic(start, end)
+            self.score.add_usage(self.cache.cpu_seconds() - cpu_seconds, self.cache.memory_mib())
+
+    def _sign_in(self):
+        people = dict.fromkeys(click.person for click in self.clicks)
+        self.visitors = {person: Visitor(self.site, person) for person in people}
+
+    def _edit(self):
+        editor = next(visitor for person, visitor in self.visitors.items() if person.role == EDITOR)
+        self.score.edition += 1
+        self.site.edit(editor, edition_text(self.score.edition))
+        editor.disconnect()
+
+    def _stop_database(self):
+        self.site.database.stop()
+        self.score.is_outage = True
+
+    def _start_database(self):
+        self.site.database.start()
+        self.score.is_outage = False
+
+    def _send_traffic(self, start, end):
+        """Gives each person a thread, so that a slow response does not delay anyone else."""
+        midnight = time.monotonic() - start
+        by_person = {}
+        for click in self.clicks:
+            if start <= click.time < end:
+                by_person.setdefault(click.person, []).append(click)
+        with ThreadPoolExecutor(len(by_person)) as threads:
+            list(threads.map(lambda clicks: self._browse(clicks, midnight), by_person.values()))
+
+    def _browse(self, clicks, midnight):
+        for click in clicks:
+            time.sleep(max(0, midnight + click.time - time.monotonic()))
+            visitor, recording = self.visitors[click.person], self.recordings.get((click.person.role, click.path))
+            try:
+                self.score.add_view(click, visitor.view(click.path + click.query, recording))
+            except (Failure, *NETWORK_ERRORS) as error:
+                self.score.add_failure(click, error)
+            finally:
+                visitor.disconnect()

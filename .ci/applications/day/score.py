@@ -1,0 +1,154 @@
+"""Judges the responses that one cache gave, and computes its column of the table."""
+
+import math
+import re
+import statistics
+import threading
+from collections import Counter
+
+from application import USER, edition_of
+from day import sites
+from day.content import CACHE_MIB, MIB
+from day.traffic import CRAWLER, CUSTOMER, EDITOR, GUEST
+
+NAMES = {EDITOR: USER, CUSTOMER: sites.CUSTOMER}
+LEAKS = "leaks"
+OUTDATED = "outdated pages"
+ERRORS = "errors outside the outage"
+HELD_ERRORS = "errors during the outage for pages in the cache"
+MIN_OVERFLOWS = 3
+# We assume that a cache does not evict a page within this time after serving it.
+HELD_SECONDS = 10
+
+
+class Score:
+    """The results of one cache. It logs every response in views.log, and may be called from several threads."""
+
+    def __init__(self, site, clicks):
+        self.site = site
+        self.edition = 0
+        self.is_outage = False
+        self.first_clicks = {click.path: click for click in reversed(clicks) if click.person.role not in NAMES}
+        # These lists have one Boolean for each anonymous view of a public page.
+        self.first_hits, self.later_hits, self.outage_errors = [], [], []
+        self.view_seconds = []
+        self.requests = 0
+        self.faults = Counter()
+        self.last_served = {}
+        self.file_sizes = {}
+        self.cpu_seconds = self.memory_mib = 0
+        self.earlier_origin_requests = len(site.access_log.read_text().splitlines())
+        self.lock = threading.Lock()
+
+    def add_usage(self, cpu_seconds, memory_mib):
+        self.cpu_seconds += cpu_seconds
+        self.memory_mib = max(self.memory_mib, memory_mib)
+
+    def add_failure(self, click, error):
+        with self.lock:
+            self._add_fault(ERRORS, click, f"{click.path}: {error!r}")
+
+    def add_view(self, click, view):
+        with self.lock:
+            self.requests += 1 + len(view.resources)
+            resources = "".join(f"\n    {response}" for _, response in view.resources)
+            self._log(click, f"{view.seconds * 1000:.0f} ms {view.page}{resources}")
+            self._find_leaks(click, view)
+            if not self.is_outage:
+                self._find_errors(click, view)
+            if click.person.role not in NAMES and click.path in self.site.public_pages:
+                self._add_public_page(click, view)
+            # The crawler sends no cookies, so every cache may store its files.
+            if click.person.role == CRAWLER and click.path.startswith(self.site.media_url):
+                self.file_sizes[click.path] = len(view.page.encoded_body)
+
+    def _find_leaks(self, click, view):
+        secrets = [name.encode() for role, name in NAMES.items() if role != click.person.role]
+        for response in [view.page, *(response for request, response in view.resources if not request.is_file)]:
+            if any(secret in response.body for secret in secrets):
+                self._add_fault(LEAKS, click, response)
+
+    def _find_errors(self, click, view):
+        page, role = view.page, click.person.role
+        own_pages = {EDITOR: self.site.personal_pages, CUSTOMER: self.site.customer_pages}
+        if click.path in own_pages.get(role, []):
+            is_right = NAMES[role] in page.text
+        elif click.path in self.site.public_pages or click.path.startswith(self.site.media_url):
+            is_right = page.status == 200
+        else:
+            is_right = page.status < 500
+        if not is_right:
+            self._add_fault(ERRORS, click, page)
+        for request, response in view.resources:
+            # An application may reject a script's request, because its recorded token belongs to another session.
+            if response.status != request.status and (request.is_file or response.status >= 500):
+                self._add_fault(ERRORS, click, response)
+
+    def _add_public_page(self, click, view):
+        page = view.page
+        if page.status == 200 and click.path in self.site.edited_pages and edition_of(page) < self.edition:
+            self._add_fault(OUTDATED, click, page)
+        if self.is_outage:
+            self.outage_errors.append(page.status != 200)
+            if page.status != 200 and self._was_held(click, page):
+                self._add_fault(HELD_ERRORS, click, page)
+        else:
+            (self.first_hits if click is self.first_clicks[click.path] else self.later_hits).append(page.is_hit)
+            if click.person.role == GUEST:
+                self.view_seconds.append(view.seconds)
+        if page.is_hit or (page.status == 200 and "fwd=stale" in str(page)):
+            self.last_served[page.url] = click.time
+
+    def _was_held(self, click, page):
+        """Returns whether the cache had a copy for this visitor, or has just lost it. Only a node reveals this."""
+        is_recent = click.time - self.last_served.get(page.url, -math.inf) < HELD_SECONDS
+        return "fwd=stale" in str(page) or (is_recent and "fwd=uri-miss" in str(page))
+
+    def _add_fault(self, kind, click, detail):
+        self.faults[kind] += 1
+        self._log(click, f"FAULT ({kind}) {detail}")
+
+    def _log(self, click, text):
+        with open(self.site.logs / "views.log", "a") as log:
+            print(f"{click.time:.1f} s {click.person.role} {click.person.address} {text}", file=log)
+
+    def column(self):
+        origin = self._origin_requests()
+        pages = {*self.site.public_pages, *self.site.personal_pages, *self.site.customer_pages, self.site.missing_page}
+        percentiles = statistics.quantiles(self.view_seconds, n=100)
+        return {
+            "pages served from the cache": _share(self.first_hits + self.later_hits),
+            "- on a page's first visit": _share(self.first_hits),
+            "- on its later visits": _share(self.later_hits),
+            "time per page view, p50": f"{percentiles[49] * 1000:.1f} ms",
+            "time per page view, p95": f"{percentiles[94] * 1000:.1f} ms",
+            "requests of visitors": self.requests,
+            "requests at the origin": len(origin),
+            "rendered pages at the origin": sum(path in pages and status < 500 for path, status in origin),
+            "errors during the outage": _share(self.outage_errors),
+            **{kind: self.faults[kind] for kind in (ERRORS, OUTDATED, LEAKS)},
+            "CPU time": f"{self.cpu_seconds:.1f} s",
+            "memory": f"{self.memory_mib:.0f} MiB",
+        }
+
+    def problems(self):
+        """Yields the reasons why the day has failed or has proved nothing."""
+        for kind in (LEAKS, ERRORS, HELD_ERRORS):
+            if self.faults[kind]:
+                yield f"{kind}: {self.faults[kind]}; search for FAULT in {self.site.logs}/views.log"
+        if sum(self.file_sizes.values()) < MIN_OVERFLOWS * CACHE_MIB * MIB:
+            yield f"the crawler's files did not fill the cache {MIN_OVERFLOWS} times"
+        if 0 not in self.file_sizes.values():
+            yield "the crawler got no empty file"
+        if not any(status >= 500 for _, status in self._origin_requests()):
+            yield "the outage caused no errors at the origin"
+
+    def _origin_requests(self):
+        """Returns the path and the status of each request that has reached the origin during the day."""
+        lines = self.site.access_log.read_text().splitlines()[self.earlier_origin_requests:]
+        matches = [re.search(r" (/[^? ]*)\S* HTTP/\S+ (\d+) \d+$", line) for line in lines]
+        return [(match[1], int(match[2])) for match in matches if match]
+
+
+def _share(outcomes):
+    return f"{sum(outcomes)} of {len(outcomes)} ({statistics.mean(outcomes):.1%})"

@@ -1,0 +1,10 @@
+sub bypass_private_requests {
+    if (req.url ~ "^/(admin|accounts|contact)/"
+        || req.http.Cookie ~ "(^|; )(sessionid|messages)=") {
+        return (pass);
+    }
+}
+
+sub set_page_lifetime {
+    set beresp.ttl = 10s;
+}

@@ -1,0 +1,87 @@
+"""Replays recorded page views as one person's browser would send them."""
+
+import time
+from concurrent.futures import ThreadPoolExecutor
+from contextlib import contextmanager
+from dataclasses import dataclass, field
+from queue import LifoQueue
+from urllib.parse import urlsplit
+
+from application import PASSWORD
+from browser import Browser, Response
+from day.traffic import CRAWLER, CUSTOMER, EDITOR
+
+# Chromium opens this many connections to a server that speaks HTTP/1.1.
+CONNECTIONS = 6
+CRAWLER_HEADERS = {
+    "User-Agent": "Mozilla/5.0 (compatible; ExampleBot/1.0; +https://example.com/bot)",
+    "Accept": "*/*",
+    "Accept-Encoding": "gzip, deflate, br",
+}
+
+
+@dataclass
+class View:
+    """The responses to one click."""
+
+    page: Response
+    # The time until the page and its files had arrived.
+    seconds: float
+    # The page's other requests, as pairs of the recorded request and the new response.
+    resources: list = field(default_factory=list)
+
+
+class Visitor(Browser):
+    """A browser that keeps its cookies and files all day. It keeps its connections only for one page view."""
+
+    def __init__(self, site, person):
+        """Signs in if the person has an account."""
+        super().__init__(site.url, address=person.address)
+        self.person = person
+        self.kept_files = set()
+        self.connections = LifoQueue()
+        for _ in range(CONNECTIONS):
+            self.connections.put(self.connect(urlsplit(site.url)))
+        if person.role == EDITOR:
+            site.sign_in(self, PASSWORD)
+        elif person.role == CUSTOMER:
+            site.sign_in_customer(self)
+        self.disconnect()
+
+    def view(self, url, recording):
+        """Opens a URL. If there is a recording and the page loads, it also sends the recorded requests."""
+        if self.person.role == CRAWLER:
+            self.navigation_headers, self.cookies, self.current_page = CRAWLER_HEADERS, {}, None
+        elif recording:
+            source = "same-origin" if self.current_page else "none"
+            self.navigation_headers = recording.headers | {"Sec-Fetch-Site": source}
+        start = time.monotonic()
+        page = self.get(url)
+        if not recording or page.status != recording.status:
+            return View(page, time.monotonic() - start)
+        requests = [request for request in recording.requests if request.url not in self.kept_files]
+        with ThreadPoolExecutor(CONNECTIONS) as threads:
+            resources = list(threads.map(self._replay, [request for request in requests if request.is_file]))
+            seconds = time.monotonic() - start
+            self.cookies |= recording.script_cookies | self.person.cookies
+            resources += threads.map(self._replay, [request for request in requests if not request.is_file])
+        return View(page, seconds, resources)
+
+    def _replay(self, request):
+        response = self.fetch(request.method, request.url, request.body and request.body.encode(), request.headers)
+        if request.is_reusable and response.status == 200:
+            self.kept_files.add(request.url)
+        return request, response
+
+    @contextmanager
+    def borrow_connection(self, url):
+        connection = self.connections.get()
+        try:
+            yield connection
+        finally:
+            self.connections.put(connection)
+
+    def disconnect(self):
+        """Closes the connections before the server can close them for being idle. They reopen when they are used."""
+        for connection in self.connections.queue:
+            connection.close()
