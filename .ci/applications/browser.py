@@ -56,8 +56,12 @@ class Response:
         return self.body.decode(errors="replace")
 
     @property
+    def cache_status(self):
+        return self.headers.get("Cache-Status", "")
+
+    @property
     def is_hit(self):
-        return "; hit" in self.headers.get("Cache-Status", "")
+        return "; hit" in self.cache_status
 
     def expect(self, text=""):
         """Checks that the request succeeded and that the body contains the text."""
@@ -146,6 +150,17 @@ class Browser:
                 return response
             response = self.send("GET", urljoin(response.url, response.headers["Location"]))
         raise Failure(f"{response} redirects too often")
+
+
+class OriginVisitor(Browser):
+    """A browser that bypasses the caches, so that they do not notice its requests."""
+
+    def __init__(self, application, cookies=()):
+        super().__init__(application.url, cookies)
+        self.port = application.port
+
+    def connect(self, url):
+        return http.client.HTTPConnection("127.0.0.1", self.port, timeout=30)
 
 
 def _connect(url):

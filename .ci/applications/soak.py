@@ -19,7 +19,7 @@ from pathlib import Path
 from application import PASSWORD, USER, edition_of, edition_text
 from apps.django import Django
 from apps.wordpress import WordPress
-from browser import NETWORK_ERRORS, Browser
+from browser import NETWORK_ERRORS, Browser, OriginVisitor
 from system import REPOSITORY, Failure, background, eventually, expect, expect_clean_logs, run
 
 APPLICATIONS = [WordPress, Django]
@@ -124,19 +124,8 @@ class Visitor(Browser):
         self.soak.count("responses")
         if response.is_hit:
             self.soak.count("hits")
-        self.saw_purge |= "detail=purged" in response.headers.get("Cache-Status", "")
+        self.saw_purge |= "detail=purged" in response.cache_status
         return response
-
-
-class OriginVisitor(Browser):
-    """A browser that bypasses the nodes, so that they cannot notice its edits."""
-
-    def __init__(self, application, cookies):
-        super().__init__(application.url, cookies)
-        self.port = application.port
-
-    def connect(self, url):
-        return http.client.HTTPConnection("127.0.0.1", self.port, timeout=30)
 
 
 class Site:

@@ -1,5 +1,6 @@
 """Runs the three caches. Each one listens on the node's default port and has the same amount of space."""
 
+import json
 import os
 import re
 import shutil
@@ -8,11 +9,13 @@ from contextlib import ExitStack
 from pathlib import Path
 from urllib.parse import urlsplit
 
-from day.content import CACHE_MIB
+from day.content import ARCHIVE, CACHE_MIB
 from node import ORIGIN_PORT, SITE, Node
-from system import SUITE, background, eventually, expect, expect_listener, stop
+from system import SUITE, Failure, background, eventually, expect, expect_clean_logs, expect_listener, stop
 
 PORT = urlsplit(SITE).port
+# A quarter of the archive fits into the cache, so a node that had no room for half of it has filled three times.
+MIN_DISPLACED = len(ARCHIVE) // 2
 
 
 class Cache(ExitStack, ABC):
@@ -33,6 +36,11 @@ class Cache(ExitStack, ABC):
     def restart(self):
         stop(self.process)
         self.start()
+
+    def finish(self):
+        """Stops the cache, and returns the problems that only the cache itself can reveal."""
+        stop(self.process)
+        return []
 
     def cpu_seconds(self):
         # The four fields after the first eleven are the times of the process and of its finished children.
@@ -65,10 +73,32 @@ class NeuroCache(Cache):
     def __init__(self, site):
         super().__init__(site)
         self.node = self.enter_context(Node(self.log))
+        self.displaced = 0
 
     def start(self):
         self.node.start(f"neurod localhost:{ORIGIN_PORT} --slab-size {CACHE_MIB}m")
         self.process = self.node.process
+
+    def restart(self):
+        self._read_metrics("metrics-before-restart.json")
+        super().restart()
+
+    def finish(self):
+        self._read_metrics("metrics.json")
+        problems = super().finish()
+        if self.displaced < MIN_DISPLACED:
+            problems.append(f"the cache evicted or rejected {self.displaced} objects, not {MIN_DISPLACED} or more")
+        try:
+            expect_clean_logs(self.log)
+        except Failure as failure:
+            problems.append(f"the node logged errors: {failure}")
+        return problems
+
+    def _read_metrics(self, file):
+        """Saves the metrics with the logs, and adds up the objects for which the cache had no room."""
+        metrics = self.node.api("/metrics.json")
+        (self.site.logs / file).write_text(json.dumps(metrics, indent=2))
+        self.displaced += metrics["storage"]["evictions"] + metrics["cache"]["not_admitted"]
 
 
 class Nginx(Cache):

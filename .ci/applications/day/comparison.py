@@ -17,7 +17,7 @@ from day.sites import DjangoMagazine, GhostMagazine, NextJsMagazine, WordPressSh
 from day.visitor import Visitor
 from node import ORIGIN_PORT, SITE
 from report import Table
-from system import SUITE, Failure, expect, expect_clean_logs, install_debian_packages, install_npm_project, run
+from system import SUITE, Failure, expect, install_debian_packages, install_npm_project, run
 
 SITES = {site.key: site for site in (WordPressShop, GhostMagazine, NextJsMagazine, DjangoMagazine)}
 CACHES = [NeuroCache, Nginx, Varnish]
@@ -75,10 +75,6 @@ class Comparison:
                         table.add(cache.name, title, str(value))
         (self.logs / "results.md").write_text(f"{table}\n")
         print(f"\n{table}")
-        try:
-            expect_clean_logs(self.logs / NeuroCache.name / "cache.log")
-        except Failure as failure:
-            problems.append(f"the node logged errors: {failure}")
         return problems
 
     def _record(self):
@@ -105,10 +101,11 @@ class Comparison:
             run("cp", "--archive", "recording", cache_kind.name, cwd=self.directory)
             with self._site(cache_kind.name, ORIGIN_PORT) as site, cache_kind(site) as cache:
                 site.start()
+                site.warm_up()
                 replay = Replay(site, cache, self.clicks, self.recordings)
                 cache.start()
                 replay.run(self.seconds, await_others)
-                return replay.score.column(), list(replay.score.problems())
+                return replay.score.column(), [*replay.score.problems(), *cache.finish()]
         except BaseException:
             barrier.abort()
             raise

@@ -12,8 +12,10 @@ ARTICLES = range(1, 21)
 EMPTY_FILE = "custom.css"
 # The sizes of the large files, by name.
 DOWNLOADS = {"brochure.zip": 3 * MIB, "press-kit.zip": 10 * MIB}
-# Only the crawler requests these old photos. Together, they are about three times as large as the cache.
-ARCHIVE = [f"archive-{number}.png" for number in range(200)]
+# Only the crawler requests these old photos. Together, they are about four times as large as the cache.
+ARCHIVE = [f"archive-{number}.png" for number in range(260)]
+# These uploads have failed and left empty files. Unlike the style sheet, they are unpopular enough to be evicted.
+EMPTY_PHOTOS = ARCHIVE[::20]
 
 WORDS = "a the our with from fresh roasted coffee beans grow slowly on green hills and taste of sweet dark fruit".split()
 LAST_MODIFIED = 1_700_000_000
@@ -33,6 +35,7 @@ def write_files(directory):
     files = {EMPTY_FILE: b""} | {name: chance.randbytes(size) for name, size in DOWNLOADS.items()}
     files |= {f"photo-{number}.png": _photo(chance, chance.randint(200, 500)) for number in ARTICLES}
     files |= {name: _photo(chance, chance.randint(300, 1100)) for name in ARCHIVE}
+    files |= dict.fromkeys(EMPTY_PHOTOS, b"")
     directory.mkdir(parents=True, exist_ok=True)
     for name, content in files.items():
         (directory / name).write_bytes(content)

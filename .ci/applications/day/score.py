@@ -8,15 +8,13 @@ from collections import Counter
 
 from application import USER, edition_of
 from day import sites
-from day.content import CACHE_MIB, MIB
-from day.traffic import CRAWLER, CUSTOMER, EDITOR, GUEST
+from day.traffic import CUSTOMER, EDITOR, GUEST
 
 NAMES = {EDITOR: USER, CUSTOMER: sites.CUSTOMER}
 LEAKS = "leaks"
 OUTDATED = "outdated pages"
 ERRORS = "errors outside the outage"
 HELD_ERRORS = "errors during the outage for pages in the cache"
-MIN_OVERFLOWS = 3
 # We assume that a cache does not evict a page within this time after serving it.
 HELD_SECONDS = 10
 
@@ -28,14 +26,14 @@ class Score:
         self.site = site
         self.edition = 0
         self.is_outage = False
-        self.first_clicks = {click.path: click for click in reversed(clicks) if click.person.role not in NAMES}
+        self.first_clicks = {
+            click.path.rstrip("/"): click for click in reversed(clicks) if click.person.role not in NAMES}
         # These lists have one Boolean for each anonymous view of a public page.
         self.first_hits, self.later_hits, self.outage_errors = [], [], []
         self.view_seconds = []
         self.requests = 0
         self.faults = Counter()
         self.last_served = {}
-        self.file_sizes = {}
         self.cpu_seconds = self.memory_mib = 0
         self.earlier_origin_requests = len(site.access_log.read_text().splitlines())
         self.lock = threading.Lock()
@@ -56,11 +54,8 @@ class Score:
             self._find_leaks(click, view)
             if not self.is_outage:
                 self._find_errors(click, view)
-            if click.person.role not in NAMES and click.path in self.site.public_pages:
+            if click.person.role not in NAMES and click.path in [*self.site.public_pages, self.site.moved_page]:
                 self._add_public_page(click, view)
-            # The crawler sends no cookies, so every cache may store its files.
-            if click.person.role == CRAWLER and click.path.startswith(self.site.media_url):
-                self.file_sizes[click.path] = len(view.page.encoded_body)
 
     def _find_leaks(self, click, view):
         secrets = [name.encode() for role, name in NAMES.items() if role != click.person.role]
@@ -90,19 +85,23 @@ class Score:
             self._add_fault(OUTDATED, click, page)
         if self.is_outage:
             self.outage_errors.append(page.status != 200)
-            if page.status != 200 and self._was_held(click, page):
+            if page.status != 200 and self._was_held(click, view):
                 self._add_fault(HELD_ERRORS, click, page)
         else:
-            (self.first_hits if click is self.first_clicks[click.path] else self.later_hits).append(page.is_hit)
+            hits = self.first_hits if click in self.first_clicks.values() else self.later_hits
+            # If a request waits for another request's response, nginx and Varnish report a hit.
+            hits.append(page.is_hit or "; collapsed" in page.cache_status)
             if click.person.role == GUEST:
                 self.view_seconds.append(view.seconds)
-        if page.is_hit or (page.status == 200 and "fwd=stale" in str(page)):
-            self.last_served[page.url] = click.time
+        if page.is_hit or (page.status == 200 and "fwd=stale" in page.cache_status):
+            self.last_served[click.person.role, page.url] = click.time
 
-    def _was_held(self, click, page):
+    def _was_held(self, click, view):
         """Returns whether the cache had a copy for this visitor, or has just lost it. Only a node reveals this."""
-        is_recent = click.time - self.last_served.get(page.url, -math.inf) < HELD_SECONDS
-        return "fwd=stale" in str(page) or (is_recent and "fwd=uri-miss" in str(page))
+        served = self.last_served.get((click.person.role, view.page.url), -math.inf)
+        # A node also reports a miss if it withholds its copy because of a cookie.
+        expects_copy = click.time - served < HELD_SECONDS and not view.sent_cookies
+        return "fwd=stale" in view.page.cache_status or (expects_copy and "fwd=uri-miss" in view.page.cache_status)
 
     def _add_fault(self, kind, click, detail):
         self.faults[kind] += 1
@@ -136,10 +135,6 @@ class Score:
         for kind in (LEAKS, ERRORS, HELD_ERRORS):
             if self.faults[kind]:
                 yield f"{kind}: {self.faults[kind]}; search for FAULT in {self.site.logs}/views.log"
-        if sum(self.file_sizes.values()) < MIN_OVERFLOWS * CACHE_MIB * MIB:
-            yield f"the crawler's files did not fill the cache {MIN_OVERFLOWS} times"
-        if 0 not in self.file_sizes.values():
-            yield "the crawler got no empty file"
         if not any(status >= 500 for _, status in self._origin_requests()):
             yield "the outage caused no errors at the origin"
 

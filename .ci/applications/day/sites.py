@@ -8,7 +8,7 @@ from application import PASSWORD, USER, Application, PhpApplication
 from apps.django import Django
 from apps.nextjs import NextJs
 from apps.wordpress import WordPress
-from browser import Browser
+from browser import Browser, OriginVisitor
 from database import Database
 from day import content
 from day.content import ARTICLES
@@ -28,9 +28,10 @@ class Site(Application):
     media_url = "/media"
     # The pages that show the name CUSTOMER, but only to the signed-in customer.
     customer_pages: list
-    # A URL that redirects to a public page, and a URL that does not exist.
+    # A URL that redirects to a public page from which it differs only by the final slash.
     moved_page: str
     missing_page = "/missing/"
+    visits_per_minute = 25
 
     @abstractmethod
     def sign_in_customer(self, browser):
@@ -39,6 +40,11 @@ class Site(Application):
     @abstractmethod
     def edit(self, editor, text):
         """Publishes the text on the edited pages."""
+
+    def warm_up(self):
+        """Makes the application load and compile its code, as it would have done long before an ordinary day."""
+        for page in self.public_pages[:5]:
+            OriginVisitor(self).get(page).expect()
 
     def write_content(self, media_directory):
         """Writes the site's files, and saves the articles in articles.json for the site's installer."""
@@ -60,6 +66,8 @@ class WordPressShop(WordPress, Site):
     personal_pages = ["/", "/wp-admin/profile.php"]
     customer_pages = ["/my-account/", "/cart/"]
     moved_page = "/shop"
+    # With more visits, three copies of the shop would overload a machine with two cores.
+    visits_per_minute = 12
 
     VERSIONS = {"wordpress": "6.8.3", "woocommerce": "10.2.2", "polylang": "3.7.3"}
     RELEASES = {name: INSTALLS / f"{name}-{version}" for name, version in VERSIONS.items()}
@@ -131,7 +139,7 @@ class GhostMagazine(Site):
         }
         self.serve("node", "--require", SUITE / "sites/access-log.cjs", "index.js", cwd=self.RELEASE, env=variables)
         # Ghost responds with status 503 until it has finished starting.
-        eventually(lambda: Browser(f"http://localhost:{self.port}").get("/").expect())
+        eventually(lambda: OriginVisitor(self).get("/").expect())
         if self.is_new:
             self._create()
 

@@ -11,7 +11,6 @@ from day import content
 NETWORK = IPv4Network("198.18.0.0/15")
 
 GUEST, CRAWLER, CUSTOMER, EDITOR = "guest", "crawler", "customer", "editor"
-VISITS_PER_MINUTE = 25
 RETURNING_SHARE = 0.3
 CAMPAIGN_SHARE = 0.2
 DOWNLOAD_SHARE = 0.05
@@ -40,9 +39,10 @@ class Click:
 def plan(site, seconds):
     """Returns the day's clicks in order."""
     addresses = map(str, itertools.islice(NETWORK.hosts(), 0, None, 61))
+    times = range(1, seconds, 10)
     clicks = [
-        *_signed_in(Person(EDITOR, next(addresses)), site.personal_pages + site.edited_pages, range(3, seconds, 20)),
-        *_signed_in(Person(CUSTOMER, next(addresses)), site.customer_pages + site.public_pages[:3], range(1, seconds, 9)),
+        *_signed_in(Person(EDITOR, next(addresses)), site.personal_pages + site.edited_pages, times[1::2]),
+        *_signed_in(Person(CUSTOMER, next(addresses)), site.customer_pages + site.public_pages[:3], times[::2]),
         *_crawler(site, seconds, addresses),
         *_guests(site, seconds, addresses),
     ]
@@ -60,11 +60,9 @@ def _crawler(site, seconds, addresses):
     """Requests every page and file once, from several addresses, so that the cache overflows on a day of any length."""
     chance = random.Random("crawler")
     crawlers = [Person(CRAWLER, next(addresses)) for _ in range(8)]
-    paths = [*site.public_pages, site.missing_page]
+    paths = [*site.public_pages, site.moved_page, site.missing_page]
     paths += [f"{site.media_url}/{name}" for name in [*content.ARCHIVE, *content.DOWNLOADS]]
     chance.shuffle(paths)
-    # The responses without a body come first, so that they are stored before the cache is full.
-    paths = [f"{site.media_url}/{content.EMPTY_FILE}", site.moved_page] * 2 + paths
     for number, path in enumerate(paths):
         yield Click(number * seconds / len(paths), chance.choice(crawlers), path)
 
@@ -75,7 +73,7 @@ def _guests(site, seconds, addresses):
     # The popularity of the pages follows Zipf's law.
     weights = [1 / rank for rank in range(1, len(pages) + 1)]
     last_seen = {}
-    for time in sorted(chance.uniform(0, seconds) for _ in range(seconds * VISITS_PER_MINUTE // 60)):
+    for time in sorted(chance.uniform(0, seconds) for _ in range(seconds * site.visits_per_minute // 60)):
         absent = [guest for guest, seen in last_seen.items() if seen < time]
         is_returning = absent and chance.random() < RETURNING_SHARE
         guest = chance.choice(absent) if is_returning else Person(GUEST, next(addresses), _cookies(chance))

@@ -25,6 +25,7 @@ class View:
     """The responses to one click."""
 
     page: Response
+    sent_cookies: bool
     # The time until the page and its files had arrived.
     seconds: float
     # The page's other requests, as pairs of the recorded request and the new response.
@@ -55,17 +56,17 @@ class Visitor(Browser):
         elif recording:
             source = "same-origin" if self.current_page else "none"
             self.navigation_headers = recording.headers | {"Sec-Fetch-Site": source}
-        start = time.monotonic()
+        start, sent_cookies = time.monotonic(), bool(self.cookies)
         page = self.get(url)
         if not recording or page.status != recording.status:
-            return View(page, time.monotonic() - start)
+            return View(page, sent_cookies, time.monotonic() - start)
         requests = [request for request in recording.requests if request.url not in self.kept_files]
         with ThreadPoolExecutor(CONNECTIONS) as threads:
             resources = list(threads.map(self._replay, [request for request in requests if request.is_file]))
             seconds = time.monotonic() - start
             self.cookies |= recording.script_cookies | self.person.cookies
             resources += threads.map(self._replay, [request for request in requests if not request.is_file])
-        return View(page, seconds, resources)
+        return View(page, sent_cookies, seconds, resources)
 
     def _replay(self, request):
         response = self.fetch(request.method, request.url, request.body and request.body.encode(), request.headers)
