@@ -86,7 +86,11 @@ jobs:
 
   applications:
     runs-on: ubuntu-24.04
-    timeout-minutes: 45
+    timeout-minutes: 75
+    strategy:
+      fail-fast: false
+      matrix:
+        option: ["", --day]
     # The suite uses Debian's packages of the applications, and needs privileges to create namespaces.
     container:
       image: node:22-bookworm
@@ -98,13 +102,13 @@ jobs:
         with:
           distribution: temurin
           java-version: "25"
-      - run: .ci/run applications
+      - run: .ci/run applications ${{ matrix.option }}
       - if: ${{ !cancelled() }}
-        run: cat target/applications/results.md >>"$GITHUB_STEP_SUMMARY"
+        run: find target/applications -name results.md -exec cat {} + >>"$GITHUB_STEP_SUMMARY"
       - if: failure()
         uses: actions/upload-artifact@v4
         with:
-          name: applications
+          name: applications${{ matrix.option }}
           path: target/applications
 
   conformance:
