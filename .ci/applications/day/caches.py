@@ -9,13 +9,13 @@ from contextlib import ExitStack
 from pathlib import Path
 from urllib.parse import urlsplit
 
-from day.content import ARCHIVE, CACHE_MIB
+from day.content import CACHE_MIB
 from node import ORIGIN_PORT, SITE, Node
 from system import SUITE, Failure, background, eventually, expect, expect_clean_logs, expect_listener, stop
 
 PORT = urlsplit(SITE).port
-# A quarter of the archive fits into the cache, so a node that had no room for half of it has filled three times.
-MIN_DISPLACED = len(ARCHIVE) // 2
+# Two photos take about 1 MiB, so a node that had no room for this many objects has filled about three times.
+MIN_DISPLACED = 4 * CACHE_MIB
 
 
 class Cache(ExitStack, ABC):

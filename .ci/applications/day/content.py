@@ -12,8 +12,8 @@ ARTICLES = range(1, 21)
 EMPTY_FILE = "custom.css"
 # The sizes of the large files, by name.
 DOWNLOADS = {"brochure.zip": 3 * MIB, "press-kit.zip": 10 * MIB}
-# Only the crawler requests these old photos. Together, they are about four times as large as the cache.
-ARCHIVE = [f"archive-{number}.png" for number in range(260)]
+# Only the crawler requests these old photos. Together, they are about five times as large as the cache.
+ARCHIVE = [f"archive-{number}.png" for number in range(320)]
 # These uploads have failed and left empty files. Unlike the style sheet, they are unpopular enough to be evicted.
 EMPTY_PHOTOS = ARCHIVE[::20]
 

@@ -26,10 +26,11 @@ class Replay:
 
     def run(self, seconds, await_others):
         """Replays the day. Before each period, it calls `await_others` with the period's number."""
-        # The pages that are stored after the second edit reach an age of two minutes during the outage.
+        # The pages that are stored after the second edit reach an age of two minutes during the outage. An edit
+        # may purge the whole cache, so the long time until the third edit ensures that the cache overflows.
         events = {
-            0: self._sign_in, 0.1: self._edit, 0.25: self._edit, 0.5: self._stop_database, 0.7: self._start_database,
-            0.8: self.cache.restart, 0.9: self._edit}
+            0: self._sign_in, 0.08: self._edit, 0.15: self._edit, 0.4: self._stop_database, 0.6: self._start_database,
+            0.8: self.cache.restart, 0.95: self._edit}
         times = [share * seconds for share in [*events, 1]]
         for number, (event, start, end) in enumerate(zip(events.values(), times, times[1:])):
             event()
