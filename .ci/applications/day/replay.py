@@ -1,7 +1,7 @@
 """Takes one cache and its own copy of a site through the day."""
 
 import time
-from concurrent.futures import ThreadPoolExecutor
+from multiprocessing.pool import ThreadPool
 
 from application import edition_text
 from browser import NETWORK_ERRORS
@@ -64,8 +64,9 @@ class Replay:
         for click in self.clicks:
             if start <= click.time < end:
                 by_person.setdefault(click.person, []).append(click)
-        with ThreadPoolExecutor(len(by_person)) as threads:
-            list(threads.map(lambda clicks: self._browse(clicks, midnight), by_person.values()))
+        # Unlike ThreadPoolExecutor, this pool does not wait for the rest of the period after Ctrl+C.
+        with ThreadPool(len(by_person)) as threads:
+            threads.map(lambda clicks: self._browse(clicks, midnight), by_person.values(), chunksize=1)
 
     def _browse(self, clicks, midnight):
         for click in clicks:
