@@ -17,7 +17,7 @@ ARCHIVE = [f"archive-{number}.png" for number in range(320)]
 # These uploads have failed and left empty files. Unlike the style sheet, they are unpopular enough to be evicted.
 EMPTY_PHOTOS = ARCHIVE[::20]
 
-WORDS = "a the our with from fresh roasted coffee beans grow slowly on green hills and taste of sweet dark fruit".split()
+WORDS = "a the our with from fresh roasted coffee beans grow slowly on green hills and taste of sweet fruit".split()
 LAST_MODIFIED = 1_700_000_000
 
 

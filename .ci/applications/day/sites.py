@@ -172,7 +172,8 @@ class GhostMagazine(Site):
         self._call(editor, "PUT", f"posts/{post['id']}/", posts=[{"title": text, "updated_at": post["updated_at"]}])
 
     def _call(self, browser, method, path, **body):
-        browser.send(method, f"/ghost/api/admin/{path}", json.dumps(body), {"Content-Type": "application/json"}).expect()
+        headers = {"Content-Type": "application/json"}
+        browser.send(method, f"/ghost/api/admin/{path}", json.dumps(body), headers).expect()
 
     def _read(self, browser, path, kind):
         return json.loads(browser.get(f"/ghost/api/admin/{path}").expect().text)[kind][0]
