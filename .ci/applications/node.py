@@ -12,7 +12,7 @@ from contextlib import ExitStack, suppress
 from pathlib import Path
 from urllib.request import Request, urlopen
 
-from system import REPOSITORY, eventually, expect, run, stop
+from system import REPOSITORY, background, eventually, expect, run, stop
 
 SITE = "http://localhost:8088"
 ORIGIN_PORT = 3000
@@ -32,32 +32,41 @@ class Node(ExitStack):
         }
 
     def start(self, command):
-        """Runs the command in a pseudo-terminal, and waits for the node to print its startup summary.
-
-        A node that has stopped can be started again. It keeps its data, and appends to its log.
-        """
+        """Runs the command in a pseudo-terminal, and waits for the node to print its startup summary."""
         screen, terminal = pty.openpty()
         self.log.touch()
-        summaries = self.output().count("Home page")
         threading.Thread(target=self._record, args=[screen], daemon=True).start()
-        self.process = process = subprocess.Popen(
+        process = subprocess.Popen(
             shlex.split(command), cwd=self.home, env=os.environ | self.env,
             stdin=terminal, stdout=terminal, stderr=terminal)
         self.callback(stop, process)
         os.close(terminal)
-        eventually(lambda: process.poll() is not None or self.expect_output("Home page", times=summaries + 1))
+        eventually(lambda: process.poll() is not None or self.expect_output("Home page"))
         expect(process.poll() is None, f"{command} exited:\n{self.output()}")
+
+    def start_service(self, command):
+        """Runs the command without a terminal, and returns its process once the node is ready."""
+        self.log.touch()
+        earlier_starts = self.output().count("Home page")
+        process = self.enter_context(background(*shlex.split(command), log=self.log, cwd=self.home, env=self.env))
+
+        def expect_ready():
+            expect(self.output().count("Home page") > earlier_starts, f"the node is not ready:\n{self.output()}")
+
+        eventually(lambda: process.poll() is not None or expect_ready())
+        expect(process.poll() is None, f"{command} exited:\n{self.output()}")
+        return process
 
     def _record(self, screen):
         # Linux reports the end of a terminal's output as an I/O error.
-        with open(screen, "rb", buffering=0) as source, open(self.log, "ab", buffering=0) as log, suppress(OSError):
+        with open(screen, "rb", buffering=0) as source, open(self.log, "wb", buffering=0) as log, suppress(OSError):
             shutil.copyfileobj(source, log)
 
     def output(self):
         return self.log.read_text()
 
-    def expect_output(self, text, times=1):
-        expect(self.output().count(text) >= times, f"the node has not printed {text!r}:\n{self.output()}")
+    def expect_output(self, text):
+        expect(text in self.output(), f"the node has not printed {text!r}:\n{self.output()}")
 
     def shell(self, command):
         """Runs a command as the user who started the node, and returns its output."""

@@ -9,12 +9,13 @@ from contextlib import ExitStack
 from pathlib import Path
 from urllib.parse import urlsplit
 
+from browser import Browser
 from day.content import CACHE_MIB
 from node import ORIGIN_PORT, SITE, Node
 from system import SUITE, Failure, background, eventually, expect, expect_clean_logs, expect_listener, stop
 
 PORT = urlsplit(SITE).port
-# Two photos take about 1 MiB, so a node that had no room for this many objects has filled about three times.
+# A photo averages 0.5 MiB, so displacing this many means that about three times the cache's size was fetched.
 MIN_DISPLACED = 4 * CACHE_MIB
 
 
@@ -76,8 +77,7 @@ class NeuroCache(Cache):
         self.displaced = 0
 
     def start(self):
-        self.node.start(f"neurod localhost:{ORIGIN_PORT} --slab-size {CACHE_MIB}m")
-        self.process = self.node.process
+        self.process = self.node.start_service(f"neurod localhost:{ORIGIN_PORT} --slab-size {CACHE_MIB}m")
 
     def restart(self):
         self._read_metrics("metrics-before-restart.json")
@@ -85,7 +85,8 @@ class NeuroCache(Cache):
 
     def finish(self):
         self._read_metrics("metrics.json")
-        problems = super().finish()
+        problems = [] if self._still_stores() else ["at the end of the day, a new file did not become a hit"]
+        super().finish()
         if self.displaced < MIN_DISPLACED:
             problems.append(f"the cache evicted or rejected {self.displaced} objects, not {MIN_DISPLACED} or more")
         try:
@@ -93,6 +94,9 @@ class NeuroCache(Cache):
         except Failure as failure:
             problems.append(f"the node logged errors: {failure}")
         return problems
+
+    def _still_stores(self):
+        return any(Browser(SITE).get(f"{self.site.media_url}/photo-1.png?v=2").is_hit for _ in range(30))
 
     def _read_metrics(self, file):
         """Saves the metrics with the logs, and adds up the objects for which the cache had no room."""

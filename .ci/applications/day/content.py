@@ -19,6 +19,8 @@ EMPTY_PHOTOS = ARCHIVE[::20]
 
 WORDS = "a the our with from fresh roasted coffee beans grow slowly on green hills and taste of sweet fruit".split()
 LAST_MODIFIED = 1_700_000_000
+# The CRC-32 of each file that write_files has written, by name.
+CHECKSUMS = {}
 
 
 def articles(media_url):
@@ -39,6 +41,7 @@ def write_files(directory):
     directory.mkdir(parents=True, exist_ok=True)
     for name, content in files.items():
         (directory / name).write_bytes(content)
+        CHECKSUMS[name] = zlib.crc32(content)
         os.utime(directory / name, (LAST_MODIFIED, LAST_MODIFIED))
 
 

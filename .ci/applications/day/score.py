@@ -4,15 +4,17 @@ import math
 import re
 import statistics
 import threading
+import zlib
 from collections import Counter
 
 from application import USER, edition_of
-from day import sites
+from day import content, sites
 from day.traffic import CUSTOMER, EDITOR, GUEST
 
 NAMES = {EDITOR: USER, CUSTOMER: sites.CUSTOMER}
 LEAKS = "leaks"
 OUTDATED = "outdated pages"
+DAMAGED = "damaged files"
 ERRORS = "errors outside the outage"
 HELD_ERRORS = "errors during the outage for pages in the cache"
 # We assume that a cache does not evict a page within this time after serving it.
@@ -52,6 +54,7 @@ class Score:
             resources = "".join(f"\n    {response}" for _, response in view.resources)
             self._log(click, f"{view.seconds * 1000:.0f} ms {view.page}{resources}")
             self._find_leaks(click, view)
+            self._find_damaged_files(click, view)
             if not self.is_outage:
                 self._find_errors(click, view)
             if click.person.role not in NAMES and click.path in [*self.site.public_pages, self.site.moved_page]:
@@ -62,6 +65,12 @@ class Score:
         for response in [view.page, *(response for request, response in view.resources if not request.is_file)]:
             if any(secret in response.body for secret in secrets):
                 self._add_fault(LEAKS, click, response)
+
+    def _find_damaged_files(self, click, view):
+        for response in [view.page, *(response for _, response in view.resources)]:
+            checksum = content.CHECKSUMS.get(response.url.rpartition(self.site.media_url + "/")[2])
+            if response.status == 200 and checksum is not None and zlib.crc32(response.body) != checksum:
+                self._add_fault(DAMAGED, click, response)
 
     def _find_errors(self, click, view):
         page, role = view.page, click.person.role
@@ -76,7 +85,7 @@ class Score:
             self._add_fault(ERRORS, click, page)
         for request, response in view.resources:
             # An application may reject a script's request, because its recorded token belongs to another session.
-            if response.status != request.status and (request.is_file or response.status >= 500):
+            if response.status not in (request.status, 304) and (request.is_file or response.status >= 500):
                 self._add_fault(ERRORS, click, response)
 
     def _add_public_page(self, click, view):
@@ -97,7 +106,7 @@ class Score:
             self.last_served[click.person.role, page.url] = click.time
 
     def _was_held(self, click, view):
-        """Returns whether the cache had a copy for this visitor, or has just lost it. Only a node reveals this."""
+        """Returns whether the node should have had a copy for this visitor. It is false for the other caches."""
         served = self.last_served.get((click.person.role, view.page.url), -math.inf)
         # A node also reports a miss if it withholds its copy because of a cookie.
         expects_copy = click.time - served < HELD_SECONDS and not view.sent_cookies
@@ -121,7 +130,7 @@ class Score:
             "- on its later visits": _share(self.later_hits),
             "time per page view, p50": f"{percentiles[49] * 1000:.1f} ms",
             "time per page view, p95": f"{percentiles[94] * 1000:.1f} ms",
-            "requests of visitors": self.requests,
+            "requests from visitors": self.requests,
             "requests at the origin": len(origin),
             "rendered pages at the origin": sum(path in pages and status < 500 for path, status in origin),
             "errors during the outage": _share(self.outage_errors),
@@ -132,7 +141,7 @@ class Score:
 
     def problems(self):
         """Yields the reasons why the day has failed or has proved nothing."""
-        for kind in (LEAKS, ERRORS, HELD_ERRORS):
+        for kind in (LEAKS, DAMAGED, ERRORS, HELD_ERRORS):
             if self.faults[kind]:
                 yield f"{kind}: {self.faults[kind]}; search for FAULT in {self.site.logs}/views.log"
         if not any(status >= 500 for _, status in self._origin_requests()):

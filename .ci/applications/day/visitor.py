@@ -40,6 +40,8 @@ class Visitor(Browser):
         super().__init__(site.url, address=person.address)
         self.person = person
         self.kept_files = set()
+        # The conditional headers for the files that must be revalidated before each use, by URL.
+        self.validators = {}
         self.connections = LifoQueue()
         for _ in range(CONNECTIONS):
             self.connections.put(self.connect(urlsplit(site.url)))
@@ -69,9 +71,12 @@ class Visitor(Browser):
         return View(page, sent_cookies, seconds, resources)
 
     def _replay(self, request):
-        response = self.fetch(request.method, request.url, request.body and request.body.encode(), request.headers)
+        headers = request.headers | self.validators.get(request.url, {})
+        response = self.fetch(request.method, request.url, request.body and request.body.encode(), headers)
         if request.is_reusable and response.status == 200:
             self.kept_files.add(request.url)
+        elif request.is_file and response.status == 200 and response.headers["ETag"]:
+            self.validators[request.url] = {"If-None-Match": response.headers["ETag"]}
         return request, response
 
     @contextmanager
