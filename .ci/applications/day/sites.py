@@ -19,7 +19,7 @@ CUSTOMER = "Bartholomew"
 
 
 class Site(Application):
-    """An application that can spend an ordinary day. Its public pages are listed with the most popular first."""
+    """An application with the content and accounts that the day needs. Its most popular pages are listed first."""
 
     # The name on the command line, and of the site's configuration files for nginx and Varnish.
     key: str

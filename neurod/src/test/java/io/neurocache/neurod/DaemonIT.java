@@ -881,6 +881,7 @@ final class DaemonIT {
     }
 
     @Test
+    @MayLogError("Raft failed: disk failure")
     void stopsGracefullyWithAnErrorIfRaftFails() throws Exception {
         Daemon daemon =
                 daemon((settings, config, certificates, data, onFailure) -> {
@@ -1004,6 +1005,7 @@ final class DaemonIT {
     }
 
     @Test
+    @MayLogError("the clock is broken")
     void anInternalErrorInAReloadDoesNotStopTheNode() throws Exception {
         AtomicBoolean isBroken = new AtomicBoolean();
         InstantSource time =

@@ -57,6 +57,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 class NodeIT {
     private static final List<String> PARTS =
             List.of(
+                    "log watcher",
                     "event archive",
                     "access log",
                     "edge",
@@ -303,13 +304,13 @@ class NodeIT {
     /** A cause of a startup failure, and the number of components that are open when it occurs. */
     enum Fault {
         UNREADABLE_CERTIFICATE(0, "cannot load the certificate: "),
-        DAMAGED_EVENT_ARCHIVE(0, "cannot open the event archive: "),
-        UNUSABLE_ACCESS_LOG(1, "cannot open the access log: "),
-        DAMAGED_SLAB(2, "cannot open the slab: "),
-        DAMAGED_RAFT_DATA(5, "cannot open the Raft data: "),
-        RAFT_PORT_IN_USE(5, "cannot listen on 127.0.0.1:"),
+        DAMAGED_EVENT_ARCHIVE(1, "cannot open the event archive: "),
+        UNUSABLE_ACCESS_LOG(2, "cannot open the access log: "),
+        DAMAGED_SLAB(3, "cannot open the slab: "),
+        DAMAGED_RAFT_DATA(6, "cannot open the Raft data: "),
+        RAFT_PORT_IN_USE(6, "cannot listen on 127.0.0.1:"),
 
-        EDGE_PORT_IN_USE(12, "cannot listen on 127.0.0.1:");
+        EDGE_PORT_IN_USE(13, "cannot listen on 127.0.0.1:");
 
         private final int opened;
         private final String message;

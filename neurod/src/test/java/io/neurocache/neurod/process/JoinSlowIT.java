@@ -20,6 +20,7 @@ import io.neurocache.raft.ByteString;
 import io.neurocache.raft.auth.PortSecurity;
 import io.neurocache.raft.auth.SharedSecret;
 import io.neurocache.testing.FreePorts;
+import io.neurocache.testing.MayLogError;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.Socket;
@@ -354,6 +355,7 @@ class JoinSlowIT {
     }
 
     @Test
+    @MayLogError("that the cluster was recovered without it")
     void nodeExcludedFromRecoveryKeepsItsData() throws Exception {
         Files.writeString(folder.resolve("hosts"), "127.0.0.1 cache\n127.0.0.2 cache\n");
         Files.writeString(folder.resolve("secret"), "s".repeat(32));

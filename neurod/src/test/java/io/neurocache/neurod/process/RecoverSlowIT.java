@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
+import io.neurocache.testing.MayLogError;
 import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs {@code neuroctl cluster recover} on real nodes. */
+@MayLogError("that the cluster was recovered without it")
 class RecoverSlowIT {
     private static final int PAGES = 100;
     private static final int REQUESTS_PER_PHASE = 1000;

@@ -11,6 +11,7 @@ import io.neurocache.cluster.sim.SimHost;
 import io.neurocache.cluster.sim.World;
 import io.neurocache.neurod.monitoring.health.Probe;
 import io.neurocache.neurod.monitoring.health.Problem;
+import io.neurocache.testing.MayLogError;
 import io.neurocache.testing.SeededTest;
 import io.neurocache.testing.Seeds;
 import io.neurocache.testing.TestSize;
@@ -462,6 +463,7 @@ class HealthSimulationTest {
     }
 
     @Test
+    @MayLogError("that the cluster was recovered without it")
     void isolatedOldMajorityStopsServingAndIsReported() {
         try (WatchedNodes cluster = start(1)) {
             int survivor = neighbor(cluster.servers.leader());
@@ -537,6 +539,7 @@ class HealthSimulationTest {
     }
 
     @Test
+    @MayLogError("that the cluster was recovered without it")
     void aNodeWithAStalledLoopStopsServingAsSoonAsItIsReportedLost() {
         try (WatchedNodes cluster = start(1)) {
             long id = cluster.edge(1).server().status().clusterId();
