@@ -116,7 +116,7 @@ record Diagnosis(
         VARY_MANY(Verdict.NOT_CACHED, Decider.RESPONSE, "Vary", "Stored, but rarely shared"),
         EXPIRED_ON_ARRIVAL(Verdict.NOT_CACHED, Decider.RESPONSE, "Age", CHECKED),
         NO_LIFETIME(Verdict.NOT_CACHED, Decider.RESPONSE, "", CHECKED),
-        ORIGIN_FAILED(Verdict.FAILING, Decider.ORIGIN, "", "The origin is not responding"),
+        ORIGIN_FAILED(Verdict.FAILING, Decider.ORIGIN, "", "The origin is failing"),
         TRUNCATED(Verdict.FAILING, Decider.ORIGIN, "", "The origin's response was truncated"),
         NEVER_REQUESTED(Verdict.UNKNOWN, Decider.ORIGIN, "", "No request yet"),
         RESTRICTED(Verdict.UNKNOWN, Decider.ROUTE, "", "No authorized request yet"),
@@ -306,6 +306,14 @@ record Diagnosis(
         if (error != null && isUnservable(report.route(), error, freshness, now)) {
             return unservable(error, freshness, now);
         }
+        OriginResponse last = report.history().response();
+        if (error == null && last != null && isPassedError(report.route(), last, copy, now)) {
+            String detail = "it responded with status " + last.status();
+            return unservable(
+                    new OriginError(now, last.upstream(), detail, OriginError.Stage.HEAD),
+                    freshness,
+                    now);
+        }
         Set<String> tracking = TrackingParameters.in(report.key());
         if (!tracking.isEmpty()) {
             return Code.QUERY.of(
@@ -388,13 +396,25 @@ record Diagnosis(
         };
     }
 
+    /** Returns whether the last visitor got an error from the origin instead of an expired copy. */
+    private static boolean isPassedError(
+            @Nullable Route route, OriginResponse last, StoredCopy copy, long now) {
+        return StaleIfError.isOutage(last.status())
+                && last.status() != copy.status()
+                && needsOrigin(copy.freshness(), now)
+                && route != null
+                && !route.staleIfError().mayReplace(last.status(), copy.freshness(), now);
+    }
+
+    private static boolean needsOrigin(Freshness freshness, long now) {
+        return freshness.alwaysValidate()
+                || freshness.ttlSeconds(now) + freshness.staleWhileRevalidateSeconds() < 0;
+    }
+
     /** Returns whether an origin failure keeps the cached copy from being served. */
     private static boolean isUnservable(
             @Nullable Route route, OriginError error, Freshness freshness, long now) {
-        boolean needsOrigin =
-                freshness.alwaysValidate()
-                        || freshness.ttlSeconds(now) + freshness.staleWhileRevalidateSeconds() < 0;
-        return needsOrigin
+        return needsOrigin(freshness, now)
                 && error.stage() != OriginError.Stage.BODY
                 && route != null
                 && !route.staleIfError().covers(freshness, now);

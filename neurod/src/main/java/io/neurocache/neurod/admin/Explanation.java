@@ -280,7 +280,7 @@ record Explanation(
     private String origin() {
         return switch (lastCall()) {
             case null -> "not yet contacted through this node";
-            case Failed call -> "no response, " + ago(call.timeMs);
+            case Failed call -> "failed, " + ago(call.timeMs);
             case Responded call -> {
                 String in = call.tookMs == null ? "" : " in " + Diagnosis.duration(call.tookMs);
                 yield call.status + in + ", " + ago(call.timeMs);

@@ -770,8 +770,10 @@ class ExplainTest {
         }
     }
 
-    @Test
-    void namesTheErrorThatAStaleCopyReplaces() throws Exception {
+    @ParameterizedTest
+    @CsvSource({"max-age=5, 200, still being served", "s-maxage=5, 500, stale-if-error: 1d"})
+    void explainsWhatVisitorsGetInAnOutage(String directive, int result, String text)
+            throws Exception {
         var status = new AtomicInteger(200);
         try (FakeOrigin origin =
                 FakeOrigin.inMemory(
@@ -779,7 +781,7 @@ class ExplainTest {
                                 with.send(
                                         FakeOrigin.lines(
                                                 "HTTP/1.1 " + status + " Status",
-                                                "Cache-Control: max-age=5",
+                                                "Cache-Control: " + directive,
                                                 "Content-Length: 2",
                                                 "",
                                                 "hi"))))) {
@@ -789,9 +791,8 @@ class ExplainTest {
                 rig.pass(Duration.ofSeconds(8));
                 status.set(500);
 
-                assertThat(rig.get("/page").statusCode()).isEqualTo(200);
-                assertThat(explain(rig, origins, "/page"))
-                        .contains("still being served", "status 500");
+                assertThat(rig.get("/page").statusCode()).isEqualTo(result);
+                assertThat(explain(rig, origins, "/page")).contains(text, "status 500");
             }
         }
     }
