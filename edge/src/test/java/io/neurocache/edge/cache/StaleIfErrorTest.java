@@ -6,6 +6,7 @@ import io.neurocache.edge.http.glob.Glob;
 import io.neurocache.edge.model.config.RouteKey;
 import io.neurocache.edge.model.config.Routes;
 import io.neurocache.edge.model.config.Rule;
+import io.neurocache.edge.testing.Call;
 import io.neurocache.edge.testing.Conversation;
 import io.neurocache.edge.testing.EdgeRig;
 import io.neurocache.edge.testing.FakeOrigin;
@@ -15,6 +16,7 @@ import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -175,6 +177,44 @@ class StaleIfErrorTest {
 
             assertThat(response.statusCode()).isEqualTo(429);
             assertThat(EdgeRig.status(response)).contains("fwd=stale");
+        }
+    }
+
+    @Test
+    void onlyOneClientWaitsForAHangingOrigin() throws IOException {
+        try (VirtualEdge edge = startWithPage()) {
+            edge.pass(MINUTE);
+            failWith(SILENT);
+            Instant start = edge.now();
+            Call first = edge.begin("/a");
+
+            assertThat(edge.get("/a").body()).isEqualTo("hi");
+            assertThat(edge.get("/a").body()).isEqualTo("hi");
+
+            assertThat(edge.now()).isEqualTo(start.plusSeconds(5));
+            assertThat(origin.requests()).hasSize(2);
+            assertThat(first.get().body()).isEqualTo("hi");
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"'max-age=10, must-revalidate', false", "max-age=10, true"})
+    void clientsKeepWaitingIfTheCopyMustNotBeServed(String directives, boolean isPurged)
+            throws IOException {
+        cacheControl = directives;
+        try (VirtualEdge edge = startWithPage()) {
+            edge.pass(MINUTE);
+            failWith(SILENT);
+            Instant start = edge.now();
+            Call first = edge.begin("/a");
+            Call second = edge.begin("/a");
+            if (isPurged) {
+                edge.send("POST", "/purge", "{\"all\":true}");
+            }
+
+            assertThat(second.get().statusCode()).isEqualTo(504);
+            assertThat(edge.now()).isAfter(start.plusSeconds(5));
+            assertThat(first.get().statusCode()).isEqualTo(504);
         }
     }
 

@@ -43,6 +43,7 @@ import io.neurocache.edge.http.rules.Freshness;
 import io.neurocache.edge.http.rules.ResponseTimes;
 import io.neurocache.edge.http.rules.Slice;
 import io.neurocache.edge.http.rules.Slices;
+import io.neurocache.edge.http.rules.StaleIfError;
 import io.neurocache.edge.http.rules.Storability;
 import io.neurocache.edge.http.rules.Storability.Reason;
 import io.neurocache.edge.http.rules.VaryKey;
@@ -146,6 +147,9 @@ final class Fill implements OriginListener {
      */
     private static final Duration PREFETCH_WAIT_TIMEOUT = Duration.ofSeconds(1);
 
+    /** How long a validation may take before the requests that joined it get the stale response. */
+    private static final Duration SLOW_VALIDATION = Duration.ofSeconds(5);
+
     private final SteadyClock clock;
     private final Cluster cluster;
     private final EdgeCounters counters;
@@ -227,6 +231,7 @@ final class Fill implements OriginListener {
 
     private @Nullable Future<?> deadline;
     private @Nullable Future<?> prefetchTimer;
+    private @Nullable Future<?> slowValidationTimer;
 
     /**
      * Creates a fill. Call {@link #start} to send the request.
@@ -540,9 +545,51 @@ final class Fill implements OriginListener {
             var failure =
                     new OriginFailure(Kind.UNREACHABLE, call().upstream(), "the origin is down");
             waitingRequest.fail(failure, !purgeGuard.isCurrent());
+        } else if (isSlowValidation() && hasCopyForOutage(waitingRequest)) {
+            var failure =
+                    new OriginFailure(Kind.TIMEOUT, call().upstream(), "it is slow to respond");
+            waitingRequest.fail(failure, /* isPurged= */ false);
         } else {
             waiting.join(waitingRequest);
+            if (validation != null && slowValidationTimer == null) {
+                slowValidationTimer =
+                        schedule(this::onSlowValidation, Duration.ofMillis(untilSlowMillis()));
+            }
         }
+    }
+
+    /**
+     * Serves the stale response to each joined client that would also get it after a timeout. An
+     * origin whose database hangs still serves files, so it is never considered down, and all
+     * visitors would otherwise wait for the full timeout. The initiator keeps waiting.
+     */
+    private void onSlowValidation() {
+        if (isSlowValidation()) {
+            waiting.takeJoined().forEach(this::join);
+        }
+    }
+
+    private boolean isSlowValidation() {
+        return validation != null && state instanceof AwaitingHead && untilSlowMillis() <= 0;
+    }
+
+    private long untilSlowMillis() {
+        return startMillis + SLOW_VALIDATION.toMillis() - clock.millis();
+    }
+
+    private boolean hasCopyForOutage(WaitingRequest joined) {
+        StaleResponse stale = joined.stale();
+        FillRequest own = joined.toFetch();
+        return stale != null
+                && stale.fallback() == StaleResponse.Fallback.ALLOWED
+                && !own.isForPeer()
+                && purgeGuard.isCurrent()
+                && stale.object().isCurrent()
+                && !StaleIfError.isOutage(stale.head().status())
+                && stale.head().isFor(joined.unkeyedFields())
+                && own.staleIfError()
+                        .mayReplace(Kind.TIMEOUT.status(), stale.head().freshness(), clock.millis())
+                && !stale.head().freshnessUnder(cluster.activePurges(), own.key()).isSoftPurged();
     }
 
     private boolean isPrefetchFor(WaitingRequest visitor) {
@@ -1250,6 +1297,9 @@ final class Fill implements OriginListener {
         }
         if (prefetchTimer != null) {
             prefetchTimer.cancel(false);
+        }
+        if (slowValidationTimer != null) {
+            slowValidationTimer.cancel(false);
         }
         stopFetching(last);
         try {
