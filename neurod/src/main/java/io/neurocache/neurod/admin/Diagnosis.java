@@ -306,13 +306,9 @@ record Diagnosis(
         if (error != null && isUnservable(report.route(), error, freshness, now)) {
             return unservable(error, freshness, now);
         }
-        OriginResponse last = report.history().response();
-        if (error == null && last != null && isPassedError(report.route(), last, copy, now)) {
-            String detail = "it responded with status " + last.status();
-            return unservable(
-                    new OriginError(now, last.upstream(), detail, OriginError.Stage.HEAD),
-                    freshness,
-                    now);
+        OriginError passed = passedError(report, copy, now);
+        if (passed != null) {
+            return unservable(passed, freshness, now);
         }
         Set<String> tracking = TrackingParameters.in(report.key());
         if (!tracking.isEmpty()) {
@@ -396,14 +392,24 @@ record Diagnosis(
         };
     }
 
-    /** Returns whether the last visitor got an error from the origin instead of an expired copy. */
-    private static boolean isPassedError(
-            @Nullable Route route, OriginResponse last, StoredCopy copy, long now) {
-        return StaleIfError.isOutage(last.status())
-                && last.status() != copy.status()
-                && needsOrigin(copy.freshness(), now)
-                && route != null
-                && !route.staleIfError().mayReplace(last.status(), copy.freshness(), now);
+    /**
+     * Returns the origin's latest error response if visitors get it despite the copy, or else null.
+     */
+    private static @Nullable OriginError passedError(UrlReport report, StoredCopy copy, long now) {
+        OriginResponse last = report.history().response();
+        Route route = report.route();
+        if (last == null || route == null || report.history().error() != null) {
+            return null;
+        }
+        boolean isPassed =
+                StaleIfError.isOutage(last.status())
+                        && last.status() != copy.status()
+                        && needsOrigin(copy.freshness(), now)
+                        && !route.staleIfError().mayReplace(last.status(), copy.freshness(), now);
+        String detail = "it responded with status " + last.status();
+        return isPassed
+                ? new OriginError(now, last.upstream(), detail, OriginError.Stage.HEAD)
+                : null;
     }
 
     private static boolean needsOrigin(Freshness freshness, long now) {
