@@ -5,7 +5,7 @@ import io.neurocache.cluster.protocol.Content;
 import io.neurocache.cluster.protocol.ModelNames;
 import io.neurocache.cluster.server.ClusterAccess;
 import io.neurocache.edge.EdgeCore;
-import io.neurocache.edge.model.environment.ErrorBarrier;
+import io.neurocache.edge.model.insight.ErrorBarrier;
 import io.neurocache.neurod.cluster.ClusterStore;
 import io.neurocache.neurod.common.config.PrefetchBudget;
 import io.neurocache.predict.eviction.EvictionAdvisor;

@@ -3,7 +3,6 @@ package io.neurocache.edge.model.insight;
 import io.neurocache.edge.http.rules.CacheKey;
 import io.neurocache.edge.http.rules.Storability;
 import io.neurocache.edge.model.coherence.NameHashes;
-import io.neurocache.edge.model.environment.ErrorBarrier;
 import io.neurocache.edge.model.exchange.Outcome;
 import io.neurocache.edge.model.exchange.RequestRecord;
 import java.util.ArrayList;

@@ -11,7 +11,6 @@ import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.ResponseHead;
 import io.neurocache.edge.http.rules.Storability;
-import io.neurocache.edge.model.environment.ErrorBarrier;
 import io.neurocache.edge.model.exchange.Outcome;
 import io.neurocache.edge.model.exchange.RequestRecord;
 import io.neurocache.edge.testing.EdgeRig;

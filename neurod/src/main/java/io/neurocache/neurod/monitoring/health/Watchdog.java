@@ -1,7 +1,7 @@
 package io.neurocache.neurod.monitoring.health;
 
 import io.neurocache.base.Heartbeat;
-import io.neurocache.edge.model.environment.ErrorBarrier;
+import io.neurocache.edge.model.insight.ErrorBarrier;
 import io.neurocache.neurod.monitoring.events.Activity;
 import java.util.List;
 import java.util.concurrent.ArrayBlockingQueue;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import ch.qos.logback.classic.LoggerContext;
 import io.netty.handler.codec.DecoderException;
 import io.neurocache.base.Check;
-import io.neurocache.edge.model.environment.ErrorBarrier;
+import io.neurocache.edge.model.insight.ErrorBarrier;
 import io.neurocache.testing.MayLogError;
 import java.io.IOException;
 import java.util.ArrayList;

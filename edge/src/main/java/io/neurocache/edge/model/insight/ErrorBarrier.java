@@ -1,4 +1,4 @@
-package io.neurocache.edge.model.environment;
+package io.neurocache.edge.model.insight;
 
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
