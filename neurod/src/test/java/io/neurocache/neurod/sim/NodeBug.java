@@ -9,7 +9,7 @@ import java.util.function.Predicate;
 @SuppressWarnings("ImmutableEnumChecker") // a function without state, and a record of strings
 enum NodeBug implements SimulatedBug {
     LEASE_COVERS_AN_EARLIER_LOOKUP(
-            1505501,
+            1619111,
             NodeBug::hasStalls,
             "edge/cache/Lookup.java",
             "leased = cluster.isLeased([seenIndex])",
@@ -21,7 +21,7 @@ enum NodeBug implements SimulatedBug {
             "|| [!purgeGuard.isCurrent()])",
             "false"),
     PURGED_VALIDATION_IS_SHARED(
-            29210,
+            29714,
             NodeBug::keepsObjects,
             "edge/cache/fill/FillDelivery.java",
             "boolean isCurrent = [purgeGuard.isCurrent()];",
@@ -39,13 +39,13 @@ enum NodeBug implements SimulatedBug {
             "purgeGuard.lowerIndex([peer.asOfIndex()]);",
             "Long.MAX_VALUE"),
     LAGGING_PEER_SENDS_COPIES(
-            76927,
+            147987,
             NodeBug::hasLongLeases,
             "edge/cache/Cache.java",
             "[cluster.appliedIndex() >= peer.lastPurgeIndex()]",
             "true"),
     PEER_JOINS_ANY_FILL(
-            24347,
+            31454,
             NodeBug::hasOneZone,
             "edge/cache/fill/Fill.java",
             "&& [path.hasReached(firstHop)]",
@@ -87,7 +87,7 @@ enum NodeBug implements SimulatedBug {
             "boolean isMatchedByPurge = [mayServe]",
             "true"),
     FILL_IS_JOINED_WITHOUT_A_LEASE(
-            3505,
+            10574,
             NodeBug::hasPartitions,
             "edge/cache/fill/ActiveFills.java",
             "-> [mayJoin] ||",
@@ -123,7 +123,7 @@ enum NodeBug implements SimulatedBug {
             "toHexDigits([generation])",
             "0L"),
     PURGES_OF_A_SNAPSHOT_ARE_SKIPPED(
-            17790,
+            19097,
             NodeBug::hasRestarts,
             "neurod/cluster/RaftCluster.java",
             "[Math.max(settledIndex, skippedIndex)]",

@@ -18,7 +18,7 @@ enum PrivacyBug implements SimulatedBug {
             "isInAudience = [head.isFor(request.unkeyedFields())];",
             "true"),
     REFUSAL_IS_TAKEN_FOR_A_PAGE(
-            932,
+            1361,
             "edge/http/rules/Audience.java",
             "isSuccess = [response.status() < FIRST_REDIRECT];",
             "true"),
@@ -45,7 +45,7 @@ enum PrivacyBug implements SimulatedBug {
             "|| [stale.head().audience().kind() == Audience.Kind.VALIDATED];",
             "true"),
     MEMBERS_304_RENEWS_THE_HEAD(
-            564,
+            764,
             "edge/cache/fill/Validation.java",
             "if ([updated.notStored() == null]) {",
             "updated.notStored() != Storability.Reason.VARY"),
