@@ -21,7 +21,7 @@ export default defineConfig({
         // scripts.
         assetsInlineLimit: 0,
         modulePreload: { polyfill: false },
-        // scripts/budget.mjs already reports the compressed sizes.
+        // scripts/size.mjs already reports the compressed sizes.
         reportCompressedSize: false,
     },
     server: { proxy: Object.fromEntries(proxied.map((path) => [path, proxy])) },
