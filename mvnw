@@ -29,9 +29,17 @@
 #   MVNW_VERBOSE - true: enable verbose log; debug: trace the mvnw script; others: silence the output
 # ----------------------------------------------------------------------------
 
-# NeuroCache: the build needs a JDK 25, which need not be the default java.
-JAVA_HOME=$("$(dirname "$0")/bin/find-jdk") || exit 1
+# NeuroCache has changed this wrapper here and in exec_maven. Keep both changes when you regenerate it.
+# The build needs a JDK 25, which need not be the default java.
+JAVA_HOME=$("$(dirname "$0")/bin/find-jdk") || exit
 export JAVA_HOME
+# Without a UTF-8 locale, the JVM cannot open a path that has non-ASCII characters.
+[ "$(locale charmap 2>/dev/null)" = UTF-8 ] || export LC_ALL=C.UTF-8
+# A complete build also needs Node.js. Looking for it now keeps a failed download out of Maven's stack traces.
+case " $* ${MAVEN_ARGS:-} " in
+*skipWeb* | *" -pl "*) ;;
+*" verify "* | *" package "*) "$(dirname "$0")/bin/find-node" >/dev/null || exit ;;
+esac
 # Maven's own libraries still use Unsafe: that warning is theirs, not this build's.
 MAVEN_OPTS="--sun-misc-unsafe-memory-access=allow ${MAVEN_OPTS:-}"
 export MAVEN_OPTS

@@ -161,6 +161,7 @@
                   </includes>
                   <excludes>
                     <exclude>bin/build*</exclude>
+                    <exclude>bin/download*</exclude>
                     <exclude>bin/find-node</exclude>
                     <exclude>**/*.py</exclude>
                   </excludes>

@@ -45,3 +45,29 @@ jobs:
           path: |
             **/target/*-reports/
             .playground/*.log
+
+  # Runs the README's two commands without installing anything first.
+  first-use:
+    strategy:
+      fail-fast: false
+      matrix:
+        runner: [ubuntu-24.04, ubuntu-24.04-arm, macos-15]
+    runs-on: ${{ matrix.runner }}
+    timeout-minutes: 30
+    defaults:
+      run:
+        working-directory: fresh clone
+    steps:
+      - uses: actions/checkout@v4
+        with:
+          path: fresh clone
+      # The runners come with JDKs and Node.js, so the pinned releases have to be selected explicitly.
+      - name: Download the pinned JDK and Node.js
+        run: |
+          jdk=$(bin/download jdk)
+          node=$(bin/download node)
+          echo "JAVA_HOME=$jdk" >>"$GITHUB_ENV"
+          echo "$node/bin" >>"$GITHUB_PATH"
+      # On macOS, /bin/bash is version 3.2.
+      - run: /bin/bash playground.sh --once
+      - run: ./mvnw -B verify

@@ -131,6 +131,8 @@ class LauncherIT {
         Files.createFile(root.resolve("pom.xml"));
         Path maven = Files.writeString(root.resolve("mvnw"), "#!/bin/sh\n" + script);
         assertTrue(maven.toFile().setExecutable(true));
+        // These tests must not depend on Node.js, let alone download it.
+        Files.writeString(root.resolve("bin/find-node"), "#!/bin/sh\nexit 1\n");
     }
 
     @Test
@@ -149,6 +151,14 @@ class LauncherIT {
             assertThat(output).contains(classPath);
         }
         assertEquals("called\n", Files.readString(root.resolve("calls")));
+    }
+
+    @Test
+    void aBuildWithoutNodeLeavesOutTheDashboard() throws Exception {
+        cloneWithMaven("echo \"$@\" >arguments; echo BUILD SUCCESS");
+
+        assertThat(run(0, "build", Map.of("NEURO_AOT", "never"))).contains("without the dashboard");
+        assertThat(root.resolve("arguments")).content().contains("-DskipWeb");
     }
 
     @Test

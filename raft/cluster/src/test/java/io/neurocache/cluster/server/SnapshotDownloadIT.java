@@ -19,10 +19,12 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A client downloads a server's snapshot file byte for byte. */
+@Tag("long")
 class SnapshotDownloadIT {
     @TempDir Path folder;
 
