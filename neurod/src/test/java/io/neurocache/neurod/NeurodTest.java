@@ -11,6 +11,7 @@ import io.neurocache.edge.model.config.Units;
 import io.neurocache.neurod.common.config.Options;
 import io.neurocache.neurod.common.config.StartException;
 import java.io.ByteArrayOutputStream;
+import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -86,6 +87,21 @@ final class NeurodTest {
         run("-h");
 
         assertThat(out()).contains("neurod train ACCESS_LOG... [OPTION...]");
+    }
+
+    @Test
+    void aFileInPlaceOfAnOriginPointsToTheRightOption() {
+        assertEquals(2, run("origins.yaml"));
+        assertThat(err()).contains("pass a file of sites with --origins");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"sites: { example.com: 3000 }", "- { pattern: a, origin: 3000 }"})
+    void sitesInPlaceOfNodesPointToTheRightOption(String text) throws IOException {
+        Path file = Files.writeString(directory.resolve("origins.yaml"), text);
+
+        assertEquals(2, run("--config", file.toString()));
+        assertThat(err()).containsOnlyOnce("error:").contains("with --origins instead of --config");
     }
 
     @Test

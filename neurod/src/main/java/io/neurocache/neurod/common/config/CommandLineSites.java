@@ -28,6 +28,10 @@ final class CommandLineSites {
         for (String argument : arguments) {
             String[] parts = argument.split("=", 2);
             try {
+                Check.argument(
+                        !argument.matches("(?i)[^=]*\\.ya?ml"),
+                        "expected an origin such as localhost:3000; pass a file of sites with"
+                                + " --origins, or a file of nodes with --config");
                 String host = parts.length == 1 ? HostMap.ANY : SitesReader.host(parts[0]);
                 OriginAddress origin = OriginAddress.parse(parts[parts.length - 1]);
                 byHost.computeIfAbsent(host, _ -> new ArrayList<>()).add(origin);

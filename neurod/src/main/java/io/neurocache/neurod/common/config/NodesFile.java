@@ -33,6 +33,12 @@ public final class NodesFile {
     /** Reads the file and returns its valid parts. Any problems are added to {@code errors}. */
     static Nodes read(Path file, ConfigErrors errors) {
         Node root = new YamlFile(file, "\"nodes:\" and a list of nodes", errors).read();
+        if (root != null && OriginsFile.resembles(root) && !YamlMapping.hasKey(root, "nodes")) {
+            errors.add(
+                    file.toString(),
+                    "this file configures sites, so pass it with --origins instead of --config");
+            return Nodes.NONE;
+        }
         boolean isShort = isShortForm(root);
         YamlMapping mapping =
                 YamlMapping.of(file, errors, root, "the file", isShort ? List.of() : FILE_KEYS);

@@ -19,7 +19,15 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.yaml.snakeyaml.DumperOptions.FlowStyle;
+import org.yaml.snakeyaml.DumperOptions.ScalarStyle;
+import org.yaml.snakeyaml.error.Mark;
+import org.yaml.snakeyaml.nodes.MappingNode;
 import org.yaml.snakeyaml.nodes.Node;
+import org.yaml.snakeyaml.nodes.NodeTuple;
+import org.yaml.snakeyaml.nodes.ScalarNode;
+import org.yaml.snakeyaml.nodes.SequenceNode;
+import org.yaml.snakeyaml.nodes.Tag;
 
 /**
  * Parses and validates origins.yaml, which is either a node's local file or the configuration that
@@ -87,7 +95,7 @@ public final class OriginsFile {
             @Nullable SharedFiles sharedFiles,
             ConfigErrors errors) {
         YamlMapping mapping =
-                YamlMapping.of(file, errors, root, "the file", FILE_KEYS, sharedFiles);
+                YamlMapping.of(file, errors, inLongForm(root), "the file", FILE_KEYS, sharedFiles);
         if (mapping == null) {
             return Origins.NONE;
         }
@@ -137,6 +145,43 @@ public final class OriginsFile {
             mapping.addAtStart(String.valueOf(e.getMessage()));
             return Origins.NONE;
         }
+    }
+
+    /**
+     * Returns whether a file consists of one route or a list of routes, without the enclosing
+     * "origins" key.
+     */
+    static boolean isShortForm(Node root) {
+        if (root instanceof SequenceNode list) {
+            return !list.getValue().isEmpty();
+        }
+        return (YamlMapping.hasKey(root, "pattern") || YamlMapping.hasKey(root, "path"))
+                && FILE_KEYS.stream().noneMatch(key -> YamlMapping.hasKey(root, key));
+    }
+
+    /** Returns whether a file looks like an origins.yaml, whether or not it is valid. */
+    static boolean resembles(Node root) {
+        return root instanceof SequenceNode list
+                ? list.getValue().stream().anyMatch(OriginsFile::resembles)
+                : Stream.of("sites", "origins", "pattern")
+                        .anyMatch(key -> YamlMapping.hasKey(root, key));
+    }
+
+    /** Moves the routes of a file in the short form under the key "origins". */
+    private static @Nullable Node inLongForm(@Nullable Node root) {
+        if (root == null || !isShortForm(root)) {
+            return root;
+        }
+        Mark start = root.getStartMark();
+        Mark end = root.getEndMark();
+        Node key = new ScalarNode(Tag.STR, "origins", start, start, ScalarStyle.PLAIN);
+        Node routes =
+                root instanceof SequenceNode
+                        ? root
+                        : new SequenceNode(
+                                Tag.SEQ, true, List.of(root), start, end, FlowStyle.AUTO);
+        return new MappingNode(
+                Tag.MAP, true, List.of(new NodeTuple(key, routes)), start, end, FlowStyle.AUTO);
     }
 
     private static URI webhook(String text) {

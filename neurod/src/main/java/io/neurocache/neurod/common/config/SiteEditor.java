@@ -293,8 +293,12 @@ public record SiteEditor(String text) {
     }
 
     private MappingNode root() {
-        if (new YamlFile(OriginsFile.SHARED, "", new ConfigErrors()).parse(text)
-                instanceof MappingNode root) {
+        Node file = new YamlFile(OriginsFile.SHARED, "", new ConfigErrors()).parse(text);
+        Check.argument(
+                file == null || !OriginsFile.isShortForm(file),
+                "origins.yaml consists only of routes; to add sites, first list those routes under"
+                        + " the key \"origins\"");
+        if (file instanceof MappingNode root) {
             return root;
         }
         throw new IllegalArgumentException("the current origins.yaml is not valid");

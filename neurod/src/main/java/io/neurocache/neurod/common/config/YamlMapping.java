@@ -453,6 +453,15 @@ final class YamlMapping implements Mapping {
         errors.add(file.toString(), node.getStartMark(), message);
     }
 
+    /** Returns whether a YAML node is a mapping that contains the given key. */
+    static boolean hasKey(Node node, String key) {
+        return node instanceof MappingNode entries
+                && entries.getValue().stream()
+                        .anyMatch(entry ->
+                                entry.getKeyNode() instanceof ScalarNode name
+                                        && name.getValue().equals(key));
+    }
+
     static String describe(Node node) {
         if (!(node instanceof ScalarNode scalar)) {
             return node instanceof MappingNode ? "a mapping" : "a list";

@@ -2,6 +2,7 @@ package io.neurocache.neurod.common.config;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -20,6 +21,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -44,6 +46,28 @@ final class OriginsFileTest {
 
     private List<String> errors(String text) throws Exception {
         return errors(text.getBytes(UTF_8));
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "{ pattern: '*.js', origin: 'https://example.com' }",
+                "pattern: '*.js'\norigin: https://example.com",
+                "- { pattern: '*.js', origin: 'https://example.com' }",
+                "[{ pattern: '*.js', origin: 'https://example.com' }]"
+            })
+    void aFileMayConsistOnlyOfRoutes(String text) throws Exception {
+        Routes longForm = read("origins: [{ pattern: '*.js', origin: 'https://example.com' }]");
+
+        assertThat(read(text).list()).hasSize(1).hasToString(longForm.list().toString());
+        assertThatThrownBy(() -> new SiteEditor(text).add("example.com", "localhost:3000"))
+                .hasMessageContaining("list those routes under the key \"origins\"");
+    }
+
+    @Test
+    void aBareRouteWithAPathIsToldToUseAPattern() throws Exception {
+        assertThat(errors("{ path: a, origin: 3000 }"))
+                .contains("origins.yaml:1:1: missing key \"pattern\"");
     }
 
     @Test
@@ -238,6 +262,8 @@ final class OriginsFileTest {
                 "'origin: []'|unknown key \"origin\" (did you mean \"origins\"?)",
                 "'{}'|origins.yaml:1:1: missing key \"sites\"",
                 "'[]'|origins.yaml:1:1: the file must be a mapping, not a list",
+                "'- { pattern: a, orign: b }'|origins.yaml:1:17: unknown key \"orign\"",
+                "'{ pattern: a, listen: [] }'|origins.yaml:1:3: unknown key \"pattern\"",
                 "'origins: x'|origins.yaml:1:10: \"origins\" must be a list of routes, not \"x\"",
                 "'origins:'|\"origins\" must be a list of routes, not an empty value",
             })
@@ -346,6 +372,7 @@ final class OriginsFileTest {
     }
 
     @Test
+    @Tag("long")
     void rejectsTooManyRoutes() throws Exception {
         StringBuilder routes = new StringBuilder("origins:\n");
         for (int i = 0; i < 1000; i++) {
