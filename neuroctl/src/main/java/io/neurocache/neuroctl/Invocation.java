@@ -3,6 +3,7 @@ package io.neurocache.neuroctl;
 import io.neurocache.base.Suggestion;
 import io.neurocache.neuroctl.command.Action;
 import io.neurocache.neuroctl.command.CommandException;
+import io.neurocache.neuroctl.command.Format;
 import io.neurocache.neuroctl.command.GlobalOptions;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -56,6 +57,26 @@ record Invocation(String name, List<String> rest, CommandSpec global) {
         return new Invocation(name, rest, global);
     }
 
+    /**
+     * Returns whether the arguments select JSON output. The rest of the command line may be
+     * invalid, so that a usage error can be reported as JSON too.
+     */
+    static boolean asksForJson(List<String> args) {
+        GlobalOptions options = new GlobalOptions();
+        CommandLine line =
+                parser(CommandSpec.forAnnotatedObject(options)).setUnmatchedArgumentsAllowed(true);
+        line.getCommandSpec().parser().collectErrors(true);
+        line.parseArgs(args.toArray(String[]::new));
+        return options.format() == Format.JSON;
+    }
+
+    private static CommandLine parser(CommandSpec spec) {
+        return new CommandLine(spec)
+                .setExpandAtFiles(false) // The commands interpret @FILE arguments themselves.
+                .setOverwrittenOptionsAllowed(true)
+                .setCaseInsensitiveEnumValuesAllowed(true);
+    }
+
     /** Removes an option unless it appears after {@code --}, and returns whether it was removed. */
     private static boolean removeOption(List<String> rest, String option) {
         return rest.subList(0, rest.contains("--") ? rest.indexOf("--") : rest.size())
@@ -95,11 +116,7 @@ record Invocation(String name, List<String> rest, CommandSpec global) {
     }
 
     CommandLine parse(Class<? extends Action> type) throws CommandException {
-        CommandLine line = new CommandLine(Commands.spec(type));
-        line.getCommandSpec().addMixin("global", global);
-        line.setExpandAtFiles(false) // The commands interpret @FILE arguments themselves.
-                .setOverwrittenOptionsAllowed(true)
-                .setCaseInsensitiveEnumValuesAllowed(true);
+        CommandLine line = parser(Commands.spec(type).addMixin("global", global));
         try {
             line.parseArgs(rest.toArray(String[]::new));
             if (!line.getUnmatchedArguments().isEmpty()) {

@@ -13,6 +13,7 @@ import io.neurocache.neuroctl.command.EdgeClient;
 import io.neurocache.neuroctl.command.ExitCode;
 import io.neurocache.neuroctl.command.GlobalOptions;
 import io.neurocache.neuroctl.command.Io;
+import io.neurocache.neuroctl.command.Json;
 import io.neurocache.neuroctl.command.NodeRelay;
 import io.neurocache.neuroctl.command.Output;
 import io.neurocache.neuroctl.command.Settings;
@@ -23,6 +24,7 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.PrintStream;
 import java.net.SocketTimeoutException;
+import java.nio.file.NoSuchFileException;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
@@ -32,7 +34,7 @@ import picocli.CommandLine;
 
 /**
  * The main class of {@code neuroctl}. It finds and runs the requested command, and turns any
- * failure into an {@code error:} line, a {@code hint:} line and an exit code.
+ * failure into an error message, a hint and an exit code.
  */
 public final class Neuroctl {
     private static final char REPLACEMENT = '\ufffd';
@@ -91,13 +93,22 @@ public final class Neuroctl {
             }
             CommandException failure = explain(e);
             if (!String.valueOf(failure.getMessage()).isEmpty()) {
-                err.println(color.red("error:") + " " + failure.getMessage());
-                err.println("hint: " + (failure.hint().isEmpty() ? helpHint : failure.hint()));
                 if (args.contains("--debug")) {
                     e.printStackTrace(err);
                 }
+                print(failure, Invocation.asksForJson(args));
             }
             return flushed(failure.exitCode()).number;
+        }
+    }
+
+    private void print(CommandException failure, boolean asJson) {
+        String hint = failure.hint().isEmpty() ? helpHint : failure.hint();
+        if (asJson) {
+            err.println(Json.error(String.valueOf(failure.getMessage()), hint, failure.exitCode()));
+        } else {
+            err.println(color.red("error:") + " " + failure.getMessage());
+            err.println("hint: " + hint);
         }
     }
 
@@ -108,6 +119,8 @@ public final class Neuroctl {
             case RaftClientException client -> explain(client);
             case Output.OutputException _ ->
                     CommandException.failed(message, "check that the disk is not full");
+            case NoSuchFileException _ ->
+                    CommandException.failed("no such file: " + message, "check the path");
             case SocketTimeoutException _ ->
                     CommandException.tryLater(message, "try again with a longer --timeout");
             default -> CommandException.failed(message, "use --debug for a stack trace");

@@ -1,17 +1,26 @@
 package io.neurocache.neuroctl;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.neurocache.neuroctl.cache.CachePurgeCommand;
 import io.neurocache.neuroctl.command.Action;
 import io.neurocache.neuroctl.command.CommandException;
 import io.neurocache.neuroctl.command.ExitCode;
 import io.neurocache.neuroctl.command.GlobalOptions;
 import io.neurocache.neuroctl.command.Io;
+import io.neurocache.neuroctl.command.Json;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.io.PrintStream;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -57,6 +66,41 @@ class InvocationTest {
         Invocation invocation = Invocation.of(line, new GlobalOptions());
         assertEquals("cache ls", invocation.name());
         assertEquals(List.of("--endpoints", "get", "-q", "-o", "name", "a"), invocation.rest());
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "get --json",
+                "--json stats",
+                "get a --nonsense -o json",
+                "get -qojson",
+                "get --color=pink --output=JSON",
+                "get a --json --timeout",
+                "put a @/no/such/file --json"
+            })
+    void errorsAreJsonIfTheOutputIs(String line) throws IOException {
+        ByteArrayOutputStream err = new ByteArrayOutputStream();
+        Neuroctl program =
+                TestNeuroctl.create(
+                        InputStream.nullInputStream(),
+                        OutputStream.nullOutputStream(),
+                        new PrintStream(err, true, UTF_8),
+                        Io.Terminals.of(""),
+                        Map.of());
+
+        int exitCode = program.run(List.of(line.split(" ")));
+
+        JsonNode error = Json.parse(err.toString(UTF_8));
+        assertThat(error.path("exit_code").asInt()).isEqualTo(exitCode).isNotZero();
+        assertThat(error.path("error").asText()).isNotBlank();
+        assertThat(error.path("hint").asText()).isNotBlank();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"get json", "put a -- --json", "get -o yaml", "get -o"})
+    void otherArgumentsDoNotAskForJson(String line) {
+        assertThat(Invocation.asksForJson(List.of(line.split(" ")))).isFalse();
     }
 
     @Test

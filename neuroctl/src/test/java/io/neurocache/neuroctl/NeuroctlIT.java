@@ -232,6 +232,25 @@ class NeuroctlIT {
     }
 
     @Test
+    void aMissingFileIsExplainedAfterTheStackTrace() {
+        assertEquals(
+                1,
+                run(
+                        out,
+                        "config",
+                        "apply",
+                        "missing.yaml",
+                        "--edge",
+                        "127.0.0.1:1",
+                        "--debug",
+                        "--json"));
+        assertThat(err.toString(UTF_8).lines())
+                .last()
+                .asString()
+                .startsWith("{\"error\":\"no such file: missing.yaml\"");
+    }
+
+    @Test
     void removingAMemberNeedsConfirmation() {
         assertEquals(2, run(out, "cluster", "remove", "3"));
         assertThat(err.toString(UTF_8)).contains("--yes");

@@ -91,6 +91,11 @@ public final class GlobalOptions {
             description = "Show this help.")
     boolean isHelp;
 
+    /** Returns the output format that {@code --json} or {@code --output} selects. */
+    public Format format() {
+        return isJson ? Format.JSON : output;
+    }
+
     /** Returns the value given for a setting on the command line, or null if it was not given. */
     @Nullable String value(Settings.Key key) {
         return switch (key) {

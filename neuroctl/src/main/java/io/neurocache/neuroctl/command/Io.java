@@ -60,7 +60,7 @@ public record Io(
     }
 
     public Format format() {
-        return settings.options.isJson ? Format.JSON : settings.options.output;
+        return settings.options.format();
     }
 
     /** Prints a message to stderr, unless {@code --quiet} is given. */

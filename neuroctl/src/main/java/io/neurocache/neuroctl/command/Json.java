@@ -75,6 +75,16 @@ public final class Json {
         return escape(CONTROL, MAPPER.writeValueAsString(value));
     }
 
+    /** Formats a command's failure as a single line of JSON, without a trailing newline. */
+    public static String error(String message, String hint, ExitCode exitCode) {
+        JsonNode error =
+                MAPPER.createObjectNode()
+                        .put("error", message)
+                        .put("hint", hint)
+                        .put("exit_code", exitCode.number);
+        return escape(CONTROL, error.toString());
+    }
+
     /** Replaces each character that matches the pattern with a JSON Unicode escape. */
     static String escape(Pattern characters, String text) {
         return characters
