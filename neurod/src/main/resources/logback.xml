@@ -32,6 +32,8 @@
 
   <!-- Suppresses warnings about clients that disconnect before the TLS session is closed. -->
   <logger name="io.netty.handler.ssl.SslHandler" level="ERROR"/>
+  <!-- Suppresses a harmless warning on hosts that have only a loopback interface. -->
+  <logger name="io.netty.util.internal.MacAddressUtil" level="ERROR"/>
   <logger name="io.neurocache" level="${neuro.log.level:-INFO}"/>
 
   <!-- Libraries log only warnings and errors, because Netty's debug output is very verbose. -->

@@ -7,6 +7,8 @@
       <pattern>%d{HH:mm:ss.SSS} %msg%n</pattern>
     </encoder>
   </appender>
+  <!-- Suppresses a harmless warning on hosts that have only a loopback interface. -->
+  <logger name="io.netty.util.internal.MacAddressUtil" level="ERROR"/>
   <logger name="io.neurocache" level="INFO"/>
   <root level="WARN">
     <appender-ref ref="stderr"/>

@@ -40,8 +40,8 @@ import java.util.concurrent.TimeoutException;
 
 /**
  * A command-line tool that sends one GET request over HTTP/3, for machines where curl lacks HTTP/3
- * support. It prints the response headers to stderr and the body to stdout. The exit code is 0 if
- * any response arrived, 1 if the request failed, and 2 for invalid usage.
+ * support. It prints the response as {@code curl -i} does. The exit code is 0 if any response
+ * arrived, 1 if the request failed, and 2 for invalid usage.
  *
  * <p>The tool accepts any certificate because development nodes sign their own certificates. To
  * make that safe, it connects only to loopback addresses. The calling thread blocks while a single
@@ -81,7 +81,7 @@ public final class Http3Get {
         }
         try {
             Response response = get(new URI(args[0]), TIMEOUT);
-            System.err.print(response.head());
+            System.out.println(response.head());
             System.out.write(response.body());
             System.out.flush();
         } catch (URISyntaxException | IllegalArgumentException e) {

@@ -55,7 +55,6 @@ final class Site {
         pages.put(
                 "/video.bin", new Page("application/octet-stream", "public, max-age=3600", video));
         pages.put("/short", Page.text("public, max-age=2", "fresh for two seconds\n"));
-        pages.put("/steady", Page.text("public, max-age=1", "this page never changes\n"));
         pages.put("/private", Page.text("private, max-age=60", "for one reader only\n"));
         for (int product = 1; product <= PRODUCTS; product++) {
             addProduct(WARM_SHOP + product);
@@ -95,7 +94,6 @@ final class Site {
             return page.reply(exchange);
         }
         return switch (path) {
-            case "/account" -> account(exchange);
             case "/language" -> greeting(exchange);
             case "/slow" -> slow(exchange, number(query, "ms", 1_000, 0, MAX_SLOW_MILLIS));
             case "/news" -> news(exchange);
@@ -126,17 +124,6 @@ final class Site {
                 .reply(exchange)
                 .with("Vary", "Accept-Language")
                 .with("Content-Language", language);
-    }
-
-    /**
-     * Returns a page with a deliberate bug: it shows the visitor's cookie, but is marked as public.
-     */
-    private static DemoResponse account(HttpExchange exchange) {
-        String cookie = exchange.getRequestHeaders().getFirst("Cookie");
-        return Page.text(
-                        "public, max-age=3600",
-                        "signed in as " + (cookie == null ? "nobody" : cookie) + "\n")
-                .reply(exchange);
     }
 
     private static DemoResponse slow(HttpExchange exchange, int millis)

@@ -82,10 +82,9 @@ public final class Visitors {
         long without = cold.requestsIn(after) - cold.requestsIn(before);
         return String.format(
                 Locale.ROOT,
-                "In %d page views, visitors waited for the origin %d times, compared with %d times"
-                    + " without the agent.%nThe origin received %d requests instead of %d (%+.0f"
-                    + " %%).",
-                warmViews.size(),
+                "Of %d requests, %d had to wait for the origin, compared with %d without"
+                    + " prefetching.%nThe origin received %d requests instead of %d (%+.0f %%).",
+                2 * warmViews.size(), // Each view requests a page and its image.
                 waits(warmViews),
                 waits(coldViews),
                 with,

@@ -69,8 +69,8 @@ final class DemoOriginIT {
         String url = "http://127.0.0.1:" + origin.port();
         assertEquals(
                 List.of(
-                        "In 1 page views, visitors waited for the origin 2 times, compared with 2"
-                                + " times without the agent.",
+                        "Of 2 requests, 2 had to wait for the origin, compared with 2 without"
+                                + " prefetching.",
                         "The origin received 2 requests instead of 2 (+0 %)."),
                 Visitors.compare(url, url, Duration.ofNanos(1)).lines().toList());
     }
