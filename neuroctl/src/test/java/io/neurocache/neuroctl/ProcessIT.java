@@ -13,7 +13,6 @@ import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
@@ -24,13 +23,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs neuroctl as a process, from the same jars as bin/neuroctl. */
+@Tag("long")
 class ProcessIT {
     private static final Path JARS = jars();
     private static final String MAIN = "io.neurocache.neuroctl.Neuroctl";
     private static final int WAIT_SECONDS = 180;
 
     private static final String FLAGS =
-            "@" + Path.of("..", "bin", "neuroctl.options").toAbsolutePath();
+            quoted("@" + Path.of("..", "bin", "neuroctl.options").toAbsolutePath());
 
     @TempDir Path folder;
 
@@ -40,8 +40,13 @@ class ProcessIT {
         return project.resolve("target/neurocache/lib/neuroctl");
     }
 
+    /** Quotes a word for the shell, because the project and the JDK may be in paths with spaces. */
+    private static String quoted(Object word) {
+        return "'" + word.toString().replace("'", "'\\''") + "'";
+    }
+
     static String java() {
-        return Path.of(System.getProperty("java.home"), "bin", "java").toString();
+        return quoted(Path.of(System.getProperty("java.home"), "bin", "java"));
     }
 
     private static String classPath() throws IOException {
@@ -51,18 +56,18 @@ class ProcessIT {
                             .filter(name -> name.endsWith(".jar"))
                             .sorted()
                             .toList();
-            return String.join(":", sorted);
+            return quoted(String.join(":", sorted));
         }
     }
 
     /** Returns the command that creates an AOT cache, as bin/make-aot-cache does. */
     static String training(Path cache) throws IOException {
-        String flags = FLAGS + " -XX:AOTCacheOutput=" + cache + " -cp '" + classPath() + "' ";
+        String flags = FLAGS + " -XX:AOTCacheOutput=" + quoted(cache) + " -cp " + classPath() + " ";
         return java() + " " + flags + "io.neurocache.neuroctl.AotTrainingRun";
     }
 
     static String program(String flags) throws IOException {
-        return java() + " " + FLAGS + " " + flags + " -cp '" + classPath() + "' " + MAIN;
+        return java() + " " + FLAGS + " " + flags + " -cp " + classPath() + " " + MAIN;
     }
 
     private record ProcessResult(int code, String out, String err) {}
@@ -85,7 +90,7 @@ class ProcessIT {
         try (FakeServer server = new FakeServer(r -> Optional.of(new Reply.Found(large, 1)))) {
             String get = program("") + " get k --endpoints " + server.endpoint();
             ProcessResult result =
-                    shell("{ " + get + "; echo $? >" + folder + "/code; } | head -c1");
+                    shell("{ " + get + "; echo $? >" + quoted(folder) + "/code; } | head -c1");
             assertEquals("x", result.out());
             assertEquals("", result.err());
             assertEquals("141\n", Files.readString(folder.resolve("code")));
@@ -109,11 +114,8 @@ class ProcessIT {
                     awaitUninterrupted(finished);
                     return Optional.empty();
                 })) {
-            List<String> command = new ArrayList<>(List.of(java()));
-            command.add(FLAGS);
-            command.addAll(List.of("-cp", classPath(), MAIN, "get", "k", "--timeout", "60s"));
-            command.addAll(List.of("--endpoints", server.endpoint().toString()));
-            Process process = Subprocess.builder(command).start();
+            String get = program("") + " get k --timeout 60s --endpoints " + server.endpoint();
+            Process process = Subprocess.builder(List.of("sh", "-c", "exec " + get)).start();
             assertTrue(requested.await(WAIT_SECONDS, TimeUnit.SECONDS), "no request arrived");
             shell("kill -INT " + process.pid());
             assertTrue(process.waitFor(WAIT_SECONDS, TimeUnit.SECONDS), "still running");
@@ -136,7 +138,6 @@ class ProcessIT {
      * version is too old for the cache.
      */
     @Test
-    @Tag("long")
     void aStartLoadsItsClassesFromTheAotCache() throws Exception {
         Path cache = folder.resolve("neuroctl.aot");
         ProcessResult training = shell(training(cache));

@@ -18,7 +18,7 @@ final class SignalsTest {
         for (int sent = 0; sent < 2; sent++) {
             long before = runs.getCount();
             String pid = Long.toString(ProcessHandle.current().pid());
-            new ProcessBuilder("kill", "-WINCH", pid).start().waitFor();
+            new ProcessBuilder("sh", "-c", "kill -WINCH " + pid).start().waitFor();
             awaitBelow(runs, before);
         }
 

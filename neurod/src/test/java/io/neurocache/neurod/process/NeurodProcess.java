@@ -379,7 +379,9 @@ final class NeurodProcess implements AutoCloseable {
 
     /** Sends a signal by name, such as {@code TERM}. */
     void signal(String name) throws IOException, InterruptedException {
-        Process kill = new ProcessBuilder("kill", "-" + name, Long.toString(process.pid())).start();
+        // Use the shell's builtin, because minimal systems have no kill program.
+        Process kill =
+                new ProcessBuilder("sh", "-c", "kill -" + name + " " + process.pid()).start();
         assertTrue(
                 kill.waitFor(TestTimeouts.SECONDS, TimeUnit.SECONDS) && kill.exitValue() == 0,
                 "kill failed");

@@ -7,6 +7,7 @@ import com.aayushatharva.brotli4j.service.BrotliNativeProvider;
 import io.neurocache.edge.http.rules.ContentCoding;
 import java.io.File;
 import java.io.IOException;
+import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
@@ -33,7 +34,8 @@ class EncodersTest {
                         Brotli4jLoader.class,
                         BrotliNativeProvider.class,
                         LoggerFactory.class)
-                .map(each -> each.getProtectionDomain().getCodeSource().getLocation().getPath())
+                .map(each -> each.getProtectionDomain().getCodeSource().getLocation())
+                .map(url -> Path.of(URI.create(url.toString())).toString())
                 .collect(Collectors.joining(File.pathSeparator));
     }
 
