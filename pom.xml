@@ -118,8 +118,8 @@
     <!-- The slow integration tests, which run only with -Pfull. -->
     <excluded.tests>**/*SlowIT.java</excluded.tests>
     <!-- The default build skips tests with these tags. Tests tagged "programs" need an optional external
-         program and run with -Pfull. Tests tagged "long" take several seconds and run with -Pfull and in
-         .ci/run. -->
+         program and run with -Pfull. Tests tagged "long" run with -Pfull and in .ci/run. Leaving them out
+         also shortens the simulations and properties. -->
     <excludedGroups>programs,long</excludedGroups>
     <!-- When true, tests that scale their workload with TestSize use the larger size. -->
     <tests.full>false</tests.full>
@@ -150,7 +150,7 @@
     <leak.detection>simple</leak.detection>
     <leak.records>0</leak.records>
     <!-- The locale is fixed so that the results do not depend on the developer's settings. -->
-    <test.argLine>${jazzer.argLine} -Duser.language=en -Duser.country=US --enable-native-access=ALL-UNNAMED -XX:+UseSerialGC -Xms256m -Xmx512m -XX:-UsePerfData -Dtests.full=${tests.full} -Dio.netty.leakDetection.level=${leak.detection} -Dio.netty.leakDetection.targetRecords=${leak.records}</test.argLine>
+    <test.argLine>${jazzer.argLine} -Duser.language=en -Duser.country=US --enable-native-access=ALL-UNNAMED -XX:+UseSerialGC -Xms256m -Xmx512m -XX:-UsePerfData -Dtests.full=${tests.full} -Dtests.excluded=${excludedGroups} -Dio.netty.leakDetection.level=${leak.detection} -Dio.netty.leakDetection.targetRecords=${leak.records}</test.argLine>
     <!-- Test output is written to target/*-reports/CLASS-output.txt, so that the console shows only failures. -->
     <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
     <!-- The number of integration test classes that run in parallel. -->
@@ -986,6 +986,9 @@
     </profile>
     <profile>
       <id>mutate</id>
+      <properties>
+        <excludedGroups>programs</excludedGroups>
+      </properties>
       <build>
         <plugins>
           <plugin>

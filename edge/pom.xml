@@ -9,6 +9,11 @@
   <artifactId>edge</artifactId>
   <name>NeuroCache edge</name>
 
+  <properties>
+    <!-- Run the tests in two JVMs, because the rest of the build has to wait for this module. -->
+    <test.jvms>2</test.jvms>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.neurocache</groupId>

@@ -40,6 +40,7 @@ public final class ReportExtension extends AbstractEventSpy {
     private boolean isFull;
     private Map<?, ?> options = Map.of();
     private volatile boolean hasFailed;
+    private volatile boolean omitsLongTests;
 
     @Override
     public void onEvent(Object event) {
@@ -74,6 +75,9 @@ public final class ReportExtension extends AbstractEventSpy {
             LOG.error("{}, Time elapsed: {} min -- before the build failed", all.counts(), time);
         } else {
             LOG.info("{}, Time elapsed: {} min -- in total", all.counts(), time);
+            if (omitsLongTests) {
+                LOG.info("This was the quick run. To run the remaining tests too, use: .ci/run");
+            }
         }
     }
 
@@ -119,6 +123,11 @@ public final class ReportExtension extends AbstractEventSpy {
                         .ifPresent(session.getResult()::addException);
             }
             hasFailed = session.getResult().hasExceptions();
+            Object excluded = options.get("excludedGroups");
+            if (excluded == null && session.getTopLevelProject() != null) {
+                excluded = session.getTopLevelProject().getProperties().get("excludedGroups");
+            }
+            omitsLongTests = String.valueOf(excluded).contains("long");
             super.sessionEnded(event);
         }
 

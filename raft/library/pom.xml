@@ -83,6 +83,9 @@
          docs/internals/raft-simulation.md. -->
     <profile>
       <id>mutate-core</id>
+      <properties>
+        <excludedGroups>programs</excludedGroups>
+      </properties>
       <build>
         <plugins>
           <plugin>

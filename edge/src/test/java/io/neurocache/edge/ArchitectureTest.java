@@ -11,6 +11,7 @@ import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
+import com.tngtech.archunit.junit.ArchTag;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 import io.neurocache.edge.handler.access.RateLimiter;
@@ -23,6 +24,7 @@ import java.util.regex.Pattern;
 @AnalyzeClasses(
         packages = "io.neurocache.edge",
         importOptions = ImportOption.DoNotIncludeTests.class)
+@ArchTag("long")
 class ArchitectureTest {
     private static final String ROOT = "io.neurocache.edge";
 

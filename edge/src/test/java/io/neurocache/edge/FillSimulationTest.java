@@ -73,7 +73,7 @@ class FillSimulationTest {
                         Files.delete(slab);
                     }
                 });
-        if (seeds.areFixed()) {
+        if (seeds.runsAllFixedSeeds()) {
             assertThat(endings).containsAll(ALL_ENDINGS);
         }
     }

@@ -27,6 +27,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -41,6 +42,7 @@ class OptionalPartsTest {
     private final Set<String> failedMethods = new HashSet<>();
 
     @Test
+    @Tag("long")
     void brokenObserversStopNeitherHitsNorEvictions() throws IOException {
         ResponseListener responses = broken(ResponseListener.class);
         var observers =

@@ -40,6 +40,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -130,6 +131,7 @@ final class PurgeDialectsTest {
 
     @ParameterizedTest
     @MethodSource("rows")
+    @Tag("long")
     void everyRowWorksOnAPortThatRedirectsToHttps(Row row) throws IOException {
         servesHttp = false;
         rig.edge().activate(routes(Map.of(HOST, HERE)));

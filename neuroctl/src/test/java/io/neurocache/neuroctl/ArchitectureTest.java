@@ -4,9 +4,11 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Limits the dependencies of commands, because each class that is loaded delays the start. */
+@Tag("long")
 class ArchitectureTest {
     @Test
     void commandsDependNeitherOnNettyNorOnTheServer() {

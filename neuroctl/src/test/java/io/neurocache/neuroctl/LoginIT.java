@@ -49,6 +49,7 @@ import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -56,6 +57,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Tests logging in to nodes whose certificates come from the cluster's CA, and sending commands
  * through them.
  */
+@Tag("long")
 class LoginIT {
     @TempDir Path folder;
 

@@ -34,6 +34,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -60,6 +61,7 @@ class NeuroctlIT {
     }
 
     @Test
+    @Tag("long")
     void serverErrorsMapToExitCodes() throws IOException {
         assertEquals(1, failing(ErrorCode.INVALID_REQUEST, "1m"));
         assertEquals(3, failing(ErrorCode.NOT_FOUND, "1m"));
@@ -73,6 +75,7 @@ class NeuroctlIT {
     }
 
     @Test
+    @Tag("long")
     void aWatchPrintsEachChange() throws IOException {
         AtomicInteger reads = new AtomicInteger();
         Function<Request, Reply> replies =
@@ -89,6 +92,7 @@ class NeuroctlIT {
     }
 
     @Test
+    @Tag("long")
     void aWatchRunsACommandForEachChangeUntilOneFails(@TempDir Path folder) throws IOException {
         AtomicInteger reads = new AtomicInteger();
         Function<Request, Reply> replies =
@@ -120,6 +124,7 @@ class NeuroctlIT {
     }
 
     @Test
+    @Tag("long")
     void aClusterWithoutALeaderIsUnhealthy() throws IOException {
         Function<Request, Reply> follower =
                 r ->
@@ -257,6 +262,7 @@ class NeuroctlIT {
     }
 
     @Test
+    @Tag("long")
     void aVoterThatIsSlowToCatchUpCanBePromotedLater() throws IOException {
         Reply late = new Reply.Failed(ErrorCode.TIMEOUT, "still catching up");
         // The command keeps trying to promote the node until the timeout expires.
@@ -353,6 +359,7 @@ class NeuroctlIT {
     }
 
     @Test
+    @Tag("long")
     void aScanReadsAllPages() throws IOException {
         assertEquals(0, against(new KeyServer(), "scan", "-o", "name", "--limit", "24000"));
         assertEquals(24_000, out.toString(UTF_8).lines().count());
@@ -365,6 +372,7 @@ class NeuroctlIT {
     }
 
     @Test
+    @Tag("long")
     void deletingAPrefixShowsTheCountAndNeedsConfirmation() throws IOException {
         KeyServer keys = new KeyServer();
         assertEquals(0, against(keys, "del", "--prefix", "k2499", "--dry-run"));

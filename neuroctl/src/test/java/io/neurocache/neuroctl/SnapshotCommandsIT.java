@@ -36,10 +36,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.zip.GZIPOutputStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Saves and restores damaged data. */
+@Tag("long")
 class SnapshotCommandsIT {
     private static final Reply NOT_FOUND = new Reply.Failed(ErrorCode.NOT_FOUND, "not found");
 

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -24,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Tests how {@code status} reports endpoints that are not in the same cluster as the first
  * endpoint.
  */
+@Tag("long")
 class StatusIT {
     private static final long RESTORED = 7;
     private static final long OLD = 8;

@@ -12,9 +12,11 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Checks how the packages of the whole project depend on each other. */
+@Tag("long")
 class ArchitectureTest {
     private static final String DAEMON = "io.neurocache.neurod";
     private static final Pattern TEST_CODE =

@@ -103,6 +103,7 @@ import org.slf4j.LoggerFactory;
 @Order(1)
 @ResourceLock(DaemonIT.NODES_IN_THIS_JVM)
 @Timeout(TestTimeouts.TEST_SECONDS)
+@Tag("long")
 final class DaemonIT {
     /**
      * Classes that start nodes in this JVM take turns, because they inspect its log and its
@@ -403,7 +404,6 @@ final class DaemonIT {
     }
 
     @Test
-    @Tag("long")
     void reportsErrorsAfterAChangeUntilItIsUndone() throws Exception {
         options.remove("--origins");
         int port = FreePorts.next();
@@ -538,7 +538,6 @@ final class DaemonIT {
     }
 
     @Test
-    @Tag("long")
     void restartWithoutALeaseIgnoresOlderLoggedConfig() throws Exception {
         options.remove("--origins");
         writeNodes(2);
@@ -630,7 +629,6 @@ final class DaemonIT {
     }
 
     @Test
-    @Tag("long")
     void aChangeSucceedsOnlyIfNodesWithAndWithoutAFileUseIt() throws Exception {
         writeNodes(2);
         try (Running withFile = start(1)) {
@@ -922,7 +920,6 @@ final class DaemonIT {
     }
 
     @Test
-    @Tag("long")
     void aChangedFileIsUsedWithoutASignal() throws Exception {
         try (Running running = start()) {
             writeOrigins("origins: 5");
@@ -1113,7 +1110,6 @@ final class DaemonIT {
     }
 
     @Test
-    @Tag("long")
     @MayLogError("planted by the test")
     void throwingHealthCheckIsReportedWithOtherProblems() throws Exception {
         try (Running running = start()) {
@@ -1131,7 +1127,6 @@ final class DaemonIT {
     }
 
     @Test
-    @Tag("long")
     void reportsFallbacksAsProblems() throws Exception {
         writeOrigins(
                 """
@@ -1158,7 +1153,6 @@ final class DaemonIT {
     }
 
     @Test
-    @Tag("long")
     void reportsPersistentLateWritesAndRouteMismatches() throws Exception {
         try (Running running = start()) {
             Await.until(
@@ -1176,7 +1170,6 @@ final class DaemonIT {
     }
 
     @Test
-    @Tag("long")
     void forwardsRequestsWhileTheRaftThreadIsStuck() throws Exception {
         writeNodes(3);
         CompletableFuture<Boolean> release = new CompletableFuture<>();

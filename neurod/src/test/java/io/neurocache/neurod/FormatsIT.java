@@ -44,6 +44,7 @@ import java.util.zip.CheckedOutputStream;
 import java.util.zip.GZIPOutputStream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -58,6 +59,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 @ResourceLock(DaemonIT.NODES_IN_THIS_JVM)
 @Timeout(TestTimeouts.TEST_SECONDS)
+@Tag("long")
 final class FormatsIT {
     private static final Path PROJECT = Path.of("..");
     private static final String SEGMENT = "raft/log-0000000001.seg";

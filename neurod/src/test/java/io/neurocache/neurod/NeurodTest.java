@@ -21,6 +21,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -276,6 +277,7 @@ final class NeurodTest {
                 "path: /health, lift: allow, respond: 200 |",
                 "path: [/robots.txt, /img/**, \"*.css\"], ttl: 1h |"
             })
+    @Tag("long")
     void checkConfigWarnsAboutSuspiciousRules(String route, @Nullable String warning)
             throws Exception {
         String site =

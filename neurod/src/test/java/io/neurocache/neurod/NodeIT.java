@@ -42,6 +42,7 @@ import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -54,6 +55,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Order(1)
 @ResourceLock(DaemonIT.NODES_IN_THIS_JVM)
 @Timeout(TestTimeouts.TEST_SECONDS)
+@Tag("long")
 class NodeIT {
     private static final List<String> PARTS =
             List.of(

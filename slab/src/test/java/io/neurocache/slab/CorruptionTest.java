@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -89,6 +90,7 @@ class CorruptionTest {
 
     /** Corrupts a byte while the slab is closed: no corrupt byte is ever served. */
     @Test
+    @Tag("long")
     void slabWithACorruptByteServesCorrectBytesOrNone() throws IOException {
         List<Long> offsets = offsets(true);
         // Every third byte still includes a byte of each int and each long.

@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -99,6 +100,7 @@ class IndexTest {
      * index.
      */
     @Test
+    @Tag("long")
     void churnLeavesNoProbeCountsInTheIndex() {
         int inserts = (int) (TestSize.of(1.25, 4.0) * store.index.capacity);
         for (int i = 0; i < inserts; i++) {
@@ -124,6 +126,7 @@ class IndexTest {
     }
 
     @Test
+    @Tag("long")
     void everyKeyOfAFullIndexIsFoundAfterARestart() throws IOException {
         int capacity = (int) store.index.capacity;
         for (int i = 0; i < capacity; i++) {

@@ -14,10 +14,12 @@ import java.nio.file.Path;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Corruption of the metadata that locates an object's bytes, while the slab is open. */
+@Tag("long")
 class RotTest {
     private static final int LINE_BYTES = 64;
     private static final byte[] ROTTEN = body(1, 300_000);

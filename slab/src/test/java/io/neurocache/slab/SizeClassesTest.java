@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -50,6 +51,7 @@ class SizeClassesTest {
 
     @ParameterizedTest
     @ValueSource(ints = {64 * KIB, 256 * KIB, 4096 * KIB})
+    @Tag("long")
     void aSlotHasTheSmallestClassThatHoldsItsBytes(int pageBytes) {
         SizeClasses classes = new SizeClasses(pageBytes, 2048);
         for (int n = 0; n <= classes.capacity(classes.wholePage()); n++) {

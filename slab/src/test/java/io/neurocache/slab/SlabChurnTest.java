@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -18,6 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
  * 34 KB), limited to 200 B to 4 MB, and evicted in FIFO order. Full size: {@code
  * -Dslab.churn.mib=1024 -Dslab.churn.turnovers=20}.
  */
+@Tag("long")
 class SlabChurnTest {
     private static final long SLAB_BYTES = Long.getLong("slab.churn.mib", 64) << 20;
     private static final int TURNOVERS =

@@ -26,6 +26,7 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Named;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -36,6 +37,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * bring back a removed object. With forged checksums, an object can have any content. Even then, no
  * two objects may share a slot, and the slab must remain usable.
  */
+@Tag("long")
 final class SlabFileFuzzTest {
     private static final ParserLimits LIMITS = new ParserLimits(16 << 20, 0);
     private static final String NAME = "slab";

@@ -11,6 +11,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
  * number. Full size, which needs 7 GB of disk space: {@code -Dslab.scale.objects=10000000};
  * recovery of a million objects: {@code -Dslab.scale.objects=1000000 -Dslab.scale.body=900}.
  */
+@Tag("long")
 class SlabScaleTest {
     private static final int OBJECTS = Integer.getInteger("slab.scale.objects", 30_000);
     private static final int BODY_BYTES = Integer.getInteger("slab.scale.body", 40);

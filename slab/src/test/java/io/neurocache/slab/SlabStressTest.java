@@ -16,6 +16,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -23,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Threads that insert, overwrite, remove, replace, read and evict in a slab that is always full.
  * Each body repeats a random number, so a reader notices a single reused byte.
  */
+@Tag("long")
 class SlabStressTest {
     private static final int KEYS = 300;
     private static final int STEPS = TestSize.of(2_000, 12_000);

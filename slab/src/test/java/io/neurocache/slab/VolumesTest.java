@@ -29,6 +29,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.Predicate;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -116,6 +117,7 @@ class VolumesTest {
     }
 
     @Test
+    @Tag("long")
     void idsAreUniqueAndIterationSpansAllDisks() throws IOException {
         try (Slab slab = open("abc")) {
             fill(slab);
@@ -164,6 +166,7 @@ class VolumesTest {
     }
 
     @Test
+    @Tag("long")
     void missingDiskLosesOnlyItsKeysAndIsNotRecreated() throws IOException {
         Disk mounted = disk("mount/c", 8 * MIB);
         Files.createDirectory(directory.resolve("mount"));
@@ -184,6 +187,7 @@ class VolumesTest {
     }
 
     @Test
+    @Tag("long")
     void truncatedFileLosesOnlyItsKeys() throws IOException {
         for (long pause : new long[] {0, 10_000}) {
             try (Slab slab = open("ab")) {
@@ -284,6 +288,7 @@ class VolumesTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
+    @Tag("long")
     void aVictimOnALostDiskDoesNotFailTheDiskOfTheWriter(boolean readsFirst) throws IOException {
         int[] victim = {0};
         reclaimer =
@@ -406,6 +411,7 @@ class VolumesTest {
     }
 
     @Test
+    @Tag("long")
     void aLargerFileKeepsEverythingAndUsesItsNewSpace() throws IOException {
         int before = churn(8 * MIB, 1000);
         try (Slab slab = open(disk("a", 32 * MIB))) {
@@ -445,6 +451,7 @@ class VolumesTest {
     }
 
     @Test
+    @Tag("long")
     void aFullFileThatShrinksByAQuarterKeepsMostObjects() throws IOException {
         int before = churn(16 * MIB, 2000);
         try (Slab slab = open(disk("a", 12 * MIB))) {

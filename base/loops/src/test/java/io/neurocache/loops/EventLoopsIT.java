@@ -33,6 +33,7 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -40,6 +41,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the event loops' workarounds for Netty bugs. */
 @Timeout(TestTimeouts.TEST_SECONDS)
+@Tag("long")
 class EventLoopsIT {
     private final Bootstrap sockets = new Bootstrap();
     private final ServerSocket server = new ServerSocket(0, 4, InetAddress.getLoopbackAddress());

@@ -24,10 +24,12 @@ public @interface SeededTest {
     final class Resolver extends TypeBasedParameterResolver<Seeds> {
         @Override
         public Seeds resolveParameter(ParameterContext parameter, ExtensionContext context) {
-            return Seeds.of(
-                    context.getRequiredTestClass(),
-                    context.getRequiredTestMethod(),
-                    Long.getLong("explore.test.millis", 0));
+            Seeds all =
+                    Seeds.of(
+                            context.getRequiredTestClass(),
+                            context.getRequiredTestMethod(),
+                            Long.getLong("explore.test.millis", 0));
+            return TestSize.omitsLongTests() ? all.sample() : all;
         }
     }
 }

@@ -23,7 +23,9 @@ import org.jspecify.annotations.Nullable;
  * <ul>
  *   <li>A normal build runs seeds 1, 2, 3 and so on, followed by the seeds listed for the test in
  *       the module's {@code src/test/regression-seeds.txt}. These seeds are fixed so that a build
- *       does not fail by chance on a bug unrelated to the change being tested.
+ *       does not fail by chance on a bug unrelated to the change being tested. A build that leaves
+ *       out the long tests runs only the first tenth of the consecutive seeds of a {@link
+ *       SeededTest}.
  *   <li>With {@code -Dseed=N}, only that seed is run, which is how a failure is reproduced.
  *   <li>The {@code .ci/explore} script tries random seeds for a given time and appends any failing
  *       seed to the module's regression list.
@@ -43,6 +45,7 @@ public final class Seeds {
     private final Path list;
     private final @Nullable Long replayed;
     private final long exploreMillis;
+    private final boolean isSample;
 
     /** The body of a randomized test. */
     @FunctionalInterface
@@ -56,10 +59,16 @@ public final class Seeds {
     }
 
     Seeds(String test, Path list, @Nullable Long replayed, long exploreMillis) {
+        this(test, list, replayed, exploreMillis, false);
+    }
+
+    private Seeds(
+            String test, Path list, @Nullable Long replayed, long exploreMillis, boolean isSample) {
         this.test = test;
         this.list = list;
         this.replayed = replayed;
         this.exploreMillis = exploreMillis;
+        this.isSample = isSample;
     }
 
     static Seeds of(Class<?> type, Method method, long exploreMillis) {
@@ -72,6 +81,13 @@ public final class Seeds {
     }
 
     /**
+     * Returns a copy that runs only the first tenth of the consecutive seeds, and no listed seeds.
+     */
+    Seeds sample() {
+        return new Seeds(test, list, replayed, exploreMillis, true);
+    }
+
+    /**
      * Returns whether a single seed was selected with {@code -Dseed}. In that case, the test should
      * print its steps to help with debugging.
      */
@@ -80,11 +96,12 @@ public final class Seeds {
     }
 
     /**
-     * Returns whether the test is running with its fixed seeds. Only in that mode may a test make
-     * assertions across all runs, for example that every kind of fault was injected at least once.
+     * Returns whether the test is running with all of its fixed seeds. Only in that mode may a test
+     * make assertions across all runs, for example that every kind of fault was injected at least
+     * once.
      */
-    public boolean areFixed() {
-        return replayed == null && exploreMillis == 0;
+    public boolean runsAllFixedSeeds() {
+        return replayed == null && exploreMillis == 0 && !isSample;
     }
 
     /**
@@ -98,6 +115,8 @@ public final class Seeds {
             runOne(replayed, run);
         } else if (exploreMillis > 0) {
             explore(run);
+        } else if (isSample) {
+            LongStream.rangeClosed(1, Math.ceilDiv(count, 10)).forEach(seed -> runOne(seed, run));
         } else {
             fixedSeeds(count).forEach(seed -> runOne(seed, run));
         }

@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.platform.launcher.core.LauncherDiscoveryRequestBuilder;
 import org.junit.platform.launcher.core.LauncherFactory;
@@ -15,6 +16,7 @@ import org.junit.platform.launcher.listeners.TestExecutionSummary;
 
 class PropertySeedsTest {
     @Test
+    @Tag("long")
     void generatedValuesDependOnlyOnTheSeed() {
         List<Long> values = valuesOfABuild();
 
@@ -22,6 +24,13 @@ class PropertySeedsTest {
         // This module's regression-seeds.txt adds one seed.
         assertThat(values).hasSize(10 * (TestSize.of(1, 5) + 1));
         assertThat(values.subList(0, 10)).isNotEqualTo(values.subList(10, 20));
+    }
+
+    @Test
+    void aQuickBuildRunsATenthOfTheTries() {
+        int seeds = TestSize.of(1, 5) + 1;
+
+        assertThat(valuesOfABuild()).hasSize(seeds * (TestSize.omitsLongTests() ? 1 : 10));
     }
 
     @Test

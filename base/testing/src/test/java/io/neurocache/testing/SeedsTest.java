@@ -28,6 +28,18 @@ class SeedsTest {
     }
 
     @Test
+    void aSampleRunsATenthOfTheSeedsButAtLeastOne() throws IOException {
+        Files.writeString(list, "SomeTest#rule 77");
+        Seeds sample = new Seeds(TEST, list, null, 0).sample();
+        List<Long> ofThirty = new ArrayList<>();
+        sample.forEach(30, ofThirty::add);
+
+        assertThat(ofThirty).containsExactly(1L, 2L, 3L);
+        assertThat(seedsOf(sample)).containsExactly(1L);
+        assertThat(sample.runsAllFixedSeeds()).isFalse();
+    }
+
+    @Test
     void aReplayRunsOnlyItsSeed() {
         assertThat(seedsOf(new Seeds(TEST, list, 9L, 0))).containsExactly(9L);
     }

@@ -20,6 +20,7 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.ThrowingConsumer;
 import org.junit.jupiter.api.io.TempDir;
@@ -33,6 +34,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * JIT compiler has progressed. HTTP/2 runs over TLS.
  */
 @Isolated
+@Tag("long")
 class AllocationIT {
     private static final int WARM_UP = 1000;
     private static final int HITS = 500;

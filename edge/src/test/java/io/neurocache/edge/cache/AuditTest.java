@@ -60,6 +60,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * hits.
  */
 @SuppressWarnings("NullAway.Init") // Each test starts its own edge.
+@Tag("long")
 class AuditTest {
     private static final String CACHEABLE = "Cache-Control: public, max-age=3600\r\n";
 
@@ -646,7 +647,6 @@ class AuditTest {
     }
 
     @Test
-    @Tag("long")
     void oneClientCannotUseUpTheRequestsOfAnObservation() throws IOException {
         page = request -> greeting(request) + " " + nonce();
         observe();
@@ -660,7 +660,6 @@ class AuditTest {
     }
 
     @Test
-    @Tag("long")
     void observingStillFindsLeaksAfterItsInitialRequestsAreSpent() throws IOException {
         page = request -> greeting(request) + " " + nonce();
         observe();
@@ -674,7 +673,6 @@ class AuditTest {
     }
 
     @Test
-    @Tag("long")
     void followUpChecksAreChargedToTheClientThatProvokedThem() throws IOException {
         page = request -> "You came from " + request.field("Referer");
         observe();
@@ -925,7 +923,6 @@ class AuditTest {
     }
 
     @Test
-    @Tag("long")
     void aFixThatShortensAPageResumesSharingAfterADay() throws IOException {
         startWithThreeWitnesses(AuditTest::article);
         page = _ -> "Loading";
@@ -949,7 +946,6 @@ class AuditTest {
 
     @ParameterizedTest
     @CsvSource({"Accept, _ga=1, false", "Cookie, _ga=1, true", "Accept, renamed=1, true"})
-    @Tag("long")
     void guestsDoNotVouchForAbsentMembersUnlessThePageVariesByCookie(
             String vary, String cookie, boolean resumes) throws IOException {
         startUnshared();
@@ -1064,7 +1060,6 @@ class AuditTest {
 
     @ParameterizedTest
     @ValueSource(ints = {0, 3})
-    @Tag("long")
     void anOperatorWhoTestsAloneFindsEveryLeak(int pauseSeconds) throws IOException {
         page = request -> greeting(request) + " " + nonce();
         observe();
@@ -1192,7 +1187,6 @@ class AuditTest {
     }
 
     @Test
-    @Tag("long")
     void requestsForAnUnsharedPageCannotUseUpTheChecksOfOtherPages() throws IOException {
         startUnshared();
         headers += "Vary: Accept-Language\r\n";
@@ -1336,7 +1330,6 @@ class AuditTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    @Tag("long")
     void aVisitorWhoPosesAsABotCannotStopSharing(boolean fillsTheCache) throws IOException {
         String bot = "Mozilla/5.0 (compatible; ExampleBot)";
         page =
@@ -1416,7 +1409,6 @@ class AuditTest {
     }
 
     @Test
-    @Tag("long")
     void checksAreEarnedByHitsAndCharged() throws IOException {
         start(rule -> rule);
         for (int i = 0; i < 500; i++) {
@@ -1430,7 +1422,6 @@ class AuditTest {
     }
 
     @Test
-    @Tag("long")
     void aLeakedCopyIsPurgedEvenIfItsOwnerNeverReturns() throws IOException {
         page = request -> "admin=1".equals(request.field("Cookie")) ? "Secret" : "Welcome";
         start(rule -> rule);
@@ -1440,7 +1431,6 @@ class AuditTest {
     }
 
     @Test
-    @Tag("long")
     void aMembersCopyIsRecognizedAfterAGuestWasChecked() throws IOException {
         hasBudget = false;
         page = request -> request.field("Cookie") == null ? "Subscribe" : "The article";
@@ -1549,7 +1539,6 @@ class AuditTest {
     }
 
     @Test
-    @Tag("long")
     void anExhaustedBudgetDoesNotResumeSharingOfAPageThatFewVisitorsSeeDifferently()
             throws IOException {
         hasBudget = false;
@@ -1620,7 +1609,6 @@ class AuditTest {
     }
 
     @Test
-    @Tag("long")
     void oneAddressCannotStopSharingForOthers() throws IOException {
         page =
                 request ->

@@ -190,6 +190,7 @@ class ClientCertificatesIT {
     }
 
     @Test
+    @Tag("long")
     void acceptsIntermediatesInAnyOrderAndIgnoresUnrelatedCertificates() throws Exception {
         ServerCertificate upper = issue(authority, "upper", true);
         ServerCertificate lower = issue(upper, "lower", true);
@@ -203,22 +204,26 @@ class ClientCertificatesIT {
     }
 
     @Test
+    @Tag("long")
     void validSignaturesAreNotEnough() throws Exception {
         assertRejected(issue(authority, "expired", false, Instant.EPOCH.plusSeconds(1)));
         assertRejected(issue(issue(authority, "not a CA", false), "user", false));
     }
 
     @Test
+    @Tag("long")
     void rejectsAnIssuerNameThatCouldBeSlowToCompare() throws Exception {
         assertRejected(issue(issue(authority, "a".repeat(3_000), true), "user", false));
     }
 
     @Test
+    @Tag("long")
     void rejectsAChainThatCouldBeSlowToParse() throws Exception {
         assertRejected(issue(authority, "a".repeat(20_000), false));
     }
 
     @Test
+    @Tag("long")
     void forwardsTheCertificateInResumedSessions() throws Exception {
         Rule route =
                 Rules.of(Glob.of("**"), List.of(origin.address()))
@@ -262,6 +267,7 @@ class ClientCertificatesIT {
     }
 
     @Test
+    @Tag("long")
     void rejectsAConnectionMadeForAnotherHost() throws Exception {
         assertThat(get(with(client), OPEN, PRIVATE)).startsWith("HTTP/1.1 421 ");
         assertThat(get(with(client), PRIVATE, OPEN)).endsWith("page");

@@ -34,6 +34,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -41,6 +42,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests what happens when an object is corrupted in the slab of the edge that fetched it. */
 @SuppressWarnings("NullAway.Init") // Initialized by start().
+@Tag("long")
 class CorruptBodiesIT {
     private static final String MARK = "the start of the body;";
     private static final int LARGE = 1 << 20;

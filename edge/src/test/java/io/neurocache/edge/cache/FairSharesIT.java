@@ -41,6 +41,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks that one client cannot monopolize origin connections, fills or the slab. */
 @Order(5)
+@Tag("long")
 class FairSharesIT {
     private static final int MAX_FILLS = 8;
     private static final int FILM_BYTES = 14 << 20;
@@ -358,7 +359,6 @@ class FairSharesIT {
     }
 
     @Test
-    @Tag("long")
     void stalledReaderOfAnOversizedBodyBlocksNoOthers() throws Exception {
         readHead(get(0, "/endless-film"));
         HttpRequest request = HttpRequest.newBuilder(rig.uri("/endless-film")).build();

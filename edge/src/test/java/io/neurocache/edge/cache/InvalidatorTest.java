@@ -92,6 +92,7 @@ class InvalidatorTest {
     }
 
     @Test
+    @Tag("long")
     void aFloodIsPacedInBytesAndDoesNotDelayOtherClients() throws IOException {
         for (int i = 0; i < FLOOD; i++) {
             change("/" + i + "a".repeat(200), FLOODER);

@@ -10,11 +10,13 @@ import io.neurocache.testing.ParserLimits;
 import java.net.URI;
 import java.util.List;
 import java.util.function.Predicate;
+import org.junit.jupiter.api.Tag;
 
 /**
  * Searches an HLS playlist or a DASH manifest for the segments to prefetch. A few bytes of DASH can
  * list billions of segments, so the limits on time and memory matter most here.
  */
+@Tag("long")
 final class ManifestFuzzTest {
     /** A search looks at up to 300,000 segments, and the fuzzer adds 19 KB for each element. */
     private static final ParserLimits LIMITS = new ParserLimits(64 << 20, 8 << 10);

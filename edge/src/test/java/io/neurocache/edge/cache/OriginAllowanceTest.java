@@ -35,6 +35,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests how much origin traffic a client can cause without reading it, under production limits. */
+@Tag("long")
 class OriginAllowanceTest {
     private static final long MIB = 1 << 20;
     private static final long SLICE = 2 * MIB;
@@ -126,7 +127,6 @@ class OriginAllowanceTest {
     }
 
     @Test
-    @Tag("long")
     void concurrentRangesShareOneAllowance() throws IOException {
         assertRange(0, 1, "192.0.2.1");
         file.before = (_, with) -> with.pause(Duration.ofSeconds(1));
@@ -141,7 +141,6 @@ class OriginAllowanceTest {
     }
 
     @Test
-    @Tag("long")
     void clientThatReadsEverythingStaysWithinTheAllowance() throws IOException {
         for (int slice = 0; slice < 40; slice++) {
             assertEquals(
@@ -211,7 +210,6 @@ class OriginAllowanceTest {
     }
 
     @Test
-    @Tag("long")
     void conditionalRequestsOverAllowancePassThrough() throws IOException {
         file.length = MIB;
         for (int i = 0; i < 150; i++) {

@@ -25,6 +25,7 @@ import java.util.Map;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -32,6 +33,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests origins that are slow, silent or unreachable. */
+@Tag("long")
 class OutageTest {
     private static final String HEAD =
             "HTTP/1.1 200 OK\r\nCache-Control: max-age=1\r\nAge: 9\r\nETag: \"e\"\r\n";

@@ -55,6 +55,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests edges that fetch objects from each other. */
+@Tag("long")
 class PeersIT {
     private static final int EDGES = 3;
     private static final String ERROR = "error";
@@ -405,7 +406,6 @@ class PeersIT {
     }
 
     @Test
-    @Tag("long")
     void anOwnerRarelyAsksPreviousOwnersThatHaveNothing() throws Exception {
         List<String> paths =
                 IntStream.range(0, Integer.MAX_VALUE)

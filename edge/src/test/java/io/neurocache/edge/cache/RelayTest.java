@@ -32,12 +32,14 @@ import java.util.Map;
 import java.util.zip.GZIPInputStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests requests on a cached route whose responses cannot be shared between clients. */
+@Tag("long")
 class RelayTest {
     private static final String PAGE = "<li>an order</li>".repeat(500);
     private static final String PUBLIC = "Cache-Control: public, max-age=600";

@@ -18,6 +18,7 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -27,6 +28,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * Tests request bodies of unknown length. {@code PassThroughIT} also sends them over HTTP/2 and
  * HTTP/3.
  */
+@Tag("long")
 class RequestBodyLengthTest {
     private static final String FORM = "Content-Type: multipart/form-data; boundary=a";
 

@@ -58,6 +58,7 @@ import java.util.regex.Pattern;
 import org.apache.commons.codec.digest.Crypt;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -69,6 +70,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 @SuppressWarnings("NullAway.Init") // Initialized by start().
 @Order(5)
+@Tag("long")
 class ShieldIT {
     private static final List<Place> PLACES =
             List.of(new Place("syd", 1), new Place("syd", 1L << 50), new Place("fra", 1));

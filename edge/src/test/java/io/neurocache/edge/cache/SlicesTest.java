@@ -41,6 +41,7 @@ import java.util.Objects;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -151,6 +152,7 @@ class SlicesTest {
     }
 
     @Test
+    @Tag("long")
     void servesAnObjectLargerThanTheSlabAndKeepsItsTail() throws Exception {
         file.length = 9 * MIB;
         start(256 * MIB, 8 * MIB);
@@ -469,6 +471,7 @@ class SlicesTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
+    @Tag("long")
     void storesWholeIfServersDifferOrIgnoreRanges(boolean hasRanges) throws Exception {
         AtomicInteger turn = new AtomicInteger();
         file.hasRanges = hasRanges;
@@ -653,6 +656,7 @@ class SlicesTest {
 
     @ParameterizedTest
     @CsvSource({"200, 2", "303, 2", "307, 2", "400, 2", "401, 2", "404, 2", "429, 1", "503, 1"})
+    @Tag("long")
     void detectsANewVersionOnAnAuthenticatedOrigin(int status, int version) throws Exception {
         demandToken(status);
         start();
@@ -808,6 +812,7 @@ class SlicesTest {
 
     @ParameterizedTest
     @CsvSource({"KEYS, " + URL, "PREFIX, //127.0.0.1:8080/f", "TAGS, films", "ALL,"})
+    @Tag("long")
     void purgeMatchesAllSlicesDespiteAnUnchangedValidator(Purge.Target target, String name)
             throws Exception {
         file.tag = () -> 1;

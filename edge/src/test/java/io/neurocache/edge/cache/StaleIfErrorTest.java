@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -119,6 +120,7 @@ class StaleIfErrorTest {
                     max-age=100, stale-if-error=20 | ttl            | 10      | 119   | 500   | 200
                     max-age=100, stale-if-error=20 | ttl            | 10      | 121   | 500   | 500
                     """)
+    @Tag("long")
     void directivesAndSettingsDecideHowLongACopyIsServed(
             String directives,
             @Nullable String setting,

@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -92,6 +93,7 @@ class SurrogateControlTest {
                     no-store;neurocache, max-age=60   | Cache-Control: max-age=5          | no-store
                     no-store, content="a";neurocache  | Cache-Control: max-age=5          | no-store
                     """)
+    @Tag("long")
     void combinesWithTheOtherHeaders(String value, String other, String secondStatus)
             throws IOException {
         surrogateControl = value;

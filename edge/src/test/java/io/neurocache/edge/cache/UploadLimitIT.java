@@ -26,12 +26,14 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Tests how much of a request body reaches the origin if its length is not declared. */
+@Tag("long")
 class UploadLimitIT {
     /** This limit exceeds the amount that the edge buffers before it contacts the origin. */
     private static final int LIMIT = 200_000;

@@ -21,6 +21,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -241,6 +242,7 @@ class WebSocketIT {
      */
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
+    @Tag("long")
     void halfClosedSideReceivesAllData(boolean isClient) throws Exception {
         String flood = "x".repeat(16 << 20);
         CompletableFuture<String> rest = new CompletableFuture<>();
@@ -310,6 +312,7 @@ class WebSocketIT {
     }
 
     @Test
+    @Tag("long")
     void theOriginSendsNoFasterThanTheClientReads() throws Exception {
         int total = 64 << 20;
         AtomicLong sent = new AtomicLong();
@@ -349,6 +352,7 @@ class WebSocketIT {
     }
 
     @Test
+    @Tag("long")
     void aQuietWebSocketDoesNotDelayAShutdown() throws Exception {
         try (FakeOrigin origin = FakeOrigin.start(WebSocketIT::echo);
                 EdgeRig rig = EdgeRig.start(folder, origin);

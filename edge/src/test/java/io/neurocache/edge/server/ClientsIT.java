@@ -27,12 +27,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Heads and bodies over every HTTP version, tested with independent clients. */
+@Tag("long")
 final class ClientsIT {
     private static final int[] SIZES = {0, 1, 1024, 65_536, TestSize.of(2, 20) << 20};
 

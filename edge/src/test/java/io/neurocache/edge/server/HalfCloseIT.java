@@ -14,6 +14,7 @@ import io.neurocache.edge.testing.Await;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -21,6 +22,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Tests the channel behavior that tunnels rely on after the remote end has half-closed the
  * connection.
  */
+@Tag("long")
 class HalfCloseIT {
     private static final int BYTES = 16 << 20;
 

@@ -15,6 +15,7 @@ import java.util.Locale;
 import javax.net.ssl.SSLSocket;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -203,6 +204,7 @@ final class Http1IT {
 
     @ParameterizedTest
     @ValueSource(ints = {0, 1, 1024, 65_536, 20 << 20})
+    @Tag("long")
     void transfersBodiesInBothDirections(int length) throws IOException {
         byte[] body = Pattern.of(length);
         try (RawClient client = server.connect()) {

@@ -16,6 +16,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -24,6 +25,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Tests HTTP/2 with prior knowledge, at the level of frames. */
 @ExtendWith(Leaks.class)
+@Tag("long")
 final class Http2IT {
     private static final int NO_ERROR = 0;
     private static final int PROTOCOL_ERROR = 1;

@@ -48,6 +48,7 @@ import org.slf4j.LoggerFactory;
 /** Tests the resource limits for HTTP/3 clients, and the cleanup after they disconnect. */
 @ExtendWith(Leaks.class)
 @Order(5)
+@Tag("long")
 final class Http3LimitsIT {
     private static final String GROUP = "X25519";
     private static final int H3_REQUEST_CANCELLED = 0x10c;
@@ -225,7 +226,6 @@ final class Http3LimitsIT {
     }
 
     @Test
-    @Tag("long")
     void retiresAConnectionAfterManyRequests() throws Exception {
         ServerLimits twoStreams = new ServerLimits(8192, 8192, 10, 2, 0, 64 << 20);
         try (TestServer server = server(options -> options.withLimits(twoStreams));

@@ -17,6 +17,7 @@ import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Queue;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -24,6 +25,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * Counts the packets and flushes that delayed requests cost on a real QUIC connection, in virtual
  * time.
  */
+@Tag("long")
 class Http3TurnsTest {
     private final Queue<Runnable> tasks = new ArrayDeque<>();
     private long nanos;

@@ -26,11 +26,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Tests startup, connection limits, draining and shutdown. */
 @ExtendWith(Leaks.class)
+@Tag("long")
 final class LifecycleIT {
 
     @Test

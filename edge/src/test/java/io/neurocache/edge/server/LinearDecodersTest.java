@@ -18,11 +18,13 @@ import io.netty.util.ReferenceCountUtil;
 import io.neurocache.edge.server.codec.Http1Decoder;
 import io.neurocache.edge.testing.TestOptions;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The decoders take linear time, even if each byte arrives on its own. */
+@Tag("long")
 class LinearDecodersTest {
     private static final String HEAD = "POST / HTTP/1.1\r\nHost: example.com\r\n";
     private static final String CHUNKED = HEAD + "Transfer-Encoding: chunked\r\n\r\n";

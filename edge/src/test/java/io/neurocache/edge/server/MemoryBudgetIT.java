@@ -16,12 +16,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Tests what is charged to the memory budget, and which clients are dropped when it runs out.
  * {@link TestServer} checks that all of the memory is released.
  */
+@Tag("long")
 final class MemoryBudgetIT {
     private static final int BUDGET_BYTES = 2 << 20;
     private static final Duration LONG = Duration.ofMinutes(5);

@@ -21,9 +21,11 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests what happens to a QUIC connection when the address of its client changes. */
+@Tag("long")
 class QuicAddressGuardTest {
     private final QuicPair pair = new QuicPair();
     private QuicChannel client;

@@ -14,6 +14,7 @@ import java.security.SecureRandom;
 import java.util.Arrays;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Named;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
@@ -21,6 +22,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * determines the length of the token and which of its bits are flipped, so the result does not
  * depend on the random signing key.
  */
+@Tag("long")
 final class QuicTokenFuzzTest {
     private static final ParserLimits LIMITS = new ParserLimits(256 << 10, 16);
     private static final InetSocketAddress CLIENT =

@@ -65,6 +65,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -209,6 +210,7 @@ final class ServerNamesIT {
 
     @ParameterizedTest
     @ValueSource(strings = {"b.example", "w.example", "x.y.w.example"})
+    @Tag("long")
     void anUnknownNameGetsNoCertificate(String name) {
         Exception failed = assertThrows(SSLHandshakeException.class, () -> overTcp(name));
         assertThat(String.valueOf(failed.getMessage())).contains("unrecognized_name");
@@ -244,6 +246,7 @@ final class ServerNamesIT {
 
     /** QUIC would not ask these clients for a certificate. */
     @Test
+    @Tag("long")
     void mutualTlsHostIsNotServedOverQuic() throws Exception {
         ServerCertificates all = certificates("a.example", "*.example");
         List<X509Certificate> authority = TestClients.selfSigned("partner").chain();

@@ -29,6 +29,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Tests clients that are slow or silent, or that disconnect. */
 @ExtendWith(Leaks.class)
 @Order(5)
+@Tag("long")
 final class TimeoutsIT {
     private static final Duration SHORT = Duration.ofMillis(300);
     private static final Duration LONG = TestTimeouts.NEVER;
@@ -106,7 +107,6 @@ final class TimeoutsIT {
 
     /** These streams open and close so quickly that the periodic timeout check never sees them. */
     @Test
-    @Tag("long")
     void connectionsWithShortRequestsAreNotIdle() throws Exception {
         Duration idle = Duration.ofSeconds(2);
         start(new ServerTimeouts(LONG, idle, LONG, LONG, LONG));
@@ -136,7 +136,6 @@ final class TimeoutsIT {
     }
 
     @Test
-    @Tag("long")
     void anHttp3UploadMayPauseForLongerThanTheIdleTimeout() throws Exception {
         start(new ServerTimeouts(LONG, Duration.ofSeconds(3), LONG, Duration.ofSeconds(5), LONG));
         try (Http3RawClient client = Http3RawClient.connect(server.secure("/"), "x25519")) {
@@ -232,7 +231,6 @@ final class TimeoutsIT {
     }
 
     @Test
-    @Tag("long")
     void streamsThatTakeTurnsOnASlowLinkAreNotStalled() throws IOException {
         start(new ServerTimeouts(LONG, LONG, Duration.ofSeconds(2), LONG, LONG));
         try (Http2Frames client = Http2Frames.connect(server.server.address())) {

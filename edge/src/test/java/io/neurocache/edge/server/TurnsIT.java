@@ -34,6 +34,7 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLParameters;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -43,6 +44,7 @@ import org.junit.jupiter.api.Timeout;
  * speed of the machine.
  */
 @Timeout(TestTimeouts.TEST_SECONDS)
+@Tag("long")
 final class TurnsIT {
     private static final int PIECES = 90;
     private static final String REQUEST = "GET /costly HTTP/1.1\r\nHost: a\r\n\r\n";

@@ -19,10 +19,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Objects that are not in memory are read by the disk threads. */
+@Tag("long")
 class ColdObjectsTest {
     private static final Duration UNTIL_COLD = Duration.ofSeconds(5);
 

@@ -34,10 +34,12 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests races between the threads of two disks and the thread that applies purges. */
+@Tag("long")
 class DiskRacesTest {
     @TempDir Path folder;
     private final EmbeddedChannel channel = new EmbeddedChannel();

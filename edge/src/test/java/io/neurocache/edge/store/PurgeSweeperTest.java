@@ -17,10 +17,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Checks that the sweeper frees purged objects, and that purges stay in effect after a restart. */
+@Tag("long")
 class PurgeSweeperTest {
     @TempDir Path folder;
 

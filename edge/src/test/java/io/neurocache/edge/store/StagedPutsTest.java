@@ -44,11 +44,13 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests how a staged upload is resolved, even if the edge that holds it is never notified. */
 @SuppressWarnings("NullAway.Init") // Initialized by open().
+@Tag("long")
 class StagedPutsTest {
     private static final String KEY = "img/k";
     private static final Duration SOON = Duration.ofSeconds(2);

@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -31,6 +32,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Simulates a disk whose writes hang: no background thread runs, and nothing else may change the
  * file.
  */
+@Tag("long")
 class StalledDiskTest {
     @TempDir Path folder;
     private final TaggedOrigin origin = TaggedOrigin.inMemory();

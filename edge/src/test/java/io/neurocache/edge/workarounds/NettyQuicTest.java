@@ -35,6 +35,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -43,6 +44,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * Shows behavior of Netty's QUIC codec and of quiche that we work around. A failure after an
  * upgrade means that a workaround may no longer be needed; docs/internals/workarounds.md names it.
  */
+@Tag("long")
 class NettyQuicTest {
     private final QuicPair pair = new QuicPair();
 

@@ -13,8 +13,10 @@ import java.net.URI;
 import java.util.Map;
 import javax.net.ssl.HttpsURLConnection;
 import javax.net.ssl.SSLHandshakeException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("long")
 class EdgeTlsIT {
     @Test
     void anEdgeOnAnotherHostNeedsATrustedCertificate() throws Exception {

@@ -24,10 +24,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Checks which node neuroctl uses when no option names one. */
+@Tag("long")
 class NodeChoiceIT {
     private static final long RUNNING = ProcessHandle.current().pid();
 

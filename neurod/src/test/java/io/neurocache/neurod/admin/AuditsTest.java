@@ -12,12 +12,14 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests the report that combines the checks of all nodes. */
+@Tag("long")
 class AuditsTest {
     @Test
     void aReportWithFewSavingsSaysThatUncacheablePagesAreNotChecked() {

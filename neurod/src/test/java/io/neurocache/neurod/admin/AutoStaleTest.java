@@ -34,6 +34,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks {@code stale-while-revalidate: auto} from the configuration file to the responses. */
+@Tag("long")
 class AutoStaleTest {
     private static final String AUTO = "stale-while-revalidate: auto";
     private static final String STALE = "detail=auto-stale";
@@ -389,7 +390,6 @@ class AutoStaleTest {
     }
 
     @Test
-    @Tag("long")
     void stopsAboveTheToleranceAndResumes() throws Exception {
         start(AUTO + ", max-outdated: 5%");
         body = "new";

@@ -266,6 +266,7 @@ class ExplainTest {
         "/no-freshness-no-validator",
         "/private"
     })
+    @Tag("long")
     void theSuggestedHeaderDoesNotExposeASignedInVisitorsPage(String path) throws Exception {
         AtomicReference<String> header = new AtomicReference<>("");
         try (FakeOrigin origin =
@@ -345,6 +346,7 @@ class ExplainTest {
     }
 
     @Test
+    @Tag("long")
     void explainsOriginCachingDecisions() throws Exception {
         try (FakeOrigin origin = FakeOrigin.inMemory(FakeOrigin.each(ExplainTest::answer))) {
             Origins origins = origins(origin);
@@ -367,6 +369,7 @@ class ExplainTest {
     }
 
     @Test
+    @Tag("long")
     void explainsUnusualRequests() throws Exception {
         try (FakeOrigin origin = FakeOrigin.inMemory(FakeOrigin.each(ExplainTest::answer))) {
             Origins origins = origins(origin);
@@ -855,6 +858,7 @@ class ExplainTest {
     }
 
     @Test
+    @Tag("long")
     void explainsALargeResponseForAClientOverItsAllowance() throws Exception {
         FakeOrigin.Script script =
                 FakeOrigin.always(
@@ -967,6 +971,7 @@ class ExplainTest {
                     Expires: 0                | already expired  | set ttl         | ttl: 1m
                     Server: test              | does not specify | set default-ttl | default-ttl: 1m
                     """)
+    @Tag("long")
     void theSuggestedSettingsCacheAPageWithoutAValidator(
             String header, String cause, String advice, String settings) throws Exception {
         String response =

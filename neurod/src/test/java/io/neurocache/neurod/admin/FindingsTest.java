@@ -33,6 +33,7 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -168,6 +169,7 @@ class FindingsTest {
     }
 
     @Test
+    @Tag("long")
     void aScraperCanBeLimitedAndBlocked() throws Exception {
         start();
         repeat(96, VISITOR, "/product/#");
@@ -214,6 +216,7 @@ class FindingsTest {
     }
 
     @Test
+    @Tag("long")
     void keepsAStricterLimitForAnUnexplainableHost() throws Exception {
         start("routes: [{ path: /login, rate-limit: 300/24h }]");
         text = text.replace("shop.example", "'*.shop.example'");
@@ -227,6 +230,7 @@ class FindingsTest {
     }
 
     @Test
+    @Tag("long")
     void blocksAnIpv6NetworkAndKeepsOtherRules() throws Exception {
         start("deny: 192.0.2.1");
         get(VISITOR, "/");
@@ -239,6 +243,7 @@ class FindingsTest {
     }
 
     @Test
+    @Tag("long")
     void neverBlocksALikelyOperatorProxy() throws Exception {
         start();
         repeat(200, "10.0.0.2", "/search?q=#", "User-Agent: Browser #");
@@ -250,6 +255,7 @@ class FindingsTest {
     }
 
     @Test
+    @Tag("long")
     void trustedProxyIsNotReportedAsAClient() throws Exception {
         start();
         get(VISITOR, "/");
@@ -265,6 +271,7 @@ class FindingsTest {
                 "Set-Cookie: nameless",
                 "Vary: Accept\r\nVary: cookie"
             })
+    @Tag("long")
     void offersNoFixIfTheResponseMayDependOnACookie(String header) throws Exception {
         fields = _ -> SETS_COOKIE + "\r\n" + header;
         start();
@@ -325,6 +332,7 @@ class FindingsTest {
                 "Cache-Control: private, max-age=60",
                 "Cache-Control: no-cache, max-age=60\r\nETag: \"1\""
             })
+    @Tag("long")
     void leavesPrivatePagesAlone(String field) throws Exception {
         fields = _ -> field + "\r\nSet-Cookie: session=1";
         start("ttl: 1h");
@@ -340,6 +348,7 @@ class FindingsTest {
                 "routes: [{ path: /b/**, lift: pass-cookies }]",
                 "set-cookie: refuse"
             })
+    @Tag("long")
     void suggestsNoFixForConfiguredCookies(String key) throws Exception {
         fields = _ -> SETS_COOKIE;
         start(key);
@@ -361,6 +370,7 @@ class FindingsTest {
                 "/a.",
                 "/a%20/cart"
             })
+    @Tag("long")
     void aPathWithASpecialCharacterNeverReachesASetting(String path) throws Exception {
         fields = _ -> SETS_COOKIE;
         start();
@@ -399,6 +409,7 @@ class FindingsTest {
     }
 
     @Test
+    @Tag("long")
     void suggestsNoLimitIfAnExceptionHidesAStricterLimit() throws Exception {
         start(
                 "routes:",
@@ -409,6 +420,7 @@ class FindingsTest {
     }
 
     @Test
+    @Tag("long")
     void staticFilesAreSharedWithoutDroppingCookies() throws Exception {
         Map<String, String> types =
                 Map.of("css", "text/css", "png", "image/png", "htm", "text/html");
@@ -432,6 +444,7 @@ class FindingsTest {
     }
 
     @Test
+    @Tag("long")
     void onlyKnownTrackingParametersAreIgnored() throws Exception {
         start("ignore-query: ref");
         repeat(30, VISITOR, "/?page=#");
@@ -449,6 +462,7 @@ class FindingsTest {
     @ParameterizedTest
     @ValueSource(
             strings = {"ignore-query: ['*', '!gclid']", "routes: [{ path: /, ignore-query: a }]"})
+    @Tag("long")
     void doesNotFlagAnExplicitlyKeptParameter(String key) throws Exception {
         start(key);
         repeat(30, VISITOR, "/?gclid=#");
@@ -456,6 +470,7 @@ class FindingsTest {
     }
 
     @Test
+    @Tag("long")
     void aLongerLifetimeSharesNothingNew() throws Exception {
         fields =
                 request ->
@@ -491,6 +506,7 @@ class FindingsTest {
     }
 
     @Test
+    @Tag("long")
     void namesPagesThatComeAgainWithTheSameBody() throws Exception {
         start();
         for (int i = 0; i < 20; i++) {
@@ -518,6 +534,7 @@ class FindingsTest {
     }
 
     @Test
+    @Tag("long")
     void aLongerLifetimeDoesNotExtendALinkWithASecret() throws Exception {
         start("min-ttl: 1h");
         get(VISITOR, "/invoice?page=2");
@@ -542,6 +559,7 @@ class FindingsTest {
         "WORDPRESS, Server: a, wordpress_logged_in_1",
         "MEDIAWIKI, Cache-Control: s-maxage=60~Vary: Cookie, wiki_session"
     })
+    @Tag("long")
     void mentionsTheFullPresetIfUnknownCookiesCauseMisses(
             Preset preset, String headers, String session) throws Exception {
         startRecognized(preset);
@@ -637,6 +655,7 @@ class FindingsTest {
     }
 
     @Test
+    @Tag("long")
     void watchesRarelyRequestedPagesTogetherForAnHour() throws Exception {
         start("cache: off");
         repeat(5, VISITOR, "/product/#");
@@ -687,6 +706,7 @@ class FindingsTest {
     }
 
     @Test
+    @Tag("long")
     void offersToUndoAWrongOriginAddress() throws Exception {
         start();
         get(VISITOR, "/");
@@ -697,6 +717,7 @@ class FindingsTest {
     }
 
     @Test
+    @Tag("long")
     void anObservedSiteReportsAPageThatSetsACookie() throws Exception {
         fields = _ -> SETS_COOKIE;
         start("observe: on");

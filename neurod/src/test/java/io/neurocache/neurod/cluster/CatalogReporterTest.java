@@ -36,10 +36,12 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests a real edge that reports to a real state machine, in virtual time. */
+@Tag("long")
 class CatalogReporterTest {
     private static final Duration SECOND = Duration.ofSeconds(1);
     private static final Duration REVIEW = Duration.ofSeconds(62);

@@ -58,6 +58,7 @@ import java.util.zip.GZIPOutputStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -67,6 +68,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the warmer with a real edge in virtual time. */
 @SuppressWarnings("NullAway.Init") // Initialized by start().
+@Tag("long")
 class EdgeWarmerTest implements PredictionListener {
     private static final Duration BATCH = Duration.ofMillis(250);
     private static final String SITE = "http://127.0.0.1:8080";

@@ -31,6 +31,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -39,6 +40,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * Sends the same requests to a real edge that warms and to one that does not, and compares the
  * number of origin requests. {@code -Dbudget.sites=N} tries more sites for each kind of request.
  */
+@Tag("long")
 class PrefetchBudgetTest {
     private static final double BUDGET = .25;
     private static final Duration STEP = Duration.ofMillis(250);

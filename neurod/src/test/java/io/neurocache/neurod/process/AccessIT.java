@@ -31,6 +31,7 @@ import java.util.Set;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -41,6 +42,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Sends a request for every kind of path, from local and remote clients, with every token scope.
  */
 @Order(5)
+@Tag("long")
 class AccessIT {
     private static final List<String> SCOPES = List.of("read", "purge", "admin");
     private static final Set<String> OPEN_TO_LOOPBACK =

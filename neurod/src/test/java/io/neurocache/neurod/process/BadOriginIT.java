@@ -18,6 +18,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -26,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
  * keeps working.
  */
 @Order(5)
+@Tag("long")
 class BadOriginIT {
     private static final String STORABLE = "HTTP/1.1 200 OK\r\nCache-Control: max-age=600\r\n";
     private static final AtomicInteger NUMBER = new AtomicInteger();

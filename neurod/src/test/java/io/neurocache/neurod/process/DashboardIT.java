@@ -36,6 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The dashboard as served by a node, and the API that its pages use. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("long")
 class DashboardIT {
     private static final Pattern SCRIPT = Pattern.compile("src=\"(/ui/assets/[^\"]+\\.js)\"");
 
@@ -138,7 +139,6 @@ class DashboardIT {
      * address.
      */
     @Test
-    @Tag("long")
     void printedLinksAvoidSiteHosts() throws Exception {
         String data = folder.resolve("data").toString();
         try (NeurodProcess withSite =
@@ -235,7 +235,6 @@ class DashboardIT {
     }
 
     @Test
-    @Tag("long")
     void anyNodeAcceptsClusterOperations() throws Exception {
         try (NeurodCluster cluster = NeurodCluster.start(folder, 3)) {
             int leader = cluster.awaitLeader();

@@ -31,6 +31,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the traffic metrics that a node reports to Prometheus and the dashboard. */
+@Tag("long")
 class MetricsIT {
     private static final int ROUTES = 50;
     private static final int MAX_SERIES = 5_000;
@@ -188,7 +189,6 @@ class MetricsIT {
     }
 
     @Test
-    @Tag("long")
     void anOriginWithAWrongClockBecomesAProblem() throws Exception {
         String response = "HTTP/1.1 204 No Content\r\nDate: Wed, 01 Jan 2020 00:00:00 GMT\r\n\r\n";
         try (FakeOrigin slow = FakeOrigin.start(FakeOrigin.always(response))) {
@@ -206,7 +206,6 @@ class MetricsIT {
     }
 
     @Test
-    @Tag("long")
     void aRefusedPurgeBecomesAProblem() throws Exception {
         try (NeurodProcess other = NeurodProcess.start(folder.resolve("refused"))) {
             other.send("FULLBAN", "/", new byte[0]);
@@ -216,7 +215,6 @@ class MetricsIT {
 
     /** When an origin dies, operators are told about the outage and its effect on visitors. */
     @Test
-    @Tag("long")
     void anOriginThatIsKilledBecomesAProblem() throws Exception {
         int port = FreePorts.next();
         FakeOrigin killed = FakeOrigin.startAt(port, FakeOrigin.ok("hello"));

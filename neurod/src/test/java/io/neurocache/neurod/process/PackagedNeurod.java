@@ -3,6 +3,7 @@ package io.neurocache.neurod.process;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.neurocache.testing.Subprocess;
+import io.neurocache.testing.TestSize;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -81,6 +82,10 @@ final class PackagedNeurod {
         Path archive = BUILD.resolve("neurod.aot");
         try {
             Files.deleteIfExists(archive);
+            if (TestSize.omitsLongTests()) {
+                // The quick run starts too few nodes to make up for the time that recording takes.
+                return archive;
+            }
             List<String> command = new ArrayList<>(common());
             command.addAll(List.of("-XX:AOTCacheOutput=" + archive, MAIN));
             command.addAll(List.of("--edge-listen", "127.0.0.1:0", "--raft-listen", "127.0.0.1:0"));

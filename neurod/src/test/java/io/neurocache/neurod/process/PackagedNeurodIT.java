@@ -8,8 +8,10 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.jar.JarFile;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("long")
 class PackagedNeurodIT {
     /** Returns the files in the jars of a directory whose name matches. */
     private static List<String> files(String directory, String pattern) throws IOException {

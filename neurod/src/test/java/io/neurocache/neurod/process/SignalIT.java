@@ -26,10 +26,12 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests SIGTERM and SIGHUP. */
+@Tag("long")
 class SignalIT {
     private static final int SLOW = 6;
     private static final byte[] BODY = Bytes.of(7, 2 << 20);

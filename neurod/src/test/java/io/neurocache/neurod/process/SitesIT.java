@@ -34,6 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests sites with their own listeners, from the point of view of visitors and operators. */
 @Order(5)
+@Tag("long")
 class SitesIT {
     private static final Pattern BOUND =
             Pattern.compile("sites are served on (https://\\S+), (http://\\S+)");
@@ -124,7 +125,6 @@ class SitesIT {
     }
 
     @Test
-    @Tag("long")
     void archivesOperatorPurgesButNotVisitorPurges() throws Exception {
         String page = "HTTP/1.1 200 OK\r\nCache-Control: max-age=600\r\nContent-Length: 0\r\n\r\n";
         try (FakeOrigin origin = FakeOrigin.start(FakeOrigin.always(page));
@@ -160,7 +160,6 @@ class SitesIT {
 
     /** The certificate is checked before the logging settings are known. */
     @Test
-    @Tag("long")
     void aSiteWithACertificateKeepsTheSettingsOfTheLog() throws Exception {
         Path data = folder.resolve("data");
         try (NeurodProcess node = NeurodProcess.start(data)) {

@@ -21,6 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A failed start prints an error and a hint and returns the right exit code. */
+@Tag("long")
 class StartFailuresIT {
     @TempDir Path folder;
 
@@ -93,7 +94,6 @@ class StartFailuresIT {
     }
 
     @Test
-    @Tag("long")
     void reportsARaftPortInUse() throws Exception {
         try (ServerSocket other = new ServerSocket(0, 1, InetAddress.ofLiteral("127.0.0.1"))) {
             String address = "127.0.0.1:" + other.getLocalPort();
@@ -158,7 +158,6 @@ class StartFailuresIT {
     }
 
     @Test
-    @Tag("long")
     void reportsTheSpaceThatIsMissingOnAFullDisk() throws Exception {
         Path data = Files.createDirectory(folder.resolve("data"));
         assumeMounted(data, "-o", "size=256m,mode=700");

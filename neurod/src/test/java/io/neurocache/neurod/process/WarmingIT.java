@@ -11,7 +11,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Checks that cache warming is wired up in a real node. {@code EdgeWarmerTest} covers its behavior.
+ * Checks that cache warming and its models are wired up in a real node. {@code EdgeWarmerTest}
+ * covers its behavior.
  */
 class WarmingIT {
     private static final String RESPONSE =
@@ -50,6 +51,7 @@ class WarmingIT {
                 assertThat(visit(node, "/cache/popular", 3)).contains("; hit");
                 node.awaitMetric("waits_without", waits + 1);
                 assertEquals(waits, node.metric("waits"));
+                assertThat(node.metric("forecasts")).as("forecasts on ONNX Runtime").isPositive();
                 assertEquals(List.of(), node.complaints());
             }
         }

@@ -56,7 +56,6 @@ class ApplicationPurgeSimulationTest {
     }
 
     @SeededTest
-    @Tag("long")
     void anEditDuringAPartitionIsPendingAndArrivesLater(Seeds seeds) {
         simulate(
                 seeds,

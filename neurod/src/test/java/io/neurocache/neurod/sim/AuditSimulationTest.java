@@ -22,7 +22,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.function.IntSupplier;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -55,7 +54,6 @@ class AuditSimulationTest {
     private int edition;
 
     @SeededTest
-    @Tag("long")
     void leaksAreCaughtAndSharingResumes(Seeds seeds) {
         seeds.forEach(
                 TestSize.of(1, 5),

@@ -12,7 +12,6 @@ import io.neurocache.testing.Seeds;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Checks {@code stale-while-revalidate: auto} in a simulated cluster of three nodes. */
@@ -30,7 +29,6 @@ class AutoStaleSimulationTest {
     private NodeSimulation nodes;
 
     @SeededTest
-    @Tag("long")
     void aCopyFromAPeerBringsItsHistory(Seeds seeds) {
         seeds.forEach(
                 1,

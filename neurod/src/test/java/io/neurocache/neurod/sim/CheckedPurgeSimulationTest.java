@@ -7,7 +7,6 @@ import io.neurocache.testing.Seeds;
 import io.neurocache.testing.TestSize;
 import java.util.Map;
 import java.util.TreeMap;
-import org.junit.jupiter.api.Tag;
 
 /**
  * Applies the faults and rules of {@link NodeSimulationTest} to nodes that check their hits against
@@ -15,7 +14,6 @@ import org.junit.jupiter.api.Tag;
  */
 class CheckedPurgeSimulationTest {
     @SeededTest
-    @Tag("long")
     void noSimulationViolatesAnInvariant(Seeds seeds) {
         Map<String, Long> counts = new TreeMap<>();
         seeds.forEach(
@@ -24,7 +22,7 @@ class CheckedPurgeSimulationTest {
                         NodeSimulation.liveWithChecks(
                                 seed, counts, seeds.isReplay() ? System.out::println : null));
         System.out.println(counts);
-        if (seeds.areFixed()) {
+        if (seeds.runsAllFixedSeeds()) {
             assertThat(counts).containsKeys("check requests", "auto-stale hits");
         }
     }

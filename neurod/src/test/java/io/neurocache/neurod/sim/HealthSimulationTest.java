@@ -118,7 +118,6 @@ class HealthSimulationTest {
 
     /** Any 24 seeds in a row try each fault on the leader and on a follower. */
     @SeededTest
-    @Tag("long")
     void reportsEveryPersistentFaultWithSafeHints(Seeds seeds) {
         Fault[] faults = Fault.values();
         seeds.forEach(
@@ -197,6 +196,7 @@ class HealthSimulationTest {
 
     @ParameterizedTest
     @EnumSource(names = {"HANGING_DISK", "STUCK_LOOP"})
+    @Tag("long")
     void aStalledLeaderRejectsWritesAndObeysAForcedFence(Fault fault) {
         try (WatchedNodes cluster = start(1)) {
             int victim = cluster.servers.leader();
@@ -232,6 +232,7 @@ class HealthSimulationTest {
     }
 
     @Test
+    @Tag("long")
     void aRestartedNodeIsNotOkBeforeItHasALease() {
         try (WatchedNodes cluster = start(1)) {
             int follower = neighbor(cluster.servers.leader());
@@ -254,6 +255,7 @@ class HealthSimulationTest {
     }
 
     @Test
+    @Tag("long")
     void fenceLostInRecoveryEndsWithTheNextLease() {
         try (WatchedNodes cluster = start(1)) {
             int survivor = neighbor(cluster.servers.leader());
@@ -289,6 +291,7 @@ class HealthSimulationTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
+    @Tag("long")
     void separatelyRecoveredClustersDoNotFenceEachOther(boolean isRaftBlocked) {
         try (WatchedNodes cluster = start(1)) {
             for (int other : List.of(2, 3)) {
@@ -329,6 +332,7 @@ class HealthSimulationTest {
     }
 
     @Test
+    @Tag("long")
     void nodeFencedWhileOffRaisesNoAlarm() {
         try (WatchedNodes cluster = start(1)) {
             int victim = neighbor(cluster.servers.leader());
@@ -347,6 +351,7 @@ class HealthSimulationTest {
     }
 
     @Test
+    @Tag("long")
     void nodeLearnsOfAMissedFenceAfterPeersRestart() {
         try (WatchedNodes cluster = start(1)) {
             int victim = neighbor(cluster.servers.leader());
@@ -371,6 +376,7 @@ class HealthSimulationTest {
     }
 
     @Test
+    @Tag("long")
     void aRemovedNodeIsReportedUntilItIsFenced() {
         try (WatchedNodes cluster = start(1)) {
             int leader = cluster.servers.leader();
@@ -411,6 +417,7 @@ class HealthSimulationTest {
 
     @ParameterizedTest
     @ValueSource(ints = {0, 1, 3})
+    @Tag("long")
     void aNodeThatOnlyTheLeaderCannotReachIsNotFenced(int secondsAfterCut) {
         try (WatchedNodes cluster = start(1)) {
             int leader = cluster.servers.leader();
@@ -422,6 +429,7 @@ class HealthSimulationTest {
     }
 
     @Test
+    @Tag("long")
     void aNodeThatHasReturnedItsLeaseDoesNotCountAsFenced() {
         try (WatchedNodes cluster = start(1)) {
             int victim = neighbor(cluster.servers.leader());
@@ -433,6 +441,7 @@ class HealthSimulationTest {
     }
 
     @Test
+    @Tag("long")
     void aStuckWireThreadIsNotMistakenForABlockedPort() {
         try (WatchedNodes cluster = start(1)) {
             cluster.stuckWires.add(2);
@@ -441,6 +450,7 @@ class HealthSimulationTest {
     }
 
     @Test
+    @Tag("long")
     void fencingARemovedNodeWithNoAddressRequiresForce() {
         try (WatchedNodes cluster = start(1)) {
             int leader = cluster.servers.leader();
@@ -464,6 +474,7 @@ class HealthSimulationTest {
 
     @Test
     @MayLogError("that the cluster was recovered without it")
+    @Tag("long")
     void isolatedOldMajorityStopsServingAndIsReported() {
         try (WatchedNodes cluster = start(1)) {
             int survivor = neighbor(cluster.servers.leader());
@@ -520,6 +531,7 @@ class HealthSimulationTest {
     }
 
     @Test
+    @Tag("long")
     void aStalledSurvivorRefusesToRecover() {
         try (WatchedNodes cluster = start(1)) {
             cluster.servers.host(1).hangDisk();
@@ -540,6 +552,7 @@ class HealthSimulationTest {
 
     @Test
     @MayLogError("that the cluster was recovered without it")
+    @Tag("long")
     void aNodeWithAStalledLoopStopsServingAsSoonAsItIsReportedLost() {
         try (WatchedNodes cluster = start(1)) {
             long id = cluster.edge(1).server().status().clusterId();

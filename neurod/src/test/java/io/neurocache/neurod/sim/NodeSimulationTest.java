@@ -9,6 +9,7 @@ import io.neurocache.testing.Seeds;
 import io.neurocache.testing.TestSize;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Runs real servers and their edges in virtual time. */
@@ -19,6 +20,7 @@ class NodeSimulationTest extends SimulationSeries {
     }
 
     @Test
+    @Tag("long")
     void seedDeterminesTheRun() {
         assertThat(run(1, null)).isEqualTo(run(1, null));
     }

@@ -27,7 +27,6 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Six simulated nodes lose the holders of their uploads. Nodes 4 to 6 are learners. */
-@Tag("long")
 @ExtendWith(QuietLogs.class)
 @SuppressWarnings("NullAway.Init") // Initialized by simulate().
 class UploadRepairSimulationTest {
@@ -62,6 +61,7 @@ class UploadRepairSimulationTest {
     }
 
     @SeededTest
+    @Tag("long")
     void theCopiesOfANodeWithoutALeaseAreReplaced(Seeds seeds) {
         simulate(
                 seeds,
@@ -75,6 +75,7 @@ class UploadRepairSimulationTest {
     }
 
     @SeededTest
+    @Tag("long")
     void anUploadThroughANodeWithASlowClockDoesNotExpireEarly(Seeds seeds) {
         simulate(
                 seeds,
@@ -96,6 +97,7 @@ class UploadRepairSimulationTest {
     }
 
     @SeededTest
+    @Tag("long")
     void theHoldersRemoveExpiredUploadsFromTheCatalog(Seeds seeds) {
         simulate(
                 seeds,
@@ -112,6 +114,7 @@ class UploadRepairSimulationTest {
     }
 
     @SeededTest
+    @Tag("long")
     void oneHolderUnlistsAnExpiredUploadWhileTheOtherIsDead(Seeds seeds) {
         simulate(
                 seeds,
@@ -135,6 +138,7 @@ class UploadRepairSimulationTest {
     }
 
     @SeededTest
+    @Tag("long")
     void aHolderThatRebootsWithAFastClockExpiresOnlyItsOwnCopies(Seeds seeds) {
         simulate(
                 seeds,
@@ -152,6 +156,7 @@ class UploadRepairSimulationTest {
     }
 
     @SeededTest
+    @Tag("long")
     void theCopiesOfEmptiedDisksAreReplacedOrReportedAsLost(Seeds seeds) {
         simulate(
                 seeds,
@@ -172,6 +177,7 @@ class UploadRepairSimulationTest {
     }
 
     @SeededTest
+    @Tag("long")
     void reportsUploadsAsUnavailableUntilTheirHoldersReturn(Seeds seeds) {
         simulate(
                 seeds,
@@ -195,6 +201,7 @@ class UploadRepairSimulationTest {
     }
 
     @SeededTest
+    @Tag("long")
     void repairDoesNotUndoConcurrentChanges(Seeds seeds) {
         simulate(
                 seeds,
@@ -228,6 +235,7 @@ class UploadRepairSimulationTest {
     }
 
     @SeededTest
+    @Tag("long")
     void aNodeThatIsBusyCopyingReportsTheRisk(Seeds seeds) {
         simulate(
                 seeds,
@@ -250,6 +258,7 @@ class UploadRepairSimulationTest {
     }
 
     @SeededTest
+    @Tag("long")
     void drainedNodesCanBeRemovedTogetherAfterTwoMinutes(Seeds seeds) {
         simulate(
                 seeds,
@@ -265,6 +274,7 @@ class UploadRepairSimulationTest {
     }
 
     @SeededTest
+    @Tag("long")
     void anotherNodeTakesOverFromOneThatCannotStoreTheCopy(Seeds seeds) {
         simulate(
                 seeds,
@@ -276,6 +286,7 @@ class UploadRepairSimulationTest {
     }
 
     @SeededTest
+    @Tag("long")
     void promotesACachedCopyWhenTheHoldersAreGone(Seeds seeds) {
         simulate(
                 seeds,
@@ -292,6 +303,7 @@ class UploadRepairSimulationTest {
     }
 
     @SeededTest
+    @Tag("long")
     void purgeAllIsNotReportedAsLoss(Seeds seeds) {
         simulate(
                 seeds,
@@ -307,6 +319,7 @@ class UploadRepairSimulationTest {
 
     /** The seed is fixed, because some seeds choose a size limit that rejects the large upload. */
     @Test
+    @Tag("long")
     void throttlesCopyingBySize() {
         simulate(
                 1,

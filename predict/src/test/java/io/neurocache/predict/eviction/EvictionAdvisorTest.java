@@ -12,9 +12,11 @@ import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.function.IntToDoubleFunction;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Of 1,000 objects, the first 100 get more than half of the requests. */
+@Tag("long")
 class EvictionAdvisorTest {
     private static final int REQUESTS = 20_000;
 

@@ -3,6 +3,7 @@ package io.neurocache.predict.eviction;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class EvictionAgeTest {
@@ -35,6 +36,7 @@ class EvictionAgeTest {
     }
 
     @Test
+    @Tag("long")
     void followsChangesOfTheCapacity() {
         for (int[] capacities : new int[][] {{50_000, 500}, {500, 50_000}, {50_000, 49_000}}) {
             EvictionAge evictionAge = new EvictionAge(capacities[0]);

@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests how the policy treats individual objects. Other tests measure whole traces. */
@@ -20,6 +21,7 @@ class LearnedPolicyTest {
     private final SplittableRandom random = new SplittableRandom(4);
 
     @Test
+    @Tag("long")
     void objectsRequestedOnceDisplaceOnlyEachOther() {
         Cache cache = new Cache(policy());
         for (int i = 0; i < 20_000; i++) {
@@ -37,6 +39,7 @@ class LearnedPolicyTest {
 
     /** Eight popular downloads fill half of the cache, and compete with thousands of thumbnails. */
     @Test
+    @Tag("long")
     void popularDownloadsAreNotSacrificedForThumbnails() {
         assertThat(fetchedBytes(PolicyKind.LEARNED)).isLessThan(1.1 * fetchedBytes(PolicyKind.LRU));
     }
@@ -85,6 +88,7 @@ class LearnedPolicyTest {
     }
 
     @Test
+    @Tag("long")
     void admitsNewObjectsSoonAfterTheCapacityShrinks() {
         Policy policy = policy();
         Cache cache = new Cache(policy);
@@ -117,6 +121,7 @@ class LearnedPolicyTest {
 
     /** Two billion requests would take an hour, so the test sets the counter directly. */
     @Test
+    @Tag("long")
     void objectsNoLongerRequestedAreEvictedAtAnyAge() throws ReflectiveOperationException {
         LearnedPolicy policy = new LearnedPolicy(new PolicyConfig(CAPACITY, 1));
         Cache cache = new Cache(policy);

@@ -15,6 +15,7 @@ import java.util.Arrays;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Named;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -24,6 +25,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * <p>An input is a model file. It is read once unchanged and once with a corrected checksum,
  * because an attacker can compute the checksum too.
  */
+@Tag("long")
 final class ModelFileFuzzTest {
     private static final ParserLimits LIMITS = new ParserLimits(64 << 10, 10);
     private static final int DIGEST_BYTES = 32;

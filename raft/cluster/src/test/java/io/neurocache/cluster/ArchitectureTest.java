@@ -9,9 +9,11 @@ import com.tngtech.archunit.core.importer.ImportOption;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.random.RandomGenerator;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Keeps the state machine deterministic and the protocol independent of sockets. */
+@Tag("long")
 class ArchitectureTest {
     /** The packages, lowest first: each uses only those before it, and the Raft library. */
     private static final List<String> PACKAGES =

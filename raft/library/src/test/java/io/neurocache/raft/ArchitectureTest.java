@@ -5,6 +5,7 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
+import com.tngtech.archunit.junit.ArchTag;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 import java.util.List;
@@ -16,6 +17,7 @@ import java.util.List;
 @AnalyzeClasses(
         packages = "io.neurocache.raft",
         importOptions = ImportOption.DoNotIncludeTests.class)
+@ArchTag("long")
 class ArchitectureTest {
     private static final String CORE = "io.neurocache.raft";
 

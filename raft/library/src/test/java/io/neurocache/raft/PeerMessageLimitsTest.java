@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Checks that no numeric value in a peer's message can crash a server or prevent elections. */
@@ -56,6 +57,7 @@ class PeerMessageLimitsTest {
     }
 
     @Test
+    @Tag("long")
     void noNumberStopsAServerOrPreventsElections() {
         for (int target : new int[] {1, 2}) {
             for (long term : new long[] {1, 2, Long.MAX_VALUE}) {

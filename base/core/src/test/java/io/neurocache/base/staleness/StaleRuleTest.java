@@ -9,6 +9,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -189,6 +190,7 @@ class StaleRuleTest {
 
     @ParameterizedTest
     @ValueSource(doubles = {0.002, 0.01, 0.1, 0.3})
+    @Tag("long")
     void keepsTheToleranceWhenObjectsChangeAtDifferentRates(double tolerance) {
         SplittableRandom random = new SplittableRandom(1);
         ChangeHistory[] histories = new ChangeHistory[100];

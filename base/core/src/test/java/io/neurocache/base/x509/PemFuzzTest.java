@@ -28,6 +28,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Named;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -38,6 +39,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * <p>An input is a PEM file. If it starts like DER, it is wrapped in each kind of block instead, so
  * that the fuzzer does not have to find its way through Base64.
  */
+@Tag("long")
 final class PemFuzzTest {
     private static final ParserLimits LIMITS = new ParserLimits(1 << 20, 1_000);
     private static final byte DER_SEQUENCE = 0x30;

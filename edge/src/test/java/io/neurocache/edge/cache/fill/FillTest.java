@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -28,6 +29,7 @@ class FillTest {
     @TempDir Path folder;
 
     @Test
+    @Tag("long")
     void aThousandRequestsForAColdObjectCauseOneFetch() throws Exception {
         String body = "x".repeat(10_000);
         CountDownLatch allWait = new CountDownLatch(1);
@@ -167,6 +169,7 @@ class FillTest {
     }
 
     @Test
+    @Tag("long")
     void aBodyTooLargeForTheCacheIsStreamed() throws Exception {
         long slab = 8L << 20;
         int length = 4 << 20;

@@ -54,11 +54,13 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 
 /**
  * Gives one header value to the parsers of all the headers that clients, origins and peers send.
  * They are small and share most of their syntax, so one corpus serves them all.
  */
+@Tag("long")
 final class HeaderValueFuzzTest {
     /**
      * These limits apply to each of the checks. The parsers allocate a few hundred bytes for each

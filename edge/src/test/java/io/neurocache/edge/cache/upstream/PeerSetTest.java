@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class PeerSetTest {
@@ -42,6 +43,7 @@ class PeerSetTest {
     }
 
     @Test
+    @Tag("long")
     void allEdgesAgreeAndTheLoadIsBalanced() {
         int[] shares = new int[4];
         for (int i = 0; i < KEYS; i++) {

@@ -30,12 +30,14 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 
 /**
  * Decodes what an origin sends in response to one request before it closes the connection. A
  * response that is accepted may be cached for everyone, so it must agree with the grammar, and keep
  * its meaning when it is split across reads or stored.
  */
+@Tag("long")
 final class Http1ResponseFuzzTest {
     private static final ParserLimits LIMITS = new ParserLimits(256 << 10, 4 << 10);
     private static final int MAX_CHARS = 64 << 10;

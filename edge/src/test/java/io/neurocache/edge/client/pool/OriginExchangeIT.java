@@ -10,9 +10,11 @@ import io.neurocache.edge.model.config.OriginGroup;
 import io.neurocache.edge.testing.FakeOrigin;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests what is sent and received when both sides follow the protocol. */
+@Tag("long")
 class OriginExchangeIT {
     private final OriginRig rig = OriginRig.usual();
 

@@ -47,7 +47,10 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.RepeatedTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 
 /** Tests which address in an origin group receives a request. */
 class OriginFailoverIT {
@@ -96,6 +99,7 @@ class OriginFailoverIT {
     }
 
     @Test
+    @Tag("long")
     void retriesAnIdempotentRequestAfterACloseOrTimeout() {
         for (FakeOrigin.Script bad : List.<FakeOrigin.Script>of(Conversation::next, this::silent)) {
             try (FakeOrigin first = FakeOrigin.start(bad);
@@ -250,6 +254,7 @@ class OriginFailoverIT {
     }
 
     @Test
+    @Tag("long")
     void detectsAHungOriginEvenIfNoRequestTimesOut() {
         try (FakeOrigin origin = FakeOrigin.start(this::silent)) {
             OriginServer server = cancelARequest(origin);
@@ -267,6 +272,7 @@ class OriginFailoverIT {
     }
 
     @Test
+    @Tag("long")
     void canceledRequestCausesNoOutageIfTheOriginDropsHealthChecks() {
         FakeOrigin.Script script =
                 with -> {
@@ -386,6 +392,7 @@ class OriginFailoverIT {
     }
 
     @Test
+    @EnabledOnOs(value = OS.LINUX, disabledReason = "needs more than one loopback address")
     void triesTheAddressesOfANameUntilOneAccepts() {
         try (FakeOrigin origin = FakeOrigin.start(FakeOrigin.ok("x"))) {
             var refuses = InetAddress.ofLiteral("127.0.0.77");

@@ -8,9 +8,11 @@ import io.neurocache.edge.model.config.OriginGroup;
 import io.neurocache.edge.testing.FakeOrigin;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests many concurrent calls. */
+@Tag("long")
 class OriginLoadIT {
     private static final int CALLS = 1000;
 

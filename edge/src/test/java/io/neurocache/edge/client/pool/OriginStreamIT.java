@@ -31,6 +31,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests bodies that exceed all buffers, in both directions. */
 @Order(5)
+@Tag("long")
 class OriginStreamIT {
     private static final long PAST_TIMEOUT_MILLIS = OriginRig.SHORT_TIMEOUT.toMillis() + 300;
     private static final int BODY_BYTES = 20 * 1024 * 1024;
@@ -94,7 +95,6 @@ class OriginStreamIT {
     }
 
     @Test
-    @Tag("long")
     void pauseDoesNotCountTowardTheOriginTimeout() {
         AtomicLong sent = new AtomicLong();
         try (FakeOrigin origin = flooding(sent)) {

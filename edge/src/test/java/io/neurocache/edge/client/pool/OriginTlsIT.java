@@ -52,6 +52,7 @@ import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocket;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -114,6 +115,7 @@ class OriginTlsIT {
 
     /** Some servers use SNI to select a certificate, and have no default certificate. */
     @Test
+    @Tag("long")
     void sendsSniForASingleLabelName() {
         Set<String> names = ConcurrentHashMap.newKeySet();
         FakeOrigin.Script script =
@@ -245,6 +247,7 @@ class OriginTlsIT {
 
     @ParameterizedTest
     @ValueSource(strings = {"my_app", "a_b.example", "-a.example", "a-.example"})
+    @Tag("long")
     void omitsAnInvalidSniName(String host) {
         try (OriginRig rig = OriginRig.with(trusting);
                 FakeOrigin origin = FakeOrigin.startTls(server, FakeOrigin.ok("secret"))) {
@@ -368,6 +371,7 @@ class OriginTlsIT {
     }
 
     @Test
+    @Tag("long")
     void timesOutDuringAStalledHandshake() {
         try (OriginRig rig = OriginRig.with(trusting);
                 FakeOrigin origin = FakeOrigin.start(Conversation::awaitEnd)) {
@@ -394,6 +398,7 @@ class OriginTlsIT {
 
     /** Anyone on the path can close a TCP connection, but only the origin can end TLS. */
     @Test
+    @Tag("long")
     void aBodyThatEndsWithoutCloseNotifyIsTruncated() throws IOException {
         try (OriginRig rig = OriginRig.with(trusting);
                 FakeOrigin origin = FakeOrigin.startTls(olderServer, FakeOrigin.once(UNTIL_CLOSE));
@@ -466,6 +471,7 @@ class OriginTlsIT {
     }
 
     @Test
+    @Tag("long")
     void theTargetOfARedirectCannotUseACertificateForTheSite() throws Exception {
         try (FakeOrigin target = presenting(certificate("example.com"))) {
             assertThat(followTo(target, trusting)).startsWith("HTTP/1.1 502");
@@ -474,6 +480,7 @@ class OriginTlsIT {
     }
 
     @Test
+    @Tag("long")
     void theTargetOfARedirectCannotUseTheOriginsAuthority() throws Exception {
         try (FakeOrigin target = presenting(certificate("localhost"))) {
             assertThat(followTo(target, OriginOptions.defaults())).startsWith("HTTP/1.1 502");

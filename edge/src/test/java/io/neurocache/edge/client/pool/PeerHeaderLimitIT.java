@@ -8,11 +8,13 @@ import io.neurocache.edge.model.config.Limits;
 import io.neurocache.edge.server.Leaks;
 import io.neurocache.edge.server.limits.ServerLimits;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Tests that requests stay within the header limit that a peer announces. */
 @ExtendWith(Leaks.class)
+@Tag("long")
 class PeerHeaderLimitIT {
     private static final long LIMIT_BYTES = 4096;
 

@@ -13,6 +13,7 @@ import io.neurocache.edge.server.Leaks;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -20,6 +21,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that one visitor cannot disrupt the other calls to a peer. */
 @ExtendWith(Leaks.class)
+@Tag("long")
 class PeerIsolationIT {
     private static final String[] UPLOAD_READ = {
         PeerRequestInfo.NAME, new UploadStep(UploadStep.Kind.READ, 0, 0).fieldValue()

@@ -15,11 +15,13 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Tests which peers are trusted. */
 @ExtendWith(Leaks.class)
+@Tag("long")
 class PeerTlsIT {
     private static final KeyFingerprint OURS = TestIdentity.shared().certificate().fingerprint();
     private static final KeyFingerprint ANOTHER = new KeyFingerprint("A".repeat(43) + "=");

@@ -9,11 +9,13 @@ import io.neurocache.edge.server.Leaks;
 import io.neurocache.edge.server.Pattern;
 import java.util.List;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Tests resuming a body from another peer, over real sockets. */
 @ExtendWith(Leaks.class)
+@Tag("long")
 class ResumingIT {
     private static final int LENGTH = 5_000_001;
 

@@ -24,12 +24,14 @@ import java.util.stream.Stream;
 import org.apache.commons.codec.digest.Crypt;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Named;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Presents a header value as a bearer token, as a password and as a session cookie. The value must
  * grant access if and only if it is a correctly formatted, valid credential.
  */
+@Tag("long")
 final class CredentialFuzzTest {
     private static final ParserLimits LIMITS = new ParserLimits(1 << 20, 16 << 10);
     private static final int MAX_CHARS = 8 << 10;

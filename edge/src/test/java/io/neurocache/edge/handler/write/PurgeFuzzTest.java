@@ -30,11 +30,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Function;
+import org.junit.jupiter.api.Tag;
 
 /**
  * Parses each input as every kind of purge request: as the JSON body of {@code POST /purge}, as a
  * name that an operator types, and as the target and header lines of a PURGE request.
  */
+@Tag("long")
 final class PurgeFuzzTest {
     private static final ParserLimits LIMITS = new ParserLimits(512 << 10, 8 << 10);
     private static final int MAX_CHARS = 32 << 10;

@@ -33,6 +33,7 @@ import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -173,6 +174,7 @@ class PurgeHandlerTest {
     }
 
     @Test
+    @Tag("long")
     void namesThatGrowTooLargeAreRejected() throws Exception {
         try (TaggedOrigin origin = TaggedOrigin.inMemory();
                 VirtualEdge rig = rig(origin)) {
@@ -595,6 +597,7 @@ class PurgeHandlerTest {
     }
 
     @Test
+    @Tag("long")
     void singleEdgePurgesOnlyCachedObjectsOncePerSecond() throws Exception {
         try (TaggedOrigin origin = TaggedOrigin.inMemory();
                 VirtualEdge rig = rig(origin)) {
@@ -616,6 +619,7 @@ class PurgeHandlerTest {
     }
 
     @Test
+    @Tag("long")
     void aPurgeDoesNotAffectOtherFills() throws Exception {
         try (TaggedOrigin origin = TaggedOrigin.inMemory();
                 VirtualEdge rig = rig(origin)) {

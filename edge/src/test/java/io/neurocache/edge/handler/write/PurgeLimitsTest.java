@@ -36,6 +36,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Checks that neither reaching a limit nor a 304 response can restore purged content. The origin's
  * validator never changes.
  */
+@Tag("long")
 class PurgeLimitsTest {
     private static final String PATH = "/cache/a";
 
@@ -215,7 +216,6 @@ class PurgeLimitsTest {
     }
 
     @Test
-    @Tag("long")
     void invalidationsWaitForALeaderAndNoneIsLost() throws IOException {
         rig.cluster().rejectPurges(new Cluster.Outcome.Unknown(Cluster.Reason.NO_LEADER, ""));
         for (int i = 0; i < 1100; i++) {

@@ -33,6 +33,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests how uploads are replicated to a second edge, and how other edges locate them. */
+@Tag("long")
 class UploadCopiesIT {
     private static final String PATH = "/cache/k";
     private static final long SMALL = 8L << 20;
@@ -123,7 +124,6 @@ class UploadCopiesIT {
     }
 
     @Test
-    @Tag("long")
     void aPeerWithoutSpaceIsSkipped() throws Exception {
         start(LARGE, SMALL, LARGE);
         for (int i = 0; i < 4; i++) {

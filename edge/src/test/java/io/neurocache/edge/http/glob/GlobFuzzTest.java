@@ -10,11 +10,13 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 
 /**
  * Compares the bit-parallel automaton of {@link Glob} with a plain matcher. The first line of an
  * input is a pattern, and the rest is the key to match. A single line is both.
  */
+@Tag("long")
 final class GlobFuzzTest {
     /** Braces can expand a pattern into 256 alternatives. */
     private static final ParserLimits LIMITS = new ParserLimits(1 << 20, 64 << 10);

@@ -28,11 +28,13 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Each parser of client input takes linear time, whichever piece of syntax the input repeats. */
+@Tag("long")
 class LinearParsersTest {
     private static final int CHARS = 16 << 10;
     private static final Routes PROXIES =

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -189,6 +190,7 @@ class ActivePurgesTest {
 
     /** Looking at every tag or prefix would take 400 million steps, which is several seconds. */
     @Test
+    @Tag("long")
     void lookupCostDoesNotGrowWithTagsOrPrefixes() {
         ActivePurges large = new ActivePurges(100_000);
         MemorySegment tags = manyTags(16_000);

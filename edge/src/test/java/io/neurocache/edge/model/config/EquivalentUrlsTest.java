@@ -11,6 +11,7 @@ import io.neurocache.edge.http.glob.Glob;
 import io.neurocache.edge.model.config.NamedPattern.Place;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -204,6 +205,7 @@ final class EquivalentUrlsTest {
                 "a", "/", ";", "a.", "/a./", "%20", ".%20", "%2F", "%25", "\\", "%C3%A9", ".php",
                 "/a.php/", "::$", "a=&", ",", "a[", "+"
             })
+    @Tag("long")
     void matchingTakesLinearTime(String piece) {
         List<Rule> rules =
                 List.of(

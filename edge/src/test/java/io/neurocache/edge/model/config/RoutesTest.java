@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -108,6 +109,7 @@ final class RoutesTest {
     }
 
     @Test
+    @Tag("long")
     void limitsTheNumberOfRoutes() {
         List<Rule> routes = IntStream.range(0, 1001).mapToObj(i -> of(i + "/**")).toList();
 

@@ -25,11 +25,13 @@ import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 
 /**
  * Gives one text to everything that parses a URL or a part of one. Access rules and cache keys
  * depend on these parsers, so they are compared with RFC 3986 and with the JDK.
  */
+@Tag("long")
 final class UrlFuzzTest {
     /** These limits are high because even a short path can have hundreds of interpretations. */
     private static final ParserLimits LIMITS = new ParserLimits(8 << 20, 16 << 10);

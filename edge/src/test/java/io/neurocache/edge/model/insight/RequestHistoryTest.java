@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -72,6 +73,7 @@ class RequestHistoryTest {
     }
 
     @Test
+    @Tag("long")
     void countsAStaleHitOnceIfItIsReportedImmediately(@TempDir Path folder) throws Exception {
         var edge = new AtomicReference<EdgeCore>();
         Consumer<RequestRecord> reportHit =

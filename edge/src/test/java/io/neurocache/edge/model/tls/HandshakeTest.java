@@ -16,12 +16,14 @@ import javax.net.ssl.SSLEngineResult.HandshakeStatus;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.TrustManagerFactory;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The JDK's TLS client accepts the development certificate and verifies its host name. */
+@Tag("long")
 final class HandshakeTest {
     private static final char[] NO_PASSWORD = new char[0];
     private static final int MAX_STEPS = 200;

@@ -27,12 +27,14 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 
 /**
  * Decodes everything that a client sends on one connection. Request smuggling needs two parsers
  * that disagree, so each accepted request must agree with the grammar. It must also keep its
  * meaning when it is split across reads, encoded for an origin, or sent over HTTP/2.
  */
+@Tag("long")
 final class Http1RequestFuzzTest {
     private static final ParserLimits LIMITS = new ParserLimits(256 << 10, 4 << 10);
 

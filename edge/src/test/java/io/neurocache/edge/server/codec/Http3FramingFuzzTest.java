@@ -15,12 +15,14 @@ import java.util.HexFormat;
 import java.util.SplittableRandom;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Named;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Checks that {@link Http3FrameBoundaries} agrees with a parser that sees the whole stream at once,
  * regardless of how the stream is split across reads.
  */
+@Tag("long")
 final class Http3FramingFuzzTest {
     private static final ParserLimits LIMITS = new ParserLimits(256 << 10, 4 << 10);
 

@@ -7,10 +7,12 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.neurocache.base.CFunction;
 import io.neurocache.base.OffHeapTable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
 
 @Isolated
+@Tag("long")
 final class NativeHeapTest {
     private static final int TABLE_BYTES = 256 << 20;
 

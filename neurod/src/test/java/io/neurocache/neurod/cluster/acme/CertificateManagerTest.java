@@ -36,6 +36,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -209,6 +210,7 @@ final class CertificateManagerTest {
 
     @ParameterizedTest
     @CsvSource({"70, 71, 1", "100, 101, 2", "100, 50, 2"})
+    @Tag("long")
     void onlyAValidWindowBeforeTheExpiryPostponesARenewal(int start, int end, int orders)
             throws Exception {
         try (var authority = new FakeAuthority(HOST, days(0, 90))) {

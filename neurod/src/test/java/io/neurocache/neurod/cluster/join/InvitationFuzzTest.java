@@ -8,9 +8,11 @@ import com.code_intelligence.jazzer.junit.FuzzTest;
 import io.neurocache.testing.ParserLimits;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Named;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Checks that a valid invitation survives a round trip, and that errors never reveal a token. */
+@Tag("long")
 final class InvitationFuzzTest {
     private static final ParserLimits LIMITS = new ParserLimits(256 << 10, 1 << 10);
     private static final String TOKEN = "nc1-0123456789abcdefghijklmnopqrstuvwxyz-_ABCDE";

@@ -30,6 +30,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /**
  * Tests which responses and deployments purge a site, and that visitors cannot abuse these purges.
  */
+@Tag("long")
 class ApplicationPurgesTest {
     private static final String INVALIDATES_POSTS = "Cache-Group-Invalidation: \"posts\"";
     private static final String WATCHED = "purge-on-build: { body: 'build-\\w+' }";
@@ -331,7 +332,6 @@ class ApplicationPurgesTest {
     }
 
     @ParameterizedTest
-    @Tag("long")
     @CsvSource({"_ga=1, 11", "_ga=1, 70", "session=forged, 11"})
     void aPatientVisitorCannotKeepTheCacheEmpty(String cookie, int pauseSeconds) throws Exception {
         start("");
@@ -414,7 +414,6 @@ class ApplicationPurgesTest {
     }
 
     @Test
-    @Tag("long")
     void aFloodOfDifferentGroupsDoesNotDisplaceAnEditorAtTheSameAddress() throws Exception {
         start("");
         for (int i = 0; i < 12; i++) {

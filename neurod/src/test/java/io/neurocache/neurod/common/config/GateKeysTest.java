@@ -30,6 +30,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -540,6 +541,7 @@ final class GateKeysTest {
     }
 
     @Test
+    @Tag("long")
     void documentedCommandSignsALink() throws Exception {
         String command =
                 Files.readAllLines(Path.of("../docs/guides/sites.md")).stream()

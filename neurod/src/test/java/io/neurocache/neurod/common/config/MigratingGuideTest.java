@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -20,6 +21,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * Checks that the configurations in docs/guides/migrating.md behave like the applications' own
  * configurations for nginx, Caddy and Varnish.
  */
+@Tag("long")
 class MigratingGuideTest {
     private static final String MASTODON = "social.example";
     private static final String DISCOURSE = "forum.example";

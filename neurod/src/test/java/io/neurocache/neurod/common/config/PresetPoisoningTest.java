@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -21,6 +22,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * Checks that ordinary browser headers cannot poison a page that is cached only because of a
  * preset. The application does not expect a cache, so it has no reason to send Vary.
  */
+@Tag("long")
 class PresetPoisoningTest {
     private static final String HOST = "example.com";
     private static final String BROWSER = "Accept: text/html,*/*;q=0.8";

@@ -9,6 +9,7 @@ import io.neurocache.neurod.common.config.EchoSite.Response;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -67,6 +68,7 @@ class PresetTest {
                     drupal    | /status.php /update.php /update.php/selection /core/install.php
                     drupal    | /flag/flag/a/1 /views/ajax /a/ajax/b /a/ahah/b /system/files/a.png
                     """)
+    @Tag("long")
     void someUrlsAreNeverShared(String preset, String targets) throws Exception {
         try (EchoSite site = site(preset)) {
             for (String target : words(targets)) {
@@ -111,6 +113,7 @@ class PresetTest {
 
     @ParameterizedTest
     @EnumSource
+    @Tag("long")
     void responsesToAuthorizationHeadersAreNotShared(Preset preset) throws Exception {
         try (EchoSite site = site(preset.name())) {
             site.get("/api", "Authorization: Bearer a");
@@ -131,6 +134,7 @@ class PresetTest {
                     drupal    | has_js=1; _ga=1 | / /node/1 /users-guide /administration
                     drupal    | SSESS5f=1       | /core/misc/ajax/a.js /sites/default/files/css/a.css?delta=0
                     """)
+    @Tag("long")
     void otherCookiesNeitherReachTheOriginNorSplitTheCache(
             String preset, String cookies, String targets) throws Exception {
         try (EchoSite site = site(preset)) {
@@ -188,6 +192,7 @@ class PresetTest {
                     drupal;    BAN;   /;     Purge-Cache-Tags: a config:system.site; true
                     drupal;    BAN;   /;     Cache-Tags: node:10;                false
                     """)
+    @Tag("long")
     void supportsPluginPurges(
             String preset, String method, String target, String field, boolean isPurged)
             throws Exception {
@@ -219,6 +224,7 @@ class PresetTest {
         "django, application/json",
         "astro, text/markdown"
     })
+    @Tag("long")
     void otherFormatsOfAPageAreCachedSeparatelyWithoutVary(String preset, String type)
             throws Exception {
         try (EchoSite site = site(preset)) {

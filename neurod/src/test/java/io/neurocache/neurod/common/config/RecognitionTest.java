@@ -25,6 +25,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -156,6 +157,7 @@ class RecognitionTest {
     }
 
     @Test
+    @Tag("long")
     void followsTheOriginThroughOutagesAndReplacements() throws Exception {
         serve("*", 503, "");
         recognizer.checkAll();
@@ -175,6 +177,7 @@ class RecognitionTest {
     }
 
     @Test
+    @Tag("long")
     void browsersDoNotGetThePostThatMastodonRequested() throws Exception {
         put(site(), Optional.of(Preset.WORDPRESS));
         serve("/post", 200, "json", WORDPRESS);
@@ -219,6 +222,7 @@ class RecognitionTest {
                     false | default-ttl: 0s
                     false | set-cookie: store
                     """)
+    @Tag("long")
     void reloadKeepsThePresetUnlessTheOperatorOverridesIt(boolean isHit, String settings)
             throws Exception {
         put(site(), Optional.of(Preset.WORDPRESS));
@@ -292,6 +296,7 @@ class RecognitionTest {
                 "request-headers: { Authorization: '' }",
                 "request-headers: { A: b }"
             })
+    @Tag("long")
     void unsafeSettingsInAPresetAreLeftOut(String settings) throws Exception {
         configure(settings);
         assertThat(RecognizedRules.of(site().rules(), List.of())).isEmpty();
@@ -307,6 +312,7 @@ class RecognitionTest {
                     false | public, max-age=0, no-cache
                     false | max-age=0
                     """)
+    @Tag("long")
     void onlyAPlainPublicZeroLifetimeIsReplaced(boolean isHit, String directives) throws Exception {
         put(site(), Optional.of(Preset.ASTRO));
         serve("*", 200, "", "Cache-Control: " + directives);
@@ -346,6 +352,7 @@ class RecognitionTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"wordpress", "drupal", "mediawiki", "ghost"})
+    @Tag("long")
     void aNamedPresetRemovesUnknownCookies(String preset) throws Exception {
         configure("preset: " + preset);
         serve("*", 200, "", "Cache-Control: max-age=60");

@@ -20,6 +20,7 @@ import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -30,6 +31,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Checks that a lifetime that the operator did not configure is used only to share content that
  * anyone can see.
  */
+@Tag("long")
 class RecognizedSharingTest {
     private static final String OFFICE = "203.0.113.7";
     private static final String OUTSIDER = "198.51.100.1";

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -25,6 +26,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Checks that responses are cached separately for each route, because the route determines the
  * request that the origin sees. Purging a URL removes the copies for all routes.
  */
+@Tag("long")
 class RouteCopiesTest {
     private static final String HOST = "a.example";
     private static final String WWW = "www.a.example";

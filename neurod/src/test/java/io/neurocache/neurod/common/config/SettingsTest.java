@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -246,6 +247,7 @@ final class SettingsTest {
     }
 
     @Test
+    @Tag("long")
     void clusterWithACustomCaRequiresATokenSecret() throws Exception {
         Path nodes = file("n.yaml", "1: 10.0.0.1:7000\n2: 10.0.0.2:7000");
         TlsFiles member = new TestAuthority(nodes.resolveSibling("keys")).member("member");

@@ -34,6 +34,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -541,6 +542,7 @@ final class SitesReaderTest {
                 "nextjs|/|a=b|false",
                 "nextjs|/|__prerender_bypass=1|false",
             })
+    @Tag("long")
     void presetRecognizesPrivateContent(
             String preset, String target, String cookie, boolean isCached) throws Exception {
         String settings = "preset: " + preset + ", origin: 'http://b'";

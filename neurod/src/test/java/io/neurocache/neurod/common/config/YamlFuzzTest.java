@@ -37,6 +37,7 @@ import org.yaml.snakeyaml.nodes.Tag;
  * <p>An input is a file, which is given to both readers. It is read as the configuration of the
  * cluster, so that it cannot name the files or the environment of the machine that runs the test.
  */
+@org.junit.jupiter.api.Tag("long")
 final class YamlFuzzTest {
     /**
      * The one line that names a preset stands for dozens of rules, which take megabytes to check.

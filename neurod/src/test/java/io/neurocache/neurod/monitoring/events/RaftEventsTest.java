@@ -13,6 +13,7 @@ import io.neurocache.raft.SnapshotMeta;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -218,6 +219,7 @@ class RaftEventsTest {
     /** Each event is sent to every node, so their number must not grow with the cluster. */
     @ParameterizedTest
     @ValueSource(ints = {1, 10, 250})
+    @Tag("long")
     void theHeartbeatsOfAllLearnersMakeOneEventPerSecond(int learners) {
         List<Reply.Member> members =
                 IntStream.range(0, learners)

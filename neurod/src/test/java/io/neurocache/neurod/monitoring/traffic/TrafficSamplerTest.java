@@ -32,6 +32,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Estimates are random. Each tolerance is at least eight standard deviations. */
@@ -244,6 +245,7 @@ class TrafficSamplerTest {
      * All texts have the same length in both runs, so the sample's size reflects its memory use.
      */
     @Test
+    @Tag("long")
     void sampleSizeDoesNotGrowWithDistinctPathsAndClients() {
         int few = sampleSize(1_000);
         assertTrue(few <= 4 * TrafficSampler.PERIOD_REQUESTS, "" + few);

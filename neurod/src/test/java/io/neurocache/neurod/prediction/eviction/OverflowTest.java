@@ -17,12 +17,14 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Tests that an edge keeps storing responses after its cache has filled up. */
+@Tag("long")
 class OverflowTest {
     private static final String FILE = "x".repeat(1 << 20);
     private static final int FILES = (int) (EdgeRig.SLAB_BYTES * 5 / 4 / FILE.length());

@@ -24,6 +24,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.zip.GZIPOutputStream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -34,6 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
  * <p>An input is a file. If its first line starts with {@code #format}, the rest of that line is
  * the notation of the log's format.
  */
+@Tag("long")
 final class AccessLogFuzzTest {
     private static final ParserLimits LIMITS = new ParserLimits(1 << 20, 5_000);
     private static final Pattern NOTATION = Pattern.compile("#format (.*)");

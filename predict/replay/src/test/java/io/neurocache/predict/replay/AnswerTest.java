@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -54,6 +55,7 @@ class AnswerTest {
     }
 
     @Test
+    @Tag("long")
     void recommendsTheSmallestCacheThatFitsEverything() throws IOException {
         Path plot = folder.resolve("sizes.svg");
         String answer = answer(loop(COMBINED), "", "", Optional.of(plot));
@@ -73,6 +75,7 @@ class AnswerTest {
     }
 
     @Test
+    @Tag("long")
     void pricesDetermineTheRecommendation() throws IOException {
         Path log = loop(COMBINED);
         String answer = answer(log, "", "gb=100,million-requests=0", Optional.empty());
@@ -84,6 +87,7 @@ class AnswerTest {
     }
 
     @Test
+    @Tag("long")
     void makesNoRecommendationForASingleSize() throws IOException {
         String answer = answer(loop(COMBINED), "16MiB", "", Optional.empty());
         assertThat(answer)

@@ -4,6 +4,7 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
+import com.tngtech.archunit.junit.ArchTag;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 
@@ -15,6 +16,7 @@ import com.tngtech.archunit.lang.ArchRule;
             "io.neurocache.predict.trace"
         },
         importOptions = ImportOption.DoNotIncludeTests.class)
+@ArchTag("long")
 class ArchitectureTest {
     @ArchTest
     static final ArchRule accessLogsDependOnNothingElse =

@@ -8,6 +8,7 @@ import io.neurocache.predict.eviction.PolicyKind;
 import io.neurocache.predict.eviction.ShadowCache;
 import io.neurocache.predict.trace.Trace;
 import io.neurocache.testing.TestSize;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -15,6 +16,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * Under changing workloads the learned policy may lose some requests while it adapts, but never
  * does much worse.
  */
+@Tag("long")
 class LearnedPolicyRegretTest {
     private static final int REQUESTS = TestSize.of(25_000, 60_000);
     private static final int CAPACITY = 300;

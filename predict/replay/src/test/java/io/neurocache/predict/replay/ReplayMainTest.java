@@ -15,6 +15,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -111,6 +112,7 @@ class ReplayMainTest {
     }
 
     @Test
+    @Tag("long")
     void warmingSavesMissesWithinItsBudget() throws IOException {
         StringBuilder csv = new StringBuilder("time,client,key,size\n");
         SplittableRandom random = new SplittableRandom(1);
@@ -143,6 +145,7 @@ class ReplayMainTest {
     }
 
     @Test
+    @Tag("long")
     void agentAffectsEviction() throws IOException {
         StringBuilder csv = new StringBuilder("key\n");
         SplittableRandom random = new SplittableRandom(1);

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -61,6 +62,7 @@ class ReplayTest {
     }
 
     @Test
+    @Tag("long")
     void theSameSeedGivesTheSameHits() {
         assertEquals(
                 withoutTimes(run("all", ReplayOutput.CSV)),
@@ -68,6 +70,7 @@ class ReplayTest {
     }
 
     @Test
+    @Tag("long")
     void theSameSeedGivesTheSameHitsInASlabThatDrainsPages() throws IOException {
         StringBuilder text = new StringBuilder("key,size\n");
         SplittableRandom random = new SplittableRandom(3);
@@ -83,6 +86,7 @@ class ReplayTest {
     }
 
     @Test
+    @Tag("long")
     void noPolicyBeatsBelady() {
         List<String[]> cells =
                 run("all", ReplayOutput.CSV)

@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests a policy that starts with saved tables. */
+@Tag("long")
 class WarmRestartTest {
     private static final int CAPACITY = 300;
     private static final int REQUESTS = 20_000;
@@ -49,7 +50,6 @@ class WarmRestartTest {
     }
 
     @Test
-    @Tag("long")
     void tablesFromAFileGiveTheSameHits() throws IOException {
         ValueTables tables = learned(SyntheticLoad.DRIFT);
         Path file = folder.resolve("values");

@@ -16,6 +16,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.zip.GZIPOutputStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -42,6 +43,7 @@ class LogFilesTest {
     }
 
     @Test
+    @Tag("long")
     void readsAnIncompleteGzipFile() throws IOException {
         StringBuilder log = new StringBuilder();
         IntStream.range(0, 20_000).forEach(i -> log.append(line(i % 24, "/" + i * 7919L)));

@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -152,6 +153,7 @@ class BPlusTreeTest {
     }
 
     @Test
+    @Tag("long")
     void viewDoesNotChangeWhileAnotherThreadReadsIt() throws Exception {
         try (BPlusTree tree = BPlusTree.create(file())) {
             for (int i = 0; i < 50_000; i++) {

@@ -22,6 +22,7 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Named;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -30,6 +31,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * exactly its original entries. The checksum is never forged, because the tree trusts a file whose
  * checksum matches.
  */
+@Tag("long")
 final class TreeFileFuzzTest {
     private static final ParserLimits LIMITS = new ParserLimits(16 << 20, 0);
     private static final String NAME = "tree";

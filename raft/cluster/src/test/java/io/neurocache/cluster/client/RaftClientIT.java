@@ -26,10 +26,12 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Tests the client with servers that misbehave in different ways. */
+@Tag("long")
 class RaftClientIT {
     private static final ByteString KEY = ByteString.utf8("alpha");
 

@@ -30,6 +30,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Named;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
@@ -39,6 +40,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * <p>An input is the payload of one frame. The readers get it in the middle of a larger array, as
  * they do from a socket's buffer.
  */
+@Tag("long")
 final class FrameFuzzTest {
     private static final ParserLimits LIMITS = new ParserLimits(256 << 10, 500);
     private static final ObjectMapper JACKSON =

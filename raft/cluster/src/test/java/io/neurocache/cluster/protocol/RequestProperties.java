@@ -14,6 +14,7 @@ import net.jqwik.api.Arbitrary;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
+import net.jqwik.api.Tag;
 import net.jqwik.api.statistics.Statistics;
 import org.jspecify.annotations.Nullable;
 
@@ -32,6 +33,7 @@ class RequestProperties {
     }
 
     @Property(tries = 4_000)
+    @Tag("long")
     void fastParserAgreesWithJackson(@ForAll("requests") Request request, @ForAll long seed) {
         byte[] frame = ClusterText.text(request).getBytes(UTF_8);
         SplittableRandom random = new SplittableRandom(seed);

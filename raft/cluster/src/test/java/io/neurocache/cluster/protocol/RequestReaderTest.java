@@ -12,6 +12,7 @@ import io.neurocache.raft.ByteString;
 import io.neurocache.raft.wire.ErrorCode;
 import io.neurocache.raft.wire.Frames;
 import io.neurocache.raft.wire.WireException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -226,6 +227,7 @@ class RequestReaderTest {
 
     @ParameterizedTest
     @CsvSource({"x, 1048576", "\u00e4, 524288", "\\u0000, 1048576"})
+    @Tag("long")
     void valuesAreLimitedTo1MiB(String piece, int pieces) throws WireException {
         String start = "{\"id\":7,\"op\":\"put\",\"key\":\"a\",\"value\":\"";
         String longest = piece.repeat(pieces);
@@ -235,6 +237,7 @@ class RequestReaderTest {
     }
 
     @Test
+    @Tag("long")
     void writesLeaveSpaceForTheReplicationFrame() throws WireException {
         String rest = "\"op\":\"put\",\"key\":\"a\",\"value\":\"1\",\"x\":\"";
         String padding = "p".repeat(Frames.MAX_COMMAND_BYTES);

@@ -20,12 +20,14 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests a port that accepts plaintext clients in addition to members and operators. */
+@Tag("long")
 class AnonymousClientsIT {
     private static final SharedSecret SECRET = SharedSecret.of(List.of("s".repeat(32)));
 

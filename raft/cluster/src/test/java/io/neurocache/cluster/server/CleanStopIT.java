@@ -21,6 +21,7 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -31,6 +32,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * A clean stop keeps the state machine, and the next start resumes it only if it matches the log.
  */
 @Timeout(TestTimeouts.TEST_SECONDS)
+@Tag("long")
 class CleanStopIT {
     private static final int KEYS = 50;
     private static final WriteId FIRST = new WriteId("c1", 1);

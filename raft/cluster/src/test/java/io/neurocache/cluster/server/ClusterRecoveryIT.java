@@ -20,12 +20,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.zip.GZIPInputStream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests creating new clusters from the data of failed ones. */
 @Timeout(TestTimeouts.TEST_SECONDS)
+@Tag("long")
 class ClusterRecoveryIT {
     private static final WriteId FIRST = new WriteId("c1", 1);
     private static final int KEYS = 50;

@@ -11,12 +11,14 @@ import java.io.IOException;
 import java.net.SocketException;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Checks that contradictory messages from peers do not crash a server. */
 @Timeout(TestTimeouts.TEST_SECONDS)
+@Tag("long")
 class ContradictingPeersIT {
     @TempDir Path directory;
 

@@ -22,12 +22,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The initial members of a cluster cannot change until its log lists the members. */
 @Timeout(TestTimeouts.TEST_SECONDS)
+@Tag("long")
 class FoundingIT {
     private static final ByteString KEY = ByteString.utf8("k");
 

@@ -18,12 +18,14 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A voter that returns without its data no longer knows its votes and acknowledgements. */
 @Timeout(TestTimeouts.TEST_SECONDS)
+@Tag("long")
 class LostDiskIT {
     /** This period spans several election timeouts. */
     private static final int SECONDS_WITHOUT_LEADER = 3;

@@ -43,10 +43,12 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A port that requires the cluster's secret, and clients without it. */
+@Tag("long")
 class PortSecretIT {
     private static final String HELLO =
             "{\"rpc\":\"Hello\",\"protocol\":1,\"cluster\":\"test\",\"from\":2,\"to\":1,\"directory\":3}";

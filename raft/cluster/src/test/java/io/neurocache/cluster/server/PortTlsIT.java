@@ -35,10 +35,12 @@ import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManagerFactory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests how a port that requires certificates treats clients with missing or untrusted ones. */
+@Tag("long")
 class PortTlsIT {
     private static final String HELLO =
             "{\"rpc\":\"Hello\",\"protocol\":1,\"cluster\":\"test\",\"from\":2,\"to\":1,\"directory\":3}";

@@ -38,10 +38,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongFunction;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests purges and leases on real servers. */
+@Tag("long")
 class PurgeIT {
     private final Map<Integer, Cache> caches = new ConcurrentHashMap<>();
     @TempDir Path root = Path.of("");

@@ -26,12 +26,14 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests servers on real sockets with an unreliable network. */
 @Timeout(TestTimeouts.TEST_SECONDS)
+@Tag("long")
 class RaftChaosIT {
     private static final int SERVERS = 3;
     private static final int CLIENTS = 8;

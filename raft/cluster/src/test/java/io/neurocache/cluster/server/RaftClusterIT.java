@@ -27,12 +27,14 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests a cluster of several servers over real sockets and files. */
 @Timeout(TestTimeouts.TEST_SECONDS)
+@Tag("long")
 class RaftClusterIT {
     @TempDir Path directory;
 

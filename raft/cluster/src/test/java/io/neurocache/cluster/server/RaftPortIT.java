@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -29,6 +30,7 @@ import org.junit.jupiter.api.parallel.Isolated;
 /** Tests the Raft port with clients that are faulty or hostile. */
 @Timeout(TestTimeouts.TEST_SECONDS)
 @Isolated
+@Tag("long")
 class RaftPortIT {
     private static final String GET = "{\"id\":1,\"op\":\"get\",\"key\":\"a\"}";
 

@@ -39,6 +39,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntFunction;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -47,6 +48,7 @@ import org.junit.jupiter.api.parallel.Isolated;
 /** Tests the Raft port with clients that are slow, busy or numerous. */
 @Timeout(TestTimeouts.TEST_SECONDS)
 @Isolated
+@Tag("long")
 class RaftPortLoadIT {
     @TempDir Path directory;
     private Servers servers;

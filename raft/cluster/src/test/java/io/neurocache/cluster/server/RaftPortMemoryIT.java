@@ -37,6 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests the memory budget that the Raft port's clients share, which is 32 MiB in these tests. */
 @Timeout(TestTimeouts.TEST_SECONDS)
 @EnabledOnOs(value = OS.LINUX, disabledReason = "needs a second loopback address")
+@Tag("long")
 class RaftPortMemoryIT {
     private static final int MIB = 1 << 20;
 
@@ -114,7 +115,6 @@ class RaftPortMemoryIT {
     }
 
     @Test
-    @Tag("long")
     void unreadRepliesDoNotDisplaceOtherClients() throws IOException {
         byte[] one = padded(64);
         ByteBuffer many = ByteBuffer.allocate(200 * one.length);
@@ -130,7 +130,6 @@ class RaftPortMemoryIT {
     }
 
     @Test
-    @Tag("long")
     void requestBurstDoesNotCloseTheConnection() throws IOException {
         try (Client client = servers.client(1)) {
             for (int id = 1; id <= 100; id++) {

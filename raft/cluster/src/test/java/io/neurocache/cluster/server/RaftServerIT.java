@@ -30,12 +30,14 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.function.LongFunction;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests a single server over real sockets and files. */
 @Timeout(TestTimeouts.TEST_SECONDS)
+@Tag("long")
 class RaftServerIT {
     @TempDir Path directory;
 

@@ -12,12 +12,14 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A connection that the network has dropped silently looks like an idle one. */
 @Timeout(TestTimeouts.TEST_SECONDS)
+@Tag("long")
 class SilentPeerIT {
     private static final String HELLO =
             "{\"rpc\":\"Hello\",\"protocol\":1,\"cluster\":\"test\",\"from\":2,\"to\":1,\"directory\":3}";

@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -91,6 +92,7 @@ class JoinTest {
     }
 
     @Test
+    @Tag("long")
     void theListOfRemovedNodesDoesNotFillUp() {
         for (int id = 4; id < 140; id++) {
             assertEquals(id, joined(1_000 + id, NOWHERE).member());

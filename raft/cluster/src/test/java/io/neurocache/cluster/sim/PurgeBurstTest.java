@@ -14,6 +14,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.function.LongFunction;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -25,6 +26,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * share one deadline, which a busy machine would miss in real time.
  */
 @ExtendWith(QuietLogs.class)
+@Tag("long")
 class PurgeBurstTest {
     private static final int PURGES = 2_000;
 

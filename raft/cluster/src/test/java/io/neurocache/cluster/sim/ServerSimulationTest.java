@@ -7,6 +7,7 @@ import io.neurocache.testing.Seeds;
 import io.neurocache.testing.TestSize;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 
 /** Runs real servers in virtual time. */
 class ServerSimulationTest extends SimulationSeries {
@@ -16,6 +17,7 @@ class ServerSimulationTest extends SimulationSeries {
     }
 
     @SeededTest
+    @Tag("long")
     void clusterWithoutAnOperatorViolatesNoInvariant(Seeds seeds) {
         seeds.forEach(
                 TestSize.of(2, 6),

@@ -34,7 +34,7 @@ public abstract class SimulationSeries {
     protected final void runSeries(Seeds seeds, int count) {
         LongSummaryStatistics committed = new LongSummaryStatistics();
         seeds.forEach(count, seed -> committed.accept(run(seed, tracer(seeds, seed)).committed()));
-        if (seeds.areFixed()) {
+        if (seeds.runsAllFixedSeeds()) {
             assertThat(committed.getAverage()).as("entries committed in a run").isGreaterThan(20);
         }
     }

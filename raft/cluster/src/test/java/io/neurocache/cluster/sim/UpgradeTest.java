@@ -26,6 +26,7 @@ import java.util.Objects;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -242,6 +243,7 @@ class UpgradeTest {
      * the old build would stop, which violates an invariant.
      */
     @SeededTest
+    @Tag("long")
     void theVersionIsNeverRaisedWhileAMemberHasTheOldBuild(Seeds seeds) {
         List<Long> raised = new ArrayList<>();
         seeds.forEach(
@@ -254,7 +256,7 @@ class UpgradeTest {
                                     return new LeaseHolders(troubled);
                                 },
                                 null));
-        if (seeds.areFixed()) {
+        if (seeds.runsAllFixedSeeds()) {
             assertThat(raised).as("runs that raised the version").isNotEmpty();
         }
     }

@@ -11,6 +11,7 @@ import io.neurocache.testing.ParserLimits;
 import java.io.IOException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 
 /**
  * Fuzzes the two inputs of the state machine: snapshots and the commands in the log. Whatever state
@@ -20,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  * <p>An input is an uncompressed snapshot, which may be empty, then a line {@code ---}, and then
  * one command in each line.
  */
+@Tag("long")
 final class SnapshotFuzzTest {
     private static final ParserLimits LIMITS = new ParserLimits(1 << 20, 500);
     private static final int MAX_COMMANDS = 32;

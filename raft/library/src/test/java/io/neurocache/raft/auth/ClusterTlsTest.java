@@ -23,6 +23,7 @@ import java.util.List;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLParameters;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -164,6 +165,7 @@ final class ClusterTlsTest {
     }
 
     @Test
+    @Tag("long")
     void aNodeRenewsItsCertificate() throws SSLException {
         ClusterTls server = node(OLD);
         Object first = certificateOf(server);
@@ -191,6 +193,7 @@ final class ClusterTlsTest {
     }
 
     @Test
+    @Tag("long")
     void clocksMayDifferByADay() {
         ClusterTls slow = node(OLD);
         now = now.plus(ClusterTls.RENEWAL_PERIOD);

@@ -16,10 +16,12 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests what a server does while its disks are full, slow or hanging, and how it recovers. */
+@Tag("long")
 class DriverTest {
     private static final int SEGMENT_BYTES = 64 << 10;
     private static final int QUEUE_BYTES = 32 << 10;

@@ -18,9 +18,11 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLSocket;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("long")
 class StuckHandshakeTest {
     private final SharedSecret secret = SharedSecret.of(List.of("0123456789abcdef".repeat(2)));
     private final CompletableFuture<Boolean> stuck = new CompletableFuture<>();

@@ -31,7 +31,7 @@ class SimulationTest {
                         undecided.add(seed);
                     }
                 });
-        if (seeds.areFixed()) {
+        if (seeds.runsAllFixedSeeds()) {
             assertThat(committed.getAverage()).as("entries committed in a run").isGreaterThan(20);
             assertThat(undecided)
                     .as("seeds whose history the checker could not decide")

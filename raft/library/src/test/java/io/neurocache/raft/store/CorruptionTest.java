@@ -20,6 +20,7 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -47,6 +48,7 @@ class CorruptionTest {
     }
 
     @Test
+    @Tag("long")
     void everyCorruptByteOfTheLogIsDetectedOrHarmless() throws IOException {
         int refused = 0;
         for (int generation = 1; generation <= 2; generation++) {
@@ -149,6 +151,7 @@ class CorruptionTest {
 
     /** Any part of a log may be lost, but the server must still know where the log ended. */
     @Test
+    @Tag("long")
     void repairableLogRestartsAfterTheSnapshot() throws IOException {
         int repaired = 0;
         for (int generation = 1; generation <= 2; generation++) {

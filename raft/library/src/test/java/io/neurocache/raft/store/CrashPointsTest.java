@@ -18,6 +18,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -26,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
  * sectors, and opens the result. Everything acknowledged must exist, and anything else must be what
  * was being written.
  */
+@Tag("long")
 class CrashPointsTest {
     private static final SnapshotMeta LOCAL = new SnapshotMeta(60, 2, Configuration.of(List.of(1)));
     private static final SnapshotMeta REMOTE =

@@ -32,6 +32,7 @@ import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Named;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -43,6 +44,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * that impossible to guarantee, but even then the server must either report the damage or start
  * with a log that is internally consistent.
  */
+@Tag("long")
 final class StorageFuzzTest {
     private static final ParserLimits LIMITS = new ParserLimits(4 << 20, 0);
     private static final long LOG_ID = 7;

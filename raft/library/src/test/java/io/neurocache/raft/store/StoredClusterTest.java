@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -25,6 +26,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * restarts, and everything that was applied is kept. The seed determines the run except for the
  * timing of background work.
  */
+@Tag("long")
 class StoredClusterTest {
     private static final Configuration MEMBERS = Configuration.of(List.of(1, 2, 3));
     private static final int ROUNDS = 2500;

@@ -16,12 +16,14 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Named;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Checks that a connection finds the same frames in a stream as a simple parser does, regardless of
  * how the stream is split across reads and when the receiver pauses.
  */
+@Tag("long")
 final class FramingFuzzTest {
     /** The limit is low enough to detect a connection that allocates a frame's declared length. */
     private static final ParserLimits LIMITS = new ParserLimits(1 << 20, 8 << 10);

@@ -30,6 +30,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -288,6 +289,7 @@ class EventBusTest {
     // ---- Slow readers and limits.
 
     @Test
+    @Tag("long")
     void aStalledReaderGetsOneChunkAndDoesNotDelayOthers() {
         FakeExchange slow = stream("").awaitText("event: snapshot");
         FakeExchange fast = stream("").awaitText("event: snapshot");
