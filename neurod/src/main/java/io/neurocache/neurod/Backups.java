@@ -4,6 +4,7 @@ import static java.nio.file.StandardOpenOption.CREATE_NEW;
 import static java.nio.file.StandardOpenOption.WRITE;
 
 import io.neurocache.base.AtomicFiles;
+import io.neurocache.base.DiskSpace;
 import io.neurocache.neurod.common.config.StartException;
 import java.io.Closeable;
 import java.io.IOException;
@@ -107,7 +108,7 @@ record Backups(Path directory, int node, long reserveBytes) {
         Files.createDirectories(directory, AtomicFiles.mode("rwx------"));
         Path partial = directory.resolve("n" + node + "-" + clusterId + ".tmp");
         Files.deleteIfExists(partial);
-        if (Files.getFileStore(directory).getUsableSpace() - Files.size(snapshot) < reserveBytes) {
+        if (DiskSpace.of(directory).usableBytes() - Files.size(snapshot) < reserveBytes) {
             throw new IOException(
                     "less than " + (reserveBytes >> 20) + " MiB would remain free in " + directory);
         }

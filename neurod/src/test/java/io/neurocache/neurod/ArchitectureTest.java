@@ -1,12 +1,15 @@
 package io.neurocache.neurod;
 
 import static com.tngtech.archunit.base.DescribedPredicate.describe;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.Architectures.layeredArchitecture;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -29,6 +32,15 @@ class ArchitectureTest {
     @Test
     void packagesHaveNoImportCycles() {
         assertEquals(Set.of(), inCycles(imports()));
+    }
+
+    @Test
+    void nothingDependsOnTheMountTable() {
+        noClasses()
+                .should()
+                .callMethod(Files.class, "getFileStore", Path.class)
+                .because("it fails in a chroot, unlike DiskSpace")
+                .check(PRODUCT);
     }
 
     /** Each folder of the daemon is a layer. The root package starts and connects all of them. */

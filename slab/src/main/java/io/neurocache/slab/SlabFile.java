@@ -6,6 +6,7 @@ import static java.nio.file.StandardOpenOption.READ;
 import static java.nio.file.StandardOpenOption.WRITE;
 
 import io.neurocache.base.AtomicFiles;
+import io.neurocache.base.DiskSpace;
 import io.neurocache.base.LockFile;
 import io.neurocache.base.Preallocation;
 import io.neurocache.slab.RecoveryReport.Outcome;
@@ -183,7 +184,7 @@ final class SlabFile implements AutoCloseable {
         long before = channel.size();
         boolean grows = before < bytes;
         try {
-            if (grows && Files.getFileStore(path).getUsableSpace() < bytes - channel.size()) {
+            if (grows && DiskSpace.of(path).usableBytes() < bytes - channel.size()) {
                 // Fail early, because the allocation could not succeed and would temporarily take
                 // the last free blocks away from other programs.
                 throw noSpace(bytes, Preallocation.NO_SPACE);
@@ -204,7 +205,7 @@ final class SlabFile implements AutoCloseable {
     }
 
     private SlabException noSpace(long bytes, int error) throws IOException {
-        long available = Files.getFileStore(path).getUsableSpace();
+        long available = DiskSpace.of(path).usableBytes();
         String cause = error == Preallocation.NO_SPACE ? "" : " (error " + error + ")";
         return new SlabException(
                 "cannot allocate the slab file %s: it needs %s bytes, but only %s are available%s"

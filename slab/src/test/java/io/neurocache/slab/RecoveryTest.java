@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.neurocache.base.DiskSpace;
 import io.neurocache.testing.TestSize;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -167,7 +168,7 @@ class RecoveryTest {
     @Test
     void fullDiskIsReportedAtOpenWithBothSizes() throws IOException {
         long size = SlabConfig.MAX_SIZE_BYTES;
-        assumeTrue(Files.getFileStore(directory).getUsableSpace() < size);
+        assumeTrue(DiskSpace.of(directory).usableBytes() < size);
         Path large = directory.resolve("large");
         SlabException e =
                 assertThrows(
@@ -187,7 +188,7 @@ class RecoveryTest {
 
     @Test
     void fileIsFullyAllocated() throws IOException {
-        assumeTrue(Files.getFileStore(directory).supportsFileAttributeView("unix"));
+        assumeTrue(directory.getFileSystem().supportedFileAttributeViews().contains("unix"));
         Process du =
                 new ProcessBuilder("du", "-k", file.toString()).redirectErrorStream(true).start();
         String kib =

@@ -7,6 +7,7 @@ import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.classic.spi.ThrowableProxyUtil;
 import ch.qos.logback.core.read.CyclicBufferAppender;
+import io.neurocache.base.DiskSpace;
 import io.neurocache.cluster.admin.AdminReply;
 import io.neurocache.edge.model.exchange.Exchange;
 import io.neurocache.neurod.common.http.BlockingRequests;
@@ -81,7 +82,7 @@ final class DiagnosticsApi {
     AdminReply.Host host() {
         Long disk;
         try {
-            disk = Files.getFileStore(data).getUsableSpace();
+            disk = DiskSpace.of(data).usableBytes();
         } catch (IOException _) {
             disk = null; // The health checks report this failure separately.
         }

@@ -2,6 +2,7 @@ package io.neurocache.neurod.process;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.neurocache.base.DiskSpace;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
@@ -180,7 +181,7 @@ final class FaultyHosts implements Ground, AutoCloseable {
         Path filler = data(node).resolve("filler");
         // The file does not fit, but it keeps the blocks that were allocated before the failure.
         if (StartFailuresIT.run("fallocate", "--length", "1g", filler.toString())
-                || Files.getFileStore(filler).getUsableSpace() > 1 << 20) {
+                || DiskSpace.of(filler).usableBytes() > 1 << 20) {
             throw new IOException("cannot fill " + data(node));
         }
         PurgeTraffic.pass(millis);

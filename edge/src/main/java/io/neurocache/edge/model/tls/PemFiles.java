@@ -184,7 +184,7 @@ public final class PemFiles {
     }
 
     private static void warnOfReaders(Path keyFile) throws IOException {
-        if (Files.getFileStore(keyFile).supportsFileAttributeView("posix")
+        if (keyFile.getFileSystem().supportedFileAttributeViews().contains("posix")
                 && Files.getPosixFilePermissions(keyFile)
                         .contains(PosixFilePermission.OTHERS_READ)) {
             LOG.warn("{}: the key is readable by all users; run chmod 600 on it", keyFile);

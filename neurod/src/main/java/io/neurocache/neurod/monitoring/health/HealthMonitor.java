@@ -1,5 +1,6 @@
 package io.neurocache.neurod.monitoring.health;
 
+import io.neurocache.base.DiskSpace;
 import io.neurocache.cluster.server.ClusterServer;
 import io.neurocache.edge.Edge;
 import io.neurocache.edge.http.address.HostMap;
@@ -14,7 +15,6 @@ import io.neurocache.neurod.monitoring.traffic.ChangeWatch;
 import io.neurocache.raft.auth.ClusterTls;
 import io.neurocache.raft.auth.PortSecurity;
 import java.io.IOException;
-import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
@@ -328,7 +328,7 @@ public final class HealthMonitor {
     private void disk(List<Finding> found) {
         String name = data.toString();
         try {
-            FileStore disk = Files.getFileStore(data);
+            DiskSpace disk = DiskSpace.of(data);
             if (!Files.isWritable(data)) {
                 String hint =
                         "Check the disk, because Linux remounts a file system read-only after I/O"
@@ -336,7 +336,7 @@ public final class HealthMonitor {
                 found.add(
                         Kind.DISK_READ_ONLY.about(
                                 name, "The data directory is not writable.", hint));
-            } else if (disk.getUsableSpace() < MIN_FREE_BYTES) {
+            } else if (disk.usableBytes() < MIN_FREE_BYTES) {
                 String message =
                         "The disk is almost full. Pages are still served, but purges and writes may"
                                 + " fail.";
