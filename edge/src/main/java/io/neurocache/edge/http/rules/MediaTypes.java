@@ -1,7 +1,9 @@
 package io.neurocache.edge.http.rules;
 
+import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.Tokens;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** Maps file extensions to media types for the formats that are common on the web. */
@@ -54,5 +56,15 @@ public final class MediaTypes {
         return dot <= path.lastIndexOf('/') + 1
                 ? null
                 : BY_EXTENSION.get(Tokens.lower(path.substring(dot + 1)));
+    }
+
+    /**
+     * Returns a response's media type in lower case and without parameters, or an empty string if
+     * it has none.
+     */
+    static String of(Fields response) {
+        String type = Objects.requireNonNullElse(response.first("Content-Type"), "");
+        return Tokens.lower(
+                Tokens.trim(type.substring(0, Tokens.indexOf(type, ';', 0, type.length()))));
     }
 }
