@@ -1,7 +1,6 @@
 package io.neurocache.edge;
 
 import io.neurocache.edge.cache.CacheRequest;
-import io.neurocache.edge.cache.audit.PersonalizedPages;
 import io.neurocache.edge.cache.fill.ActiveFills;
 import io.neurocache.edge.cache.fill.ChangeTracker;
 import io.neurocache.edge.http.Fields;
@@ -49,7 +48,7 @@ public final class CacheInspector {
     private final ActiveFills fills;
     private final ChangeTracker changes;
     private final RequestHistory history;
-    private final PersonalizedPages personalizedPages;
+
     private final StoredObjects objects;
     private final ResponseStore store;
     private final EdgeContext context;
@@ -59,12 +58,11 @@ public final class CacheInspector {
             StoredObjects objects,
             ActiveFills fills,
             ChangeTracker changes,
-            RequestHistory history,
-            PersonalizedPages personalizedPages) {
+            RequestHistory history) {
         this.fills = fills;
         this.changes = changes;
         this.history = history;
-        this.personalizedPages = personalizedPages;
+
         this.objects = objects;
         this.store = objects.store();
         this.context = context;
@@ -291,7 +289,10 @@ public final class CacheInspector {
                 request.route(),
                 (copy == null ? known : known.with(copy)).shiftedBy(toWall),
                 copy == null ? null : copy.shiftedBy(toWall),
-                personalizedPages.differedRecently(key));
+                !context.counters()
+                        .audit
+                        .personalizedPages(context.clock().millis(), key::equals)
+                        .isEmpty());
     }
 
     private @Nullable StoredCopy copy(String key, CacheRequest request) {

@@ -9,7 +9,6 @@ import io.neurocache.edge.cache.CacheRequest;
 import io.neurocache.edge.cache.Invalidator;
 import io.neurocache.edge.cache.Refresher;
 import io.neurocache.edge.cache.Uploads;
-import io.neurocache.edge.cache.audit.PersonalizedPages;
 import io.neurocache.edge.cache.fill.ActiveFills;
 import io.neurocache.edge.cache.fill.ChangeTracker;
 import io.neurocache.edge.cache.fill.KeyHints;
@@ -111,7 +110,6 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
     private final RequestHistory history;
     private final SyntheticResponses responses;
     private final ActiveFills fills;
-    private final PersonalizedPages personalizedPages;
     private final Cache cache;
     private final CacheInspector inspector;
     private final Worker inspections;
@@ -226,9 +224,7 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
                         allowance);
         this.cluster = context.cluster();
         invalidator = new Invalidator(context, objects.variants(), upstreams);
-        personalizedPages =
-                new PersonalizedPages(
-                        objects.clock(), inspections, Path.of(storage.slab().home() + ".unshared"));
+
         cache =
                 new Cache(
                         context,
@@ -243,7 +239,6 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
                         uploads,
                         history,
                         responses,
-                        personalizedPages,
                         inspections,
                         routes::get);
         gate = new RouteGate(responses, upstreams, cache::sender, environment);
@@ -255,8 +250,7 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
                         addToHistory.andThen(safeObservers.starts()),
                         safeObservers.responses(),
                         counters.bytesToPeers);
-        inspector =
-                new CacheInspector(context, objects, fills, changes, history, personalizedPages);
+        inspector = new CacheInspector(context, objects, fills, changes, history);
 
         Path buildFile = Path.of(storage.slab().home() + ".builds");
         builds =
@@ -322,7 +316,7 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
 
     @Override
     public long attach(long owner, long appliedIndex, long lastIndex, long droppedIndex) {
-        personalizedPages.attach(owner, Math.max(appliedIndex, lastIndex));
+
         return objects.attach(owner, appliedIndex, lastIndex, droppedIndex);
     }
 
@@ -346,18 +340,8 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
      */
     @Override
     public int apply(long index, Purge purge) {
-        applyNotices(index, purge);
-        return objects.apply(index, keyRules.asStored(purge));
-    }
 
-    @Override
-    public void applyNotices(long index, Purge purge) {
-        List<String> notices = purge.notices();
-        if (!notices.isEmpty()) {
-            // An edge that has never held a lease is still catching up on old log entries.
-            boolean mayBeOld = cluster.lostForNanos() == Long.MAX_VALUE;
-            personalizedPages.apply(index, notices, mayBeOld);
-        }
+        return objects.apply(index, keyRules.asStored(purge));
     }
 
     /** Adds {@code observe: on} to all routes that are activated from now on. */
@@ -466,15 +450,15 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
 
     /**
      * Returns the pages that are currently known to differ between visitors, except for those that
-     * the operator shares on purpose with {@code check-hits: off}.
+     * are no longer cached or that the operator shares on purpose with {@code check-hits: off}.
      */
     public List<PersonalizedPage> personalizedPages() {
-        return personalizedPages.list(this::checksHits);
+        return counters.audit.personalizedPages(objects.clock().millis(), this::checksHits);
     }
 
     private boolean checksHits(String url) {
         Route route = CacheRequest.ofUrl(routes(), url, Fields.EMPTY).route();
-        return route == null || route.get(RouteKey.CHECK_HITS);
+        return route != null && route.isCached() && route.get(RouteKey.CHECK_HITS);
     }
 
     /** Returns how often the expired responses of each route turned out to have changed. */

@@ -5,9 +5,6 @@ import io.neurocache.base.Sha256;
 import io.neurocache.base.staleness.ContentKind;
 import io.neurocache.edge.cache.audit.Comparisons;
 import io.neurocache.edge.cache.audit.Network;
-import io.neurocache.edge.cache.audit.PageSize;
-import io.neurocache.edge.cache.audit.PersonalizedPages;
-import io.neurocache.edge.cache.audit.Witness;
 import io.neurocache.edge.cache.upstream.RecordedResponse;
 import io.neurocache.edge.cache.upstream.UpstreamSelector;
 import io.neurocache.edge.http.Credentials;
@@ -23,7 +20,6 @@ import io.neurocache.edge.http.rules.Freshness;
 import io.neurocache.edge.http.rules.ResponseTimes;
 import io.neurocache.edge.http.rules.Storability;
 import io.neurocache.edge.model.coherence.ActivePurges;
-import io.neurocache.edge.model.coherence.Purge;
 import io.neurocache.edge.model.config.Route;
 import io.neurocache.edge.model.config.RouteKey;
 import io.neurocache.edge.model.environment.EdgeContext;
@@ -39,7 +35,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.Semaphore;
@@ -57,8 +52,7 @@ import org.slf4j.LoggerFactory;
  * login cookie. A request for a stale response is also forwarded, because serving it would start a
  * revalidation that replaces the response before it can be compared. For all forwarded requests,
  * {@link Observer} supplies the response. In both cases, {@link Comparisons} classifies the
- * difference, {@link AuditLog} counts it, and {@link PersonalizedPages} decides whether the page
- * may still be shared.
+ * difference, {@link AuditLog} counts it.
  *
  * <p>This class is thread-safe. Responses are compared on a background worker.
  */
@@ -100,89 +94,29 @@ final class Auditor {
     private final ErrorBarrier barrier;
     private final StoredResponses stored;
     private final UpstreamSelector upstreams;
-    private final Invalidator invalidator;
     private final Forwarder forwarder;
-    private final PersonalizedPages pages;
     private final Worker worker;
     private final Comparisons comparisons;
     private final Map<String, CheckBudget> budgets = new ConcurrentHashMap<>();
 
-    /**
-     * The budgets for checking visitors who bypass the cache. They are separate because those
-     * visitors can trigger checks at will, and could otherwise exhaust the budget for the site's
-     * other pages.
-     */
-    private final Map<String, CheckBudget> exclusionBudgets = new ConcurrentHashMap<>();
-
     /** Limits the responses that are waiting for the worker, with one permit per byte. */
     private final Semaphore queueSpace = new Semaphore(MAX_QUEUED_BYTES);
-
-    /** For each site, the page that was most recently found to be outdated. */
-    private final Map<String, Suspect> suspects = new ConcurrentHashMap<>();
-
-    /**
-     * A page whose cached response seemed outdated, but may actually have been personalized for a
-     * signed-in visitor. To find out, the auditor checks the next few hits that have credentials.
-     *
-     * @param checked the networks of the visitors who have been checked since the page became a
-     *     suspect
-     */
-    private record Suspect(String key, Set<Network> checked) {
-        private static final int CHECKS = 4;
-
-        boolean wants(CacheRequest request) {
-            return key.equals(request.key())
-                    && checked.size() < CHECKS
-                    && Credentials.find(request.unkeyedFields()) != null;
-        }
-    }
 
     Auditor(
             EdgeContext context,
             StoredResponses stored,
             UpstreamSelector upstreams,
-            Invalidator invalidator,
             Forwarder forwarder,
-            PersonalizedPages pages,
             Worker worker) {
         this.context = context;
         this.barrier = new ErrorBarrier("checking a hit", context.clock()::nanoTime);
         this.stored = stored;
         this.upstreams = upstreams;
-        this.invalidator = invalidator;
+
         this.forwarder = forwarder;
-        this.pages = pages;
+
         this.worker = worker;
         this.comparisons = new Comparisons(context.clock(), worker);
-    }
-
-    /** Returns whether a client must bypass the cache because the page differs between visitors. */
-    boolean excludes(Exchange exchange, CacheRequest request) {
-        Route route = request.route();
-        return pages.contains(request.key())
-                && route != null
-                && route.get(RouteKey.CHECK_HITS)
-                && pages.excludes(request.key(), witness(exchange));
-    }
-
-    /**
-     * Sets {@link CacheRequest#wasPersonalized} if the sharing of the requested page has ever been
-     * stopped. Checks cannot prove that a page has been fixed, because a maintenance page or a run
-     * of expired sessions passes them too. The flag keeps a signed-in visitor's version out of the
-     * cache if sharing has resumed by mistake, on this edge or on a peer.
-     */
-    CacheRequest markIfPersonalized(CacheRequest request) {
-        Route route = request.route();
-        return pages.wasEverUnshared(request.key())
-                        && route != null
-                        && route.get(RouteKey.CHECK_HITS)
-                        && !route.isObserved()
-                ? request.forPersonalizedPage()
-                : request;
-    }
-
-    private static Witness witness(Exchange exchange) {
-        return Witness.of(exchange.visitor(), exchange.request().fields());
     }
 
     /**
@@ -212,8 +146,7 @@ final class Auditor {
             // Forwarding this request would yield a partial response, which cannot be compared.
             return false;
         }
-        if (!isFollowUp(exchange, request, route, object)
-                && !isRoutineCheck(exchange, request, route, object)) {
+        if (!isRoutineCheck(exchange, request, route, object)) {
             return false;
         }
         if (isStale || sendsCredentials(exchange, request, route)) {
@@ -248,30 +181,6 @@ final class Auditor {
         return Network.of(exchange.visitor());
     }
 
-    /**
-     * Returns whether to check a hit because an earlier check suggested that its page may be
-     * personalized.
-     */
-    private boolean isFollowUp(
-            Exchange exchange, CacheRequest request, Route route, ObjectRef object) {
-        boolean hasWitness = pages.contains(request.key());
-        Suspect suspect = suspects.get(route.site());
-        boolean isSuspect = suspect != null && suspect.wants(request);
-        if (!(hasWitness || isSuspect)
-                || !budgetOf(route, budgets).allowsFollowUp(network(exchange))
-                || !maySample(exchange, request, route, object)) {
-            return false;
-        }
-        if (!hasWitness) {
-            return Objects.requireNonNull(suspect).checked().add(network(exchange));
-        }
-        Optional<Network> cause = pages.takeFollowUp(request.key(), witness(exchange));
-        if (cause.isPresent() && !cause.get().equals(network(exchange))) {
-            budgetOf(route, budgets).chargeFollowUp(route, cause.get());
-        }
-        return cause.isPresent();
-    }
-
     private static boolean isFile(Fields response) {
         return ContentKind.ofMediaType(response.first("Content-Type")) == ContentKind.FILE;
     }
@@ -295,11 +204,7 @@ final class Auditor {
         CheckBudget budget = budgetOf(route, budgets);
         budget.earnHits(HITS_PER_DRAW);
         Network network = network(exchange);
-        if (request.wasPersonalized()
-                && budget.hasSpareRequest(network)
-                && pages.needsRecheck(request.key(), witness(exchange))) {
-            return maySample(exchange, request, route, object);
-        }
+
         return budget.isCheckDue(network)
                 && maySample(exchange, request, route, object)
                 && (random.nextInt(FILE_ODDS) == 0 || !isFile(object.head().fields()))
@@ -328,7 +233,7 @@ final class Auditor {
      */
     private static boolean isComparable(Exchange exchange, CacheRequest request) {
         return CacheKey.isPage(request.key())
-                && request.key().length() <= PersonalizedPages.MAX_URL_CHARS
+                && request.key().length() <= 2048
                 && !request.differsFromKey()
                 && request.head().method().equals("GET")
                 && !Signatures.isSigned(request.head())
@@ -349,8 +254,6 @@ final class Auditor {
      */
     void routesReplaced() {
         budgets.clear();
-        exclusionBudgets.clear();
-        suspects.clear();
     }
 
     /**
@@ -370,7 +273,7 @@ final class Auditor {
             Runnable then) {
         Route route = Objects.requireNonNull(request.route());
         boolean isExcluded = cachedChecksum.isEmpty();
-        CheckBudget budget = budgetOf(route, isExcluded ? exclusionBudgets : budgets);
+        CheckBudget budget = budgetOf(route, budgets);
         if (route.isObserved()) {
             budget.earnObserved(network(exchange));
         }
@@ -400,26 +303,14 @@ final class Auditor {
                         budget,
                         own.head().fields(),
                         requestedNanos,
-                        !witness(exchange).isMember());
+                        !sendsCredentials(exchange, request, route));
         worker.execute(() -> {
             queueSpace.release(bytes);
             if (cachedChecksum.isPresent()) {
                 check.compareWithCache(own, cachedChecksum.getAsInt());
-            } else {
-                check.compareWithoutCache(own);
             }
             exchange.execute(then);
         });
-    }
-
-    private Runnable differedIfExcluded(String site, String key, Witness witness, PageSize size) {
-        return () -> {
-            if (pages.excludes(key, witness)) {
-                // The other edges need not be notified. This visitor already bypasses the cache, so
-                // the result cannot be the one that stops the page from being shared.
-                var _ = pages.differed(site, key, witness, size);
-            }
-        };
     }
 
     /**
@@ -432,7 +323,6 @@ final class Auditor {
         private final Route route;
         private final CheckBudget budget;
         private final Visitor visitor;
-        private final Witness witness;
         private final RequestHead original;
         private final long requestedNanos;
         private final boolean isRepeatable;
@@ -464,7 +354,7 @@ final class Auditor {
             this.route = route;
             this.budget = budget;
             this.visitor = exchange.visitor();
-            this.witness = witness(exchange);
+
             RequestHead sent = Observer.withKnownCodings(forwarder.toOrigin(exchange, request));
             this.original =
                     sent.withFields(
@@ -507,16 +397,6 @@ final class Auditor {
             }
         }
 
-        /** Checks whether a visitor who bypasses the cache still gets a personalized response. */
-        void compareWithoutCache(RecordedResponse own) {
-            if (!variesByCredentials()) {
-                isAdmitted = false;
-                comparisons.compare(this, own, null);
-            } else {
-                Comparisons.accept(this, own);
-            }
-        }
-
         /** Returns whether {@code Vary} already keeps other visitors from getting this response. */
         private boolean variesByCredentials() {
             // A header such as HX-Request selects a page fragment, which all visitors share.
@@ -544,11 +424,6 @@ final class Auditor {
         @Override
         public long requestedNanos() {
             return requestedNanos;
-        }
-
-        @Override
-        public boolean isExcluded() {
-            return pages.excludes(request.key(), witness);
         }
 
         @Override
@@ -645,92 +520,18 @@ final class Auditor {
             if (isOfCachedResponse) {
                 context.counters().audit.checked(route.site(), request.key(), result, 1);
             }
-            if (isCopyWrong) {
-                purgePage();
-            }
-            if (result == AuditLog.Result.OUTDATED) {
-                // A follow-up check must not start further ones, or a page that changes often would
-                // be checked indefinitely.
-                suspects.compute(
-                        route.site(),
-                        (_, old) ->
-                                old != null
-                                                && old.key().equals(request.key())
-                                                && old.checked().contains(witness.network())
-                                        ? old
-                                        : new Suspect(
-                                                request.key(), ConcurrentHashMap.newKeySet()));
-            }
         }
 
         @Override
-        public void differed(PageSize size) {
-            if (route.get(RouteKey.CHECK_HITS)) {
-                pages.differed(route.site(), request.key(), witness, size)
-                        .ifPresent(notice -> {
-                            purge(notice);
-                            purgePage();
-                        });
-            }
-        }
-
-        @Override
-        public Runnable differedLater(PageSize size) {
-            return differedIfExcluded(route.site(), request.key(), witness, size);
+        public void differed() {
+            context.counters()
+                    .audit
+                    .raiseAlarm(route.site(), request.key(), context.clock().millis());
         }
 
         @Override
         public Network network() {
-            return witness.network();
-        }
-
-        @Override
-        public void agreed(ResponseHead own, PageSize size, Freshness.Source source) {
-            if (isShareablePage(own, source)) {
-                // A guest's check normally says nothing about signed-in visitors. With Vary:
-                // Cookie, however, the cache keeps a separate copy for each session, so their pages
-                // cannot leak either.
-                boolean coversMembers =
-                        witness.isMember()
-                                || Tokens.list(own.fields(), "Vary").stream()
-                                        .anyMatch("Cookie"::equalsIgnoreCase);
-                pages.agreed(request.key(), witness, size, coversMembers, this::removeOldCopies);
-            }
-        }
-
-        /**
-         * Removes the page from all edges before it is shared again. A personal version may have
-         * stayed in a cache, for example because the difference was found in observe mode, which
-         * does not purge pages.
-         */
-        private void removeOldCopies() {
-            invalidator.remove(
-                    loop,
-                    visitor.client(),
-                    CacheKey.withoutScheme(CacheKey.unconditional(request.key())));
-        }
-
-        /**
-         * Returns whether the visitor got a successful response for a page that the cache would
-         * share. Any other response may be a temporary substitute, such as a maintenance page, and
-         * so does not show that the real page is safe to share.
-         */
-        private boolean isShareablePage(ResponseHead own, Freshness.Source source) {
-            return own.status() < 300
-                    && source != Freshness.Source.NONE
-                    && (source != Freshness.Source.HEURISTIC
-                            || Credentials.find(request.unkeyedFields()) == null);
-        }
-
-        private void purgePage() {
-            if (!route.isObserved()) {
-                purge(CacheKey.unconditional(request.key()));
-            }
-        }
-
-        private void purge(String name) {
-            invalidator.purge(
-                    loop, visitor.client(), Invalidator.Cause.GUEST, Purge.Target.KEYS, name);
+            return Network.of(visitor);
         }
     }
 }

@@ -1,12 +1,10 @@
 package io.neurocache.edge.cache;
 
-import io.neurocache.edge.cache.audit.PersonalizedPages;
 import io.neurocache.edge.cache.fill.ActiveFills;
 import io.neurocache.edge.cache.fill.ChangeTracker;
 import io.neurocache.edge.cache.fill.KeyHints;
 import io.neurocache.edge.cache.fill.OriginAllowance;
 import io.neurocache.edge.cache.upstream.UpstreamSelector;
-import io.neurocache.edge.http.Credentials;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.PeerRequestInfo;
 import io.neurocache.edge.http.RequestHead;
@@ -153,7 +151,6 @@ public final class Cache {
             Uploads uploads,
             RequestHistory history,
             SyntheticResponses responses,
-            PersonalizedPages personalizedPages,
             Worker comparisons,
             Supplier<Routes> routes) {
         this.cluster = context.cluster();
@@ -223,15 +220,7 @@ public final class Cache {
                                 exchange,
                                 request,
                                 attempt);
-        this.auditor =
-                new Auditor(
-                        context,
-                        stored,
-                        upstreams,
-                        invalidator,
-                        forwarder,
-                        personalizedPages,
-                        comparisons);
+        this.auditor = new Auditor(context, stored, upstreams, forwarder, comparisons);
         this.observer =
                 new Observer(context, stored, fills, hints, invalidator, forwarder, auditor);
         this.lookup =
@@ -273,9 +262,7 @@ public final class Cache {
                 !received.keyHeaders().isEmpty()
                         && (peer != null
                                 || sender(exchange) == UpstreamFields.Sender.TRUSTED_PROXY);
-        CacheRequest request =
-                auditor.markIfPersonalized(
-                        trustsKeyHeaders ? received.trustingKeyHeaders() : received);
+        CacheRequest request = trustsKeyHeaders ? received.trustingKeyHeaders() : received;
         if (peer == null) {
             lookup.start(exchange, request, Attempt.FIRST);
         } else {
@@ -290,13 +277,7 @@ public final class Cache {
     }
 
     private void serveSlice(Exchange exchange, CacheRequest request, Slice slice) {
-        SliceLookup found = sliceSource.lookup(exchange, request, slice);
-        // The peer may not know that the page has been personalized. If this edge fetched the slice
-        // with a visitor's credentials, it would share that visitor's version with everyone.
-        if (request.wasPersonalized() && Credentials.find(request.unkeyedFields()) != null) {
-            found.forbidFetch();
-        }
-        found.servePeer(responder, errors);
+        sliceSource.lookup(exchange, request, slice).servePeer(responder, errors);
     }
 
     /**

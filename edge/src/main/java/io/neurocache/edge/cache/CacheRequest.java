@@ -43,8 +43,6 @@ import org.jspecify.annotations.Nullable;
  * @param fillsAtArrival the number of fills (shared upstream fetches) that had been started when
  *     the request arrived. The count is used to recognize fills that started later.
  * @param peer information about the edge that sent the request, or null if it came from a client
- * @param wasPersonalized whether the page has been found to differ between visitors, even if it has
- *     since been fixed. Responses to requests with credentials are then not stored.
  */
 public record CacheRequest(
         RequestHead head,
@@ -52,8 +50,7 @@ public record CacheRequest(
         String target,
         @Nullable Route route,
         long fillsAtArrival,
-        @Nullable PeerRequestInfo peer,
-        boolean wasPersonalized) {
+        @Nullable PeerRequestInfo peer) {
 
     private static final FieldChanges PASSWORD =
             new FieldChanges(List.of("Authorization"), Fields.EMPTY);
@@ -107,8 +104,7 @@ public record CacheRequest(
                 target,
                 route,
                 fillsAtArrival,
-                peer,
-                /* wasPersonalized= */ false);
+                peer);
     }
 
     /** Creates a synthetic GET request for an absolute URL, with the given headers. */
@@ -134,8 +130,7 @@ public record CacheRequest(
                 "/" + key,
                 route,
                 fillsAtArrival,
-                PeerRequestInfo.of(request.fields()),
-                /* wasPersonalized= */ false);
+                PeerRequestInfo.of(request.fields()));
     }
 
     private static RequestHead shared(RequestHead request, @Nullable Route route) {
@@ -179,13 +174,7 @@ public record CacheRequest(
     }
 
     private CacheRequest with(RequestHead other) {
-        return new CacheRequest(other, key, target, route, fillsAtArrival, peer, wasPersonalized);
-    }
-
-    /** Returns a copy of this request for which {@link #wasPersonalized} is true. */
-    CacheRequest forPersonalizedPage() {
-        return new CacheRequest(
-                head, key, target, route, fillsAtArrival, peer, /* wasPersonalized= */ true);
+        return new CacheRequest(other, key, target, route, fillsAtArrival, peer);
     }
 
     private static RequestHead changed(
@@ -244,20 +233,13 @@ public record CacheRequest(
      * it.
      */
     public CacheRequest withoutRoute() {
-        return new CacheRequest(head, key, target, null, fillsAtArrival, peer, wasPersonalized);
+        return new CacheRequest(head, key, target, null, fillsAtArrival, peer);
     }
 
     /** Returns the request for a slice of the response, without preconditions or ranges. */
     CacheRequest ofSlice(Slice slice) {
         RequestHead whole = head.withFields(UpstreamFields.forSharedResponse(head.fields()));
-        return new CacheRequest(
-                whole,
-                slice.key(key),
-                target,
-                route,
-                fillsAtArrival,
-                peer,
-                /* wasPersonalized= */ false);
+        return new CacheRequest(whole, slice.key(key), target, route, fillsAtArrival, peer);
     }
 
     /**
@@ -266,10 +248,7 @@ public record CacheRequest(
      * by every client that may receive the response.
      */
     CacheRequest asGuestOf(StoredHead stored) {
-        Audience audience =
-                wasPersonalized
-                        ? Audience.forStoring(stored.response(), stored.freshness(), storePolicy())
-                        : stored.audience();
+        Audience audience = stored.audience();
         return with(head.withFields(audience.asGuest(head.fields(), stored.fields())));
     }
 
@@ -406,8 +385,7 @@ public record CacheRequest(
      * fresh.
      */
     StorePolicy storePolicy() {
-        StorePolicy policy = route == null ? StorePolicy.DEFAULT : route.storePolicy(key);
-        return wasPersonalized ? policy.onlyFromGuests() : policy;
+        return route == null ? StorePolicy.DEFAULT : route.storePolicy(key);
     }
 
     /** Returns the request headers, excluding any that the route has made part of the cache key. */

@@ -108,29 +108,8 @@ final class Lookup {
         this.misses = misses;
     }
 
-    /**
-     * Looks up the requested object, and either serves it or starts fetching it. A client who must
-     * bypass the cache for a personalized page is forwarded to the origin instead. This is decided
-     * again on each attempt, because sharing may have stopped while the request was waiting.
-     */
+    /** Looks up the requested object, and either serves it or starts fetching it. */
     void start(Exchange exchange, CacheRequest request, Attempt attempt) {
-        if (!mustBypass(exchange, request)) {
-            acquire(exchange, request, attempt);
-        } else if (request.isOnlyIfCached()) {
-            errors.onlyIfCached(exchange);
-        } else {
-            observations.excluded(exchange, request);
-        }
-    }
-
-    /** Returns whether a client must not get a shared response because the page is personalized. */
-    boolean mustBypass(Exchange exchange, CacheRequest request) {
-        return request.peer() == null
-                && !request.isObserved()
-                && auditor.excludes(exchange, request);
-    }
-
-    private void acquire(Exchange exchange, CacheRequest request, Attempt attempt) {
         // The index must be read before the response is acquired.
         long seenIndex = cluster.appliedIndex();
         Acquired acquired = stored.tryAcquire(request);

@@ -407,11 +407,6 @@ final class Miss implements WaitingRequest, SlicedBody.Owner {
     }
 
     @Override
-    public boolean mustBypass() {
-        return lookup.mustBypass(exchange, request);
-    }
-
-    @Override
     public void closed(boolean complete) {
         if (!complete) {
             isGone = true;
@@ -467,18 +462,10 @@ final class Miss implements WaitingRequest, SlicedBody.Owner {
         exchange.onLoop(() -> respond(response, status, Outcome.STALE, ""));
     }
 
-    /**
-     * Sends the response that this request was waiting for, unless the page has been found to be
-     * personalized in the meantime. Even the request that started the fill must then start over,
-     * because a peer's copy or a revalidated copy may be another visitor's version.
-     */
+    /** Sends the response that this request was waiting for. */
     private void respond(
             SelectedResponse response, CacheStatus status, Outcome source, String upstream) {
-        if (mustBypass()) {
-            response.release();
-            lookAgain(attempts + 1);
-            return;
-        }
+
         exchange.describe(source, upstream);
         responder.announce(exchange, response.head(), response.length(), this::variant);
 

@@ -24,7 +24,6 @@ import io.neurocache.edge.http.rules.VaryKey;
 import io.neurocache.edge.model.coherence.ActivePurges;
 import io.neurocache.edge.model.environment.EdgeContext;
 import io.neurocache.edge.model.exchange.Exchange;
-import io.neurocache.edge.model.exchange.MissReason;
 import io.neurocache.edge.model.exchange.Outcome;
 import io.neurocache.edge.model.insight.AuditLog;
 import io.neurocache.edge.store.Acquired;
@@ -73,14 +72,13 @@ final class Observer {
         FETCH,
         /** Forward the request, because it is not cacheable. */
         BYPASS,
-        /** Forward the request, because the page differs between visitors. */
-        EXCLUDE,
+
         /** Forward a hit, in order to compare the origin's response with the stored one. */
         CHECK;
 
         /** Returns whether the response may be personalized even if its headers allow sharing. */
         boolean isPrivate() {
-            return this == EXCLUDE || this == CHECK;
+            return this == CHECK;
         }
     }
 
@@ -127,14 +125,6 @@ final class Observer {
     }
 
     /**
-     * Forwards a request that the auditor {@linkplain Auditor#excludes excludes} from the cache.
-     */
-    void excluded(Exchange exchange, CacheRequest request) {
-        exchange.missed(MissReason.UNCACHEABLE);
-        forward(exchange, request, Plan.EXCLUDE, OptionalInt.empty());
-    }
-
-    /**
      * Forwards a hit that the auditor has {@linkplain Auditor#divertsHit diverted}. This method
      * takes ownership of the reference.
      *
@@ -165,10 +155,7 @@ final class Observer {
     }
 
     private void forward(Exchange exchange, CacheRequest request, Plan plan, OptionalInt checksum) {
-        Storability.Reason why =
-                plan == Plan.EXCLUDE
-                        ? Storability.Reason.PERSONALIZED
-                        : Storability.Reason.OBSERVED;
+        Storability.Reason why = Storability.Reason.OBSERVED;
         forwarder.forward(
                 exchange,
                 request,
@@ -212,9 +199,6 @@ final class Observer {
         private final long startNanos = context.clock().nanoTime();
         private final long purgeIndex = context.cluster().lastPurgeIndex();
 
-        /** Whether the cache would be allowed to serve this client. */
-        private final boolean isShared;
-
         private @Nullable ResponseHead head;
 
         /** The body so far, or null if it is not being recorded. */
@@ -235,7 +219,6 @@ final class Observer {
             this.plan = plan;
             this.cachedChecksum = cachedChecksum;
             this.next = next;
-            this.isShared = !auditor.excludes(exchange, request);
         }
 
         @Override
@@ -295,17 +278,14 @@ final class Observer {
                 case HIT -> report(load, load);
                 case HIT_AND_FETCH -> report(load, new AuditLog.Load(0, 0, load.waitMicros()));
                 case FETCH, BYPASS -> report(load, AuditLog.Load.NONE);
-                case EXCLUDE, CHECK -> {}
+                case CHECK -> {}
             }
         }
 
         private void report(AuditLog.Load load, AuditLog.Load saved) {
             context.counters()
                     .audit
-                    .observed(
-                            Objects.requireNonNull(request.route()).site(),
-                            load,
-                            isShared ? saved : AuditLog.Load.NONE);
+                    .observed(Objects.requireNonNull(request.route()).site(), load, saved);
         }
 
         @Override

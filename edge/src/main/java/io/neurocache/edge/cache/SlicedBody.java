@@ -147,9 +147,6 @@ final class SlicedBody implements BodyReader {
         /** Returns whether the client disconnected while this owner was the exchange's listener. */
         boolean isGone();
 
-        /** Returns whether the client must bypass the cache because the page is personalized. */
-        boolean mustBypass();
-
         /** Repeats the cache lookup. */
         void retry();
 
@@ -213,10 +210,7 @@ final class SlicedBody implements BodyReader {
         }
         follow(() -> {
             SliceLookup first = hold(part.first(), part.last() + 1);
-            if (first.isDone() && owner.mustBypass()) {
-                release();
-                owner.retry();
-            } else if (first.response != null) {
+            if (first.response != null) {
                 responder.send(exchange, request, whole, describe(first.filled, status));
             } else if (first.isDone()) {
                 release();

@@ -2,15 +2,12 @@ package io.neurocache.edge.cache;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.neurocache.edge.cache.audit.Witness;
 import io.neurocache.edge.cache.upstream.RecordedResponse;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.address.AddressRange;
 import io.neurocache.edge.http.address.HostMap;
 import io.neurocache.edge.http.glob.Glob;
-import io.neurocache.edge.http.rules.Slice;
 import io.neurocache.edge.http.rules.Slices;
-import io.neurocache.edge.http.rules.StorePolicy;
 import io.neurocache.edge.http.rules.VariantName;
 import io.neurocache.edge.http.rules.VaryKey;
 import io.neurocache.edge.model.coherence.Purge;
@@ -20,7 +17,6 @@ import io.neurocache.edge.model.config.RouteKey;
 import io.neurocache.edge.model.config.Routes;
 import io.neurocache.edge.model.config.Rule;
 import io.neurocache.edge.model.config.StaleWindow;
-import io.neurocache.edge.model.exchange.Visitor;
 import io.neurocache.edge.model.insight.AuditLog;
 import io.neurocache.edge.testing.Conversation;
 import io.neurocache.edge.testing.EdgeRig;
@@ -34,7 +30,6 @@ import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -712,261 +707,8 @@ class AuditTest {
         assertThat(visit(6, "Accept", json).body()).contains("guest");
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void aTemporaryErrorDoesNotResumeSharing(boolean isObserved) throws IOException {
-        page = AuditTest::greeting;
-        observe();
-        visitAsMembers(3);
-        edge.edge().activate(routes(rule -> rule.with(RouteKey.OBSERVE, isObserved)));
-        page = _ -> "Back soon";
-        status = _ -> "404 Not Found";
-        headers = "Cache-Control: no-store\r\n";
-        edge.pass(Duration.ofSeconds(15));
-        visitAsMembers(3);
-        assertThat(edge.edge().personalizedPages())
-                .singleElement()
-                .matches(each -> !each.isShared());
-    }
-
-    @ParameterizedTest
-    @CsvSource({
-        "500 Error, Cookie, Cache-Control: no-store",
-        "404 Not Found, Cookie, Cache-Control: no-store",
-        "302 Found, Accept, Cache-Control: no-store",
-        "302 Found, Accept, Cache-Control: max-age=60",
-        "200 OK, Accept, Cache-Control: no-store",
-        "200 OK, Cookie, Cache-Control: no-store",
-        "200 OK, Accept, ETag: \"1\"",
-        "200 OK, Accept, 'Last-Modified: Sat, 01 Jan 2000 00:00:00 GMT'"
-    })
-    void aMaintenancePageDoesNotResumeSharing(String statusLine, String vary, String header)
-            throws IOException {
-        startWithThreeWitnesses();
-        page = _ -> "Back soon";
-        status = _ -> statusLine;
-        headers = header + "\r\nVary: " + vary + "\r\n";
-        visitAsMembers(25);
-        assertThatGreetingsDoNotLeak();
-    }
-
-    @Test
-    void aMaintenancePageAmongTheSamplesDoesNotHideALeak() throws IOException {
-        startWithThreeWitnesses();
-        edge.pass(Duration.ofMinutes(11));
-        visitSignedIn(1);
-        edge.pass(Duration.ofMillis(500));
-        page = _ -> "We will be back soon";
-        headers = "Cache-Control: no-store\r\n";
-        edge.pass(Duration.ofSeconds(1));
-        page = AuditTest::greeting;
-        headers = CACHEABLE;
-        visitAsMembers(25);
-        assertThatGreetingsDoNotLeak();
-    }
-
-    @ParameterizedTest
-    @CsvSource({"Accept, false", "Cookie, false", "Accept, true"})
-    void aCacheableMaintenancePageDoesNotResumeSharing(String vary, boolean restarts)
-            throws IOException {
-        startWithThreeWitnesses(AuditTest::article);
-        if (restarts) {
-            edge.close();
-            start(rule -> rule);
-        }
-        page = _ -> "Back soon";
-        headers += "Vary: " + vary + "\r\n";
-        visitAsMembers(25);
-        assertThatGreetingsDoNotLeak();
-    }
-
-    /** Serves a maintenance page until sharing resumes, and then restores the personalized page. */
-    private void resumeByMistake() throws IOException {
-        startWithThreeWitnesses();
-        page = _ -> "Back soon";
-        headers = "Cache-Control: public, max-age=1\r\n";
-        visitAsMembers(25);
-        assertThat(edge.edge().personalizedPages()).isEmpty();
-        page = AuditTest::greeting;
-        headers = CACHEABLE;
-    }
-
-    @ParameterizedTest
-    @CsvSource({
-        "Cookie, false, CHECKED",
-        "Cookie, true, CHECKED",
-        "X-Shopper, false, CHECKED",
-        "Cookie, false, AS_STATED"
-    })
-    void aMembersPageIsNotStoredAfterSharingHasResumed(
-            String credential, boolean restarts, StorePolicy.Sharing sharing) throws IOException {
-        resumeByMistake();
-        if (restarts) {
-            edge.close();
-            start(rule -> rule);
-        }
-        edge.edge().activate(routes(rule -> rule.with(RouteKey.SHARING, sharing)));
-        page = request -> "Hello " + request.field(credential);
-        assertThat(visit(50, credential, "user=jane").body()).contains("jane");
-        edge.settle();
-        var response = visit(51);
-        assertThat(response.body()).doesNotContain("jane");
-        assertThat(EdgeRig.status(response)).contains("hit");
-    }
-
-    @ParameterizedTest
-    @ValueSource(strings = {"max-age=10", "max-age=10, stale-while-revalidate=600"})
-    void membersAloneKeepAPageCachedAndCurrentAfterSharingHasResumed(String lifetime)
-            throws IOException {
-        resumeByMistake();
-        headers = "Cache-Control: public, " + lifetime + "\r\n";
-        for (String edition : List.of("First", "Second")) {
-            page = _ -> edition + " " + nonce();
-            visitAsMembers(2);
-            var response = visit(99, "Cookie", "user=jane", "Cache-Control", "only-if-cached");
-            assertThat(response.body()).contains(edition);
-            edge.pass(Duration.ofSeconds(11));
-        }
-    }
-
-    @Test
-    void aRequestThatWaitsForASliceBypassesTheCacheOnceSharingHasStopped() throws IOException {
-        page = AuditTest::greeting;
-        headers = CACHEABLE + "Accept-Ranges: bytes\r\nETag: \"1\"\r\n";
-        start(rule -> rule);
-        visit(50, "Range", "bytes=0-99");
-
-        headerDelay = Duration.ofSeconds(2);
-        String range = "bytes=" + Slices.MAX_WHOLE_BYTES + "-" + (Slices.MAX_WHOLE_BYTES + 99);
-        var jane = edge.begin("GET", "/", "", "Range", range, "Cookie", "user=jane");
-        var john = edge.begin("GET", "/", "", "Range", range, "Cookie", "user=john");
-        edge.pass(Duration.ofSeconds(1));
-        headerDelay = Duration.ZERO;
-        receiveNoticeToStopSharing();
-        edge.pass(Duration.ofSeconds(5));
-        assertThat(jane.get().body()).contains("jane");
-        assertThat(john.get().body()).contains("john");
-    }
-
-    @ParameterizedTest
-    @CsvSource({"Cookie, user=jane, 0", "Accept, text/html, 1"})
-    void aPeerCannotStoreAMembersSliceAfterSharingHasResumed(String name, String value, int fetches)
-            throws IOException {
-        resumeByMistake();
-        headers = CACHEABLE + "Accept-Ranges: bytes\r\nETag: \"1\"\r\n";
-        int before = origin.requests().size();
-        String[] peer = peerHeader();
-        Slice slice = new Slice("0".repeat(32), 0, 99);
-        edge.get("/", peer[0], peer[1] + ", " + slice.toPeer(), name, value);
-        assertThat(origin.requests()).hasSize(before + fetches);
-    }
-
-    @Test
-    void aMembersSliceIsNotStoredAfterSharingHasResumed() throws IOException {
-        resumeByMistake();
-        headers = CACHEABLE + "Accept-Ranges: bytes\r\nETag: \"1\"\r\n";
-        visit(50, "Range", "bytes=0-99");
-        visit(51, "Range", "bytes=-100", "Cookie", "user=jane");
-        var response = visit(52, "Range", "bytes=-100");
-        assertThat(response.body()).startsWith("Hello guest");
-        assertThat(EdgeRig.status(response)).contains("hit");
-    }
-
-    @Test
-    void membersGetHitsAfterAPageHasBeenFixed() throws IOException {
-        startWithThreeWitnesses();
-        page = _ -> "Welcome";
-        visitAsMembers(25);
-        List<String> statuses = new ArrayList<>();
-        for (int i = 30; i < 50; i++) {
-            statuses.add(EdgeRig.status(visitSignedIn(i)));
-        }
-        assertThat(statuses)
-                .filteredOn(each -> !each.contains("detail=checked"))
-                .hasSizeGreaterThanOrEqualTo(10)
-                .allMatch(each -> each.contains("; hit"));
-        edge.pass(Duration.ofSeconds(2));
-    }
-
-    @Test
-    void aMistakenResumptionIsNoticedWithinAHundredHits() throws IOException {
-        resumeByMistake();
-        visitAsMembers(100);
-        assertThatGreetingsDoNotLeak();
-    }
-
-    @Test
-    void aCopyFromBeforeTheFixIsNotServedWhenSharingResumes() throws IOException {
-        startWithThreeWitnesses();
-        edge.edge().activate(routes(rule -> rule.with(RouteKey.CHECK_HITS, false)));
-        visitSignedIn(77);
-        edge.edge().activate(routes(rule -> rule));
-        page = _ -> "Welcome";
-        for (int i = 0; i < 25; i++) {
-            assertThat(visitSignedIn(i).body()).contains("Welcome");
-            edge.pass(Duration.ofSeconds(2));
-        }
-        assertThat(edge.edge().personalizedPages()).isEmpty();
-    }
-
-    @Test
-    void aCacheableMaintenancePageAmongTheSamplesDoesNotHideALeak() throws IOException {
-        startWithThreeWitnesses(AuditTest::article);
-        edge.pass(Duration.ofMinutes(11));
-        visitSignedIn(1);
-        edge.pass(Duration.ofMillis(500));
-        page = _ -> "Back soon";
-        edge.pass(Duration.ofSeconds(1));
-        page = AuditTest::article;
-        visitAsMembers(25);
-        assertThatGreetingsDoNotLeak();
-    }
-
-    @Test
-    void aFixThatShortensAPageResumesSharingAfterADay() throws IOException {
-        startWithThreeWitnesses(AuditTest::article);
-        page = _ -> "Loading";
-        edge.pass(Duration.ofHours(25));
-        visitAsMembers(25);
-        assertThat(edge.edge().personalizedPages()).isEmpty();
-    }
-
     private static String article(Conversation.Request request) {
         return greeting(request) + " and more text".repeat(20);
-    }
-
-    @Test
-    void witnessesWhoseSessionsHaveExpiredDoNotResumeSharing() throws IOException {
-        startWithThreeWitnesses();
-        page = _ -> "Hello guest";
-        edge.pass(Duration.ofMinutes(30));
-        visitAsMembers(3);
-        assertThatGreetingsDoNotLeak();
-    }
-
-    @ParameterizedTest
-    @CsvSource({"Accept, _ga=1, false", "Cookie, _ga=1, true", "Accept, renamed=1, true"})
-    void guestsDoNotVouchForAbsentMembersUnlessThePageVariesByCookie(
-            String vary, String cookie, boolean resumes) throws IOException {
-        startUnshared();
-        headers += "Vary: " + vary + "\r\n";
-        edge.pass(Duration.ofHours(25));
-        for (int i = 0; i < 25; i++) {
-            visit(i, "Cookie", cookie);
-            edge.pass(Duration.ofSeconds(2));
-        }
-        assertThat(edge.edge().personalizedPages()).hasSize(resumes ? 0 : 1);
-    }
-
-    @ParameterizedTest
-    @ValueSource(strings = {"Set-Cookie: user=renewed", "Cache-Control: private"})
-    void aFixedPageIsSharedAgainEvenIfMembersGetUncacheableHeaders(String header)
-            throws IOException {
-        startWithThreeWitnesses();
-        page = _ -> "Welcome";
-        status = request -> request.field("Cookie") == null ? "200 OK" : "200 OK\r\n" + header;
-        visitAsMembers(25);
-        assertThat(edge.edge().personalizedPages()).isEmpty();
     }
 
     @ParameterizedTest
@@ -976,17 +718,6 @@ class AuditTest {
         observe();
         visitAsMembers(2);
         assertThat(report().counts().worst()).isEqualTo(AuditLog.Result.VOLATILE);
-    }
-
-    @Test
-    void aLeakIsFoundOnAPageThatIsAlwaysServedStale() throws IOException {
-        headers = "Cache-Control: public, max-age=1, stale-while-revalidate=600\r\n";
-        startSuspicious();
-        edge.pass(Duration.ofSeconds(2));
-        visitAsMembers(6);
-        assertThat(edge.edge().personalizedPages())
-                .singleElement()
-                .matches(each -> !each.isShared());
     }
 
     @Test
@@ -1025,37 +756,6 @@ class AuditTest {
         edge.settle();
         edge.releaseWorkers();
         assertThat(report().counts().personalized()).isOne();
-    }
-
-    @Test
-    void addingVaryResumesSharing() throws IOException {
-        startWithThreeWitnesses();
-        headers += "Vary: Cookie\r\n";
-        visitAsMembers(25);
-        assertThat(edge.edge().personalizedPages()).isEmpty();
-    }
-
-    private void startWithThreeWitnesses() throws IOException {
-        startWithThreeWitnesses(AuditTest::greeting);
-    }
-
-    private void startWithThreeWitnesses(Function<Conversation.Request, String> personalized)
-            throws IOException {
-        page = personalized;
-        observe();
-        visitAsMembers(3);
-        edge.edge().activate(routes(rule -> rule));
-    }
-
-    private void assertThatGreetingsDoNotLeak() throws IOException {
-        assertThat(edge.edge().personalizedPages())
-                .singleElement()
-                .matches(each -> !each.isShared());
-        page = AuditTest::greeting;
-        status = _ -> "200 OK";
-        headers = CACHEABLE;
-        assertThat(visitSignedIn(50).body()).contains("member50");
-        assertThat(visit(51).body()).contains("guest");
     }
 
     @ParameterizedTest
@@ -1107,45 +807,6 @@ class AuditTest {
         assertThat(report().pages().values()).containsExactly(new AuditLog.Counts(0, 0, 0, 0, 1));
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void anExtraRequestGivesUpItsSlotToAVisitor(boolean isObserved) throws IOException {
-        page = AuditTest::greeting;
-        startUnshared();
-        edge.pass(Duration.ofMinutes(11));
-        edge.edge()
-                .activate(
-                        routes(rule ->
-                                rule.with(RouteKey.MAX_REQUESTS, 1)
-                                        .with(RouteKey.OBSERVE, isObserved)));
-        renderingTime = Duration.ofSeconds(1);
-        visitSignedIn(2);
-        edge.pass(Duration.ofMillis(100));
-        assertThat(origin.requests().getLast().field("User-Agent")).endsWith("NeuroCache");
-        assertThat(visitSignedIn(3).statusCode()).isEqualTo(200);
-        // Let the check of the last response finish before the edge is closed.
-        edge.pass(Duration.ofSeconds(15));
-    }
-
-    @Test
-    void aPageThatIsSharedOnPurposeIsNotReportedAsUnshared() throws IOException {
-        startWithThreeWitnesses();
-        edge.edge().activate(routes(rule -> rule.with(RouteKey.CHECK_HITS, false)));
-        visit(1);
-        assertThat(EdgeRig.status(visit(2))).contains("hit");
-        assertThat(edge.edge().personalizedPages()).isEmpty();
-
-        edge.edge().activate(routes(rule -> rule));
-        assertThatGreetingsDoNotLeak();
-    }
-
-    @Test
-    void sharingResumesDespiteMaxRequests() throws IOException {
-        startUnshared(rule -> rule.with(RouteKey.MAX_REQUESTS, 1));
-        visitAsMembers(30);
-        assertThat(edge.edge().personalizedPages()).isEmpty();
-    }
-
     @Test
     void extraRequestsTakeTurnsUnderMaxRequests() throws IOException {
         page = AuditTest::greeting;
@@ -1156,48 +817,6 @@ class AuditTest {
         renderingTime = Duration.ofMillis(100);
         edge.pass(Duration.ofSeconds(5));
         assertThat(report().counts().personalized()).isEqualTo(4);
-    }
-
-    @Test
-    void membersWhoGetTheSamePaidArticleDoNotVouchForEachOther() throws IOException {
-        page = request -> request.field("Cookie") == null ? "Subscribe" : "The article";
-        startUnshared();
-        visitAsMembers(30);
-        assertThat(visit(99).body()).contains("Subscribe");
-    }
-
-    @Test
-    void markingAPageAsPrivateResolvesTheProblem() throws IOException {
-        page = AuditTest::greeting;
-        startUnshared();
-        headers = "Cache-Control: private\r\n";
-        edge.pass(Duration.ofMinutes(61));
-        chargedRequests = 0;
-        visitAsMembers(30);
-        assertThat(chargedRequests).isOne();
-        assertThat(edge.edge().personalizedPages())
-                .singleElement()
-                .matches(each -> !each.isRecent());
-
-        edge.close();
-        start(rule -> rule);
-        assertThat(edge.edge().personalizedPages())
-                .singleElement()
-                .matches(each -> !each.isRecent());
-    }
-
-    @Test
-    void requestsForAnUnsharedPageCannotUseUpTheChecksOfOtherPages() throws IOException {
-        startUnshared();
-        headers += "Vary: Accept-Language\r\n";
-        for (int i = 0; i < 80; i++) {
-            visit(66, "Accept-Language", "x-" + i);
-            edge.pass(Duration.ofSeconds(2));
-        }
-        for (int i = 0; i < 2_000; i++) {
-            edge.get("/other");
-        }
-        assertThat(report().counts().checked()).isPositive();
     }
 
     @Test
@@ -1292,28 +911,6 @@ class AuditTest {
         assertThat(john.get().body()).contains("john");
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"200 OK", "304 Not Modified", "503 Service Unavailable"})
-    void waitingRequestsGetNoSharedResponseOnceSharingHasStopped(String revalidation)
-            throws IOException {
-        page = AuditTest::greeting;
-        headers = "Cache-Control: public, max-age=10, stale-if-error=60\r\nETag: \"1\"\r\n";
-        status = request -> request.field("If-None-Match") == null ? "200 OK" : revalidation;
-        start(rule -> rule);
-        visitSignedIn(1);
-        edge.pass(Duration.ofSeconds(11));
-
-        headerDelay = Duration.ofSeconds(2);
-        var jane = edge.begin("GET", "/", "", "Cookie", "user=jane");
-        var john = edge.begin("GET", "/", "", "Cookie", "user=john");
-        edge.pass(Duration.ofSeconds(1));
-        headerDelay = Duration.ZERO;
-        receiveNoticeToStopSharing();
-        edge.pass(Duration.ofSeconds(5));
-        assertThat(jane.get().body()).contains("jane");
-        assertThat(john.get().body()).contains("john");
-    }
-
     @Test
     void aFailedCheckDoesNotFallBackToAPurgedCopy() throws IOException {
         startSuspicious();
@@ -1359,25 +956,6 @@ class AuditTest {
         assertThat(visit(1, "Cache-Control", "only-if-cached").statusCode()).isEqualTo(200);
         assertThat(origin.requests()).hasSize(3);
         assertThat(report().saved().requests()).isOne();
-    }
-
-    /** Starts an edge that has learned from another edge that members get their own page. */
-    private void startUnshared() throws IOException {
-        startUnshared(rule -> rule);
-    }
-
-    private void startUnshared(UnaryOperator<Rule> settings) throws IOException {
-        start(settings);
-        receiveNoticeToStopSharing();
-        edge.settle();
-        assertThat(EdgeRig.status(visitSignedIn(1))).contains("detail=personalized");
-    }
-
-    private void receiveNoticeToStopSharing() {
-        int kind = Witness.of(Visitor.none("http"), Fields.of("Cookie", "user=a")).kind();
-        String notice =
-                "neurocache/unshared/%x/*/http://127.0.0.1:%d/".formatted(kind, edge.port());
-        edge.cluster().purge(new Purge(Purge.Target.KEYS, List.of(notice), false), _ -> {});
     }
 
     private void visitAsMembers(int count) throws IOException {
@@ -1473,27 +1051,6 @@ class AuditTest {
         assertThat(report().counts().worst()).isEqualTo(AuditLog.Result.OUTDATED);
     }
 
-    @ParameterizedTest
-    @CsvSource({
-        "X-Other, value, 'private, max-age=5'",
-        "Cache-Control, 'public, max-age=9', 'private, max-age=9'",
-        "Cache-Control, '', private",
-        "CDN-Cache-Control, max-age=9, 'private, max-age=5'"
-    })
-    void aPersonalizedResponseForbidsSharingWhateverTheRouteAdds(
-            String name, String value, String expected) throws IOException {
-        headers =
-                "Cache-Control: Public, s-maxage=60, private=\"A, B\", max-age=5\r\n"
-                        + "CDN-Cache-Control: max-age=60\r\nSurrogate-Control: max-age=60\r\n";
-        startUnshared(rule -> rule.with(RouteKey.HEADERS, Rules.fields(Map.of(name, value))));
-        for (String method : List.of("GET", "HEAD")) {
-            var sent = edge.send(method, "/", "", "Surrogate-Capability", "cdn").headers();
-            assertThat(sent.allValues("Cache-Control")).containsExactly(expected);
-            assertThat(sent.allValues("CDN-Cache-Control")).containsExactly("no-store");
-            assertThat(sent.allValues("Surrogate-Control")).containsExactly("no-store");
-        }
-    }
-
     @Test
     void aConditionalRequestIsCheckedAndCannotKeepAnotherVisitorsVersion() throws IOException {
         headers += "ETag: \"template\"\r\n";
@@ -1526,28 +1083,6 @@ class AuditTest {
         assertThat(edge.send(method, "/", "", name, value).headers().allValues("X-Edition"))
                 .containsExactly("2");
         assertThat(origin.requests().get(1).field(name)).isEqualTo(value);
-    }
-
-    @Test
-    void checksSlowDownWhenTheOriginsBudgetIsExhausted() throws IOException {
-        hasBudget = false;
-        page = AuditTest::greeting;
-        startUnshared();
-        visitAsMembers(60);
-        assertThat(chargedRequests).as("the initial burst, and two more minutes").isBetween(6, 8);
-        assertThat(EdgeRig.status(visit(99))).contains("detail=personalized");
-    }
-
-    @Test
-    void anExhaustedBudgetDoesNotResumeSharingOfAPageThatFewVisitorsSeeDifferently()
-            throws IOException {
-        hasBudget = false;
-        page = request -> greeting(request).matches(".*[05]") ? greeting(request) : "Welcome";
-        startUnshared();
-        for (int i = 0; i < 90; i++) {
-            assertThat(EdgeRig.status(visitSignedIn(i))).contains("detail=personalized");
-            edge.pass(Duration.ofSeconds(2));
-        }
     }
 
     @ParameterizedTest

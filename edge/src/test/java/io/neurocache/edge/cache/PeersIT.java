@@ -11,7 +11,6 @@ import io.neurocache.edge.http.address.HostMap;
 import io.neurocache.edge.http.glob.Glob;
 import io.neurocache.edge.model.coherence.Purge;
 import io.neurocache.edge.model.coherence.TagHashes;
-import io.neurocache.edge.model.config.Limit;
 import io.neurocache.edge.model.config.Limits;
 import io.neurocache.edge.model.config.Routes;
 import io.neurocache.edge.model.config.Rule;
@@ -162,30 +161,6 @@ class PeersIT {
                 0,
                 edge(2).edge().counters().peerRequests.sum()
                         + edge(3).edge().counters().peerRequests.sum());
-    }
-
-    @Test
-    void anUnstorablePeerCopyIsNotRelayedOnceSharingHasStopped() throws Exception {
-        String url = "http://example.com/site/greeting";
-        int member = other(fetcher(url));
-        // This edge cannot store any page, so it would relay its peer's response.
-        EdgeRig small =
-                EdgeRig.start(
-                        Files.createDirectory(folder.resolve("small")),
-                        new Routes(List.of(route(origin))),
-                        new Limits(Map.of(Limit.MAX_BODY, 100_000L)),
-                        EdgeRig.SLAB_BYTES,
-                        edge -> new FakeCluster(edge::apply));
-        rigs.add(small);
-        small.edge().replacePeers(inCluster(member, peers));
-        page.set("x".repeat(120_000));
-
-        // Sharing stops while the peer is fetching the page for the whole cluster.
-        var notice = new Purge(Purge.Target.KEYS, List.of("neurocache/unshared/0/*/" + url), false);
-        beforeAnswer.set(() -> small.cluster().purge(notice, _ -> {}));
-        String response = small.ask("GET", "example.com", "/site/greeting");
-        assertThat(response.lines().takeWhile(line -> !line.isEmpty()))
-                .anyMatch(line -> line.contains("detail=personalized"));
     }
 
     @Test

@@ -69,24 +69,20 @@ record Audits(
                 nodes.stream()
                         .map(node -> node.sites.getOrDefault(site, AuditLog.Report.EMPTY))
                         .reduce(AuditLog.Report.EMPTY, AuditLog.Report::plus);
-        List<Set<String>> unshared = new ArrayList<>();
-        nodes.forEach(node -> unshared.add(node.urls(site, page -> !page.isShared())));
+
         boolean isObserving = nodes.stream().anyMatch(node -> node.observed.contains(site));
         boolean isCaching = nodes.stream().anyMatch(node -> node.cached.contains(site));
         boolean isHypothetical = isObserving && !isCaching;
         // Leaving observe mode resets the counts, but must not hide the pages that can now leak.
         Set<String> stillShared = new TreeSet<>();
         if (isCaching) {
-            nodes.forEach(node -> stillShared.addAll(node.urls(site, PersonalizedPage::isShared)));
+            nodes.forEach(node -> stillShared.addAll(node.urls(site)));
         }
         AuditLog.Counts counts = sum.counts();
         List<String> summary = new ArrayList<>(isObserving ? savings(sum) : List.of());
         summary.add(checks(counts, isHypothetical));
         if (!isComplete) {
             summary.add("The report is incomplete, because some nodes did not reply.");
-            // A node that did not reply may still be serving visitors, so it counts as a node that
-            // shares every page.
-            unshared.add(Set.of());
         }
         if (isCaching && counts.checked() > 0 && counts.personalized() == 0) {
             summary.add(
@@ -126,13 +122,12 @@ record Audits(
                 load(sum.observed()),
                 load(sum.saved()),
                 summary,
-                groups(sum.pages(), unshared, stillShared, isHypothetical));
+                groups(sum.pages(), stillShared, isHypothetical));
     }
 
-    private Set<String> urls(String site, Predicate<PersonalizedPage> condition) {
+    private Set<String> urls(String site) {
         return personalized.stream()
                 .filter(page -> page.site().equals(site))
-                .filter(condition)
                 .map(PersonalizedPage::url)
                 .collect(Collectors.toSet());
     }
@@ -193,24 +188,17 @@ record Audits(
     }
 
     private static List<AdminReply.AuditedGroup> groups(
-            Map<String, AuditLog.Counts> checked,
-            List<Set<String>> unsharedByNode,
-            Set<String> stillShared,
-            boolean isHypothetical) {
+            Map<String, AuditLog.Counts> checked, Set<String> stillShared, boolean isHypothetical) {
+
         Map<String, AuditLog.Counts> pages = new TreeMap<>(checked);
-        Stream.concat(unsharedByNode.stream().flatMap(Set::stream), stillShared.stream())
-                .forEach(url -> pages.putIfAbsent(url, AuditLog.Counts.NONE));
+        stillShared.forEach(url -> pages.putIfAbsent(url, AuditLog.Counts.NONE));
         List<AdminReply.AuditedPage> personalized = new ArrayList<>();
         List<AdminReply.AuditedPage> outdated = new ArrayList<>();
         List<AdminReply.AuditedPage> inconclusive = new ArrayList<>();
         List<AdminReply.AuditedPage> volatiles = new ArrayList<>();
         pages.forEach((url, counts) -> {
             long wrong = counts.personalized() + counts.outdated();
-            long nodes = unsharedByNode.stream().filter(urls -> urls.contains(url)).count();
-            if (nodes > 0) {
-                boolean mayBeShared = nodes < unsharedByNode.size() || AuditLog.isAmbiguous(url);
-                personalized.add(unsharedPage(url, wrong, mayBeShared));
-            } else if (counts.personalized() > 0) {
+            if (counts.personalized() > 0) {
                 personalized.add(page(url, wrong));
             } else if (stillShared.contains(url)) {
                 personalized.add(
@@ -268,14 +256,6 @@ record Audits(
 
     private static AdminReply.AuditedPage page(String url, long responses) {
         return new AdminReply.AuditedPage(url, responses, true, responses(responses));
-    }
-
-    /** Describes a page that at least one node has stopped sharing. */
-    private static AdminReply.AuditedPage unsharedPage(
-            String url, long responses, boolean mayBeShared) {
-        String state = mayBeShared ? "may still be shared" : "no longer shared";
-        String text = responses == 0 ? state : responses(responses) + ", " + state;
-        return new AdminReply.AuditedPage(url, responses, mayBeShared, text);
     }
 
     private static AdminReply.AuditedGroup group(

@@ -13,7 +13,6 @@ import io.neurocache.edge.model.config.RouteKey;
 import io.neurocache.edge.model.config.Rule;
 import io.neurocache.edge.model.insight.OriginError;
 import io.neurocache.edge.model.insight.OriginResponse;
-import io.neurocache.edge.model.insight.PersonalizedPage;
 import io.neurocache.edge.model.insight.UrlReport;
 import io.neurocache.neurod.admin.Diagnosis.Change;
 import io.neurocache.neurod.admin.Diagnosis.Code;
@@ -126,7 +125,7 @@ final class NotStored {
                     SELECTOR ->
                     Decider.REQUEST;
             case TOO_LARGE, NO_ROOM, NOT_READ, OVER_ALLOWANCE, NOT_ADMITTED -> Decider.CACHE;
-            case INTERIM, PARTIAL, ONE_REQUEST, STATUS, PERSONALIZED -> Decider.ORIGIN;
+            case INTERIM, PARTIAL, ONE_REQUEST, STATUS -> Decider.ORIGIN;
             case NO_STORE, NOT_UNDERSTOOD, PRIVATE, STREAM, VARY, TAGS, SET_COOKIE, NOT_REUSABLE ->
                     Decider.RESPONSE;
         };
@@ -140,8 +139,7 @@ final class NotStored {
                     "This URL is in observe mode on this node, so the node does not serve it from"
                             + " the cache.";
             case CHECKED -> "The last request was sent to the origin to check the cached response.";
-            case PERSONALIZED ->
-                    "Checks against the origin have shown that the page differs between visitors.";
+
             case METHOD -> "The last request was not a GET. Only responses to GET are stored.";
             case REQUEST_BODY -> "The last request had a body, which may affect the response.";
             case BYPASSED ->
@@ -234,7 +232,7 @@ final class NotStored {
                                     + " start caching:",
                             "neuroctl audit",
                             Target.SHELL);
-            case PERSONALIZED -> Change.of(PersonalizedPage.ADVICE);
+
             case METHOD, REQUEST_BODY, INTERIM, ONE_REQUEST, REQUEST_NO_STORE, STREAM, CHECKED ->
                     Change.of("No change is needed: other requests are not affected.");
             case BYPASSED ->

@@ -13,7 +13,6 @@ import io.neurocache.cluster.protocol.MemberRequest;
 import io.neurocache.cluster.protocol.Reply;
 import io.neurocache.cluster.protocol.ReplyFrame;
 import io.neurocache.cluster.protocol.Request;
-import io.neurocache.cluster.protocol.ReservedKeys;
 import io.neurocache.cluster.protocol.ServerRequest;
 import io.neurocache.cluster.server.ClusterServer;
 import io.neurocache.edge.cache.upstream.PeerSet;
@@ -186,7 +185,6 @@ final class RelayApi {
             case KvRequest.Get get when get.key().text().startsWith(ClusterConfig.NODES) ->
                     Scope.READ;
             case ServerRequest.Status _, ServerRequest.Members _ -> Scope.READ;
-            case EdgeRequest.Purge purge when ReservedKeys.areListedIn(purge) -> Scope.ADMIN;
             case EdgeRequest.Purge _, LeaseRequest.Pending _ -> Scope.PURGE;
             case KvRequest _,
                     MemberRequest _,

@@ -332,9 +332,7 @@ public final class RaftCluster implements Cluster {
                             : cache.attach(directoryId, index, lastIndex, purges.lastDropped());
 
             isStarted = true;
-            purges.forEachContaining(
-                    Purge.NOTICE_PREFIX,
-                    entry -> cache.applyNotices(entry.index(), purge(entry.purge())));
+
             long objects = cache.objectCount();
             // Skip the rest of the purge history if the cache is empty, because the history may be
             // long and there is nothing to purge.

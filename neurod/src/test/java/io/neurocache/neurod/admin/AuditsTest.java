@@ -3,10 +3,8 @@ package io.neurocache.neurod.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.neurocache.edge.model.insight.AuditLog;
-import io.neurocache.edge.model.insight.PersonalizedPage;
 import io.neurocache.edge.testing.VirtualEdge;
 import io.neurocache.neurod.common.config.OriginsFile;
-import io.neurocache.neurod.common.http.NodeReplies;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -37,26 +35,6 @@ class AuditsTest {
         var node = new Audits(log.reports(), List.of(), Set.of("*"), Set.of());
         assertThat(Audits.report("*", List.of(node)).summary())
                 .contains("So far, caching would not have saved any requests.");
-    }
-
-    @ParameterizedTest
-    @CsvSource({
-        "offers, true, no longer shared",
-        "offers, false, may still be shared",
-        "invoice/9f8a7b6c5d4e3f2a1b0c, true, may still be shared"
-    })
-    void aPageIsReportedAsUnsharedOnlyIfThatHoldsForEveryNodeAndUrl(
-            String path, boolean isOnAllNodes, String expected) {
-        String url = AuditLog.urlOf("https://example.com/" + path);
-        var node =
-                new Audits(
-                        Map.of(),
-                        List.of(new PersonalizedPage("*", url, false, true)),
-                        Set.of(),
-                        Set.of());
-        var other = isOnAllNodes ? node : new Audits(Map.of(), List.of(), Set.of(), Set.of());
-        assertThat(Audits.report("*", List.of(node, other)).lines(10))
-                .contains("  " + url + " (" + expected + ")");
     }
 
     @ParameterizedTest
@@ -97,16 +75,6 @@ class AuditsTest {
             rig.edge().activate(routes);
             assertThat(Audits.of(rig.edge()).cached()).as("with --observe").isEmpty();
         }
-    }
-
-    @Test
-    void aNodeThatDoesNotReplyMayStillShareAPage() {
-        var page = new PersonalizedPage("*", "https://example.com/offers", false, true);
-        var node = new Audits(Map.of(), List.of(page), Set.of(), Set.of());
-        var audit = Audits.combine(Set.of("*"), new NodeReplies<>(List.of(node), List.of(2)));
-        assertThat(audit.sites().getFirst().lines(10))
-                .contains("  https://example.com/offers (may still be shared)")
-                .contains("The report is incomplete, because some nodes did not reply.");
     }
 
     @Test

@@ -876,7 +876,7 @@ class ExplainTest {
     }
 
     @Test
-    void explainsObservedAndPersonalizedPages() throws Exception {
+    void explainsObservedPages() throws Exception {
         FakeOrigin.Script script =
                 FakeOrigin.always(
                         FakeOrigin.lines("HTTP/1.1 200 OK", FRESH, "Content-Length: 2", "", "ab"));
@@ -886,13 +886,6 @@ class ExplainTest {
                 rig.get("/page");
                 assertThat(code(explain(rig, origins, "/page"))).isEqualTo("observed");
                 assertThat(explain(rig, origins, "/page")).contains("would be cacheable");
-            }
-            Files.writeString(
-                    folder.resolve("slab.unshared"),
-                    "neurocache/unshared/1/*/http://127.0.0.1:8080/page");
-            try (VirtualEdge rig = VirtualEdge.start(folder, origins.routes())) {
-                rig.get("/page");
-                assertThat(code(explain(rig, origins, "/page"))).isEqualTo("personalized");
             }
         }
     }

@@ -63,12 +63,10 @@ class CacheUpdatesTest {
     }
 
     @Test
-    void aNewNodeSkipsOldPurgesButNotTheirNotices() throws IOException {
-        String notice = "neurocache/unshared/1/*/https://example.com/";
-        PurgedNode.commit(machine, "'keys':['a','" + notice + "']");
+    void aNewNodeSkipsOldPurges() throws IOException {
         PurgedNode.commit(machine, "'keys':['b']");
         try (PurgedNode node = start()) {
-            assertEquals(List.of(notice), node.restoredNotices);
+
             assertEquals(0, node.counters.purgesApplied.sum());
         }
     }

@@ -51,7 +51,6 @@ final class PurgedNode implements LocalCache, AutoCloseable {
     final EdgeCounters counters = new EdgeCounters();
     final RaftCluster cluster;
     final CacheListener updates;
-    final List<String> restoredNotices = new ArrayList<>();
 
     /**
      * The log index that a miss would have required of a peer while each purge was being applied.
@@ -167,11 +166,6 @@ final class PurgedNode implements LocalCache, AutoCloseable {
     public int apply(long index, Purge purge) {
         demandedOfPeers.add(cluster.lastPurgeIndex());
         return objects.apply(index, purge);
-    }
-
-    @Override
-    public void applyNotices(long index, Purge purge) {
-        restoredNotices.addAll(purge.notices());
     }
 
     @Override

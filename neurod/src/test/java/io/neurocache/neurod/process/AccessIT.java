@@ -215,7 +215,6 @@ class AccessIT {
                     read  | "op":"status"
                     read  | "op":"get","key":"neurocache/config/nodes/1"
                     purge | "op":"purge","keys":["a"]
-                    admin | "op":"purge","keys":["a","neurocache/unshared/1"]
                     admin | "op":"get","key":"neurocache/tokens"
                     admin | "op":"get","key":"neurocache/config"
                     admin | "op":"scan","prefix":"neurocache/config/nodes/"

@@ -52,11 +52,6 @@ final class ForgottenPurges implements LocalCache {
     }
 
     @Override
-    public void applyNotices(long index, Purge purge) {
-        cache.applyNotices(index, purge);
-    }
-
-    @Override
     public void prefetch(List<String> names) {
         cache.prefetch(names);
     }

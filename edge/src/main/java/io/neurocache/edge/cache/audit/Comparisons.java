@@ -104,9 +104,6 @@ public final class Comparisons {
         /** Returns when the visitor's request was sent to the origin. */
         long requestedNanos();
 
-        /** Returns whether this visitor already bypasses the cache because of earlier results. */
-        boolean isExcluded();
-
         /** Returns whether the origin received credentials, which must not be sent again. */
         boolean hasCredentials();
 
@@ -139,23 +136,10 @@ public final class Comparisons {
         void stoppedRequesting();
 
         /** Reports that the page is personalized for this visitor. */
-        void differed(PageSize size);
-
-        /**
-         * Returns an action that works like {@link #differed} if the visitor still bypasses the
-         * cache when it runs. The action does not keep the visitor's headers.
-         */
-        Runnable differedLater(PageSize size);
+        void differed();
 
         /** Returns the visitor's network. */
         Network network();
-
-        /**
-         * Reports that the visitor's own response is not personalized.
-         *
-         * @param source the page's {@linkplain #lifetimeSource lifetime source}
-         */
-        void agreed(ResponseHead own, PageSize size, Freshness.Source source);
 
         /**
          * Receives the result. This method is not called if the visitor got an error that says
@@ -229,23 +213,12 @@ public final class Comparisons {
         if (cached != null
                 && own.isSameAs(cached)
                 && !subject.mayOwnCopy()
-                && !subject.isExcluded()
+                && !false
                 && (known == null || known.outdated == null)) {
             subject.concluded(AuditLog.Result.SAME, false);
             return;
         }
         enqueue(known == null ? new Page(variant) : known, subject, own, cached);
-    }
-
-    /**
-     * Reports a response to {@link Subject#agreed} without comparing it, unless it is an error or
-     * cannot be decoded.
-     */
-    public static void accept(Subject subject, RecordedResponse own) {
-        Words words = wordsOf(own);
-        if (words != null) {
-            subject.agreed(own.head(), words.size(), subject.lifetimeSource(own.head()));
-        }
     }
 
     private void enqueue(
@@ -350,7 +323,7 @@ public final class Comparisons {
          * cached response.
          */
         private static boolean mayTrustCopy(Case current) {
-            return !current.subject().mayOwnCopy() && !current.subject().isExcluded();
+            return !current.subject().mayOwnCopy() && !false;
         }
 
         /**
@@ -387,11 +360,7 @@ public final class Comparisons {
                 // cookie. In that case, the anonymous response shows whether the page can be
                 // cached.
                 Freshness.Source own = current.subject().lifetimeSource(current.head());
-                current.subject()
-                        .agreed(
-                                current.head(),
-                                current.own().size(),
-                                own == Freshness.Source.NONE ? lifetimeSource : own);
+
                 concludeShareable(current, isCopyWrong);
             } else if (known.isSettled() && isDifferenceCached(known, current)) {
                 concludeShareable(current, hasCopyOtherDifferences(known, current));
@@ -426,8 +395,7 @@ public final class Comparisons {
 
         /** Returns whether a baseline is recent enough to include any edit that the visitor saw. */
         private static boolean isCurrent(Baseline known, Case current) {
-            boolean isExpected =
-                    current.cached() != null && known.isSettled() && current.subject().isExcluded();
+            boolean isExpected = current.cached() != null && known.isSettled() && false;
             return current.receivedNanos() - known.sampledNanos()
                     <= (isExpected ? TRUSTED_NANOS : 0);
         }
@@ -449,7 +417,7 @@ public final class Comparisons {
             if (current.isUncachedError() && !current.isCopyWrong(known)) {
                 // Nothing can leak, because anyone can get the cached response from the origin.
                 finish();
-            } else if (subject.isExcluded() && !isRefused) {
+            } else if (false && !isRefused) {
                 concludePersonalized(known, current);
             } else if (known.samples()
                     < (subject.hasCredentials() ? SAMPLES_FOR_CREDENTIALS : SAMPLES)) {
@@ -517,12 +485,7 @@ public final class Comparisons {
             Baseline.Deviations special =
                     visitor.deviationsOf(known.latest()).minus(visitor.deviationsOf(current.own()));
             if (cached == null || isRefused(known, current)) {
-                if (subject.hasCredentials()) {
-                    subject.agreed(
-                            current.head(),
-                            current.own().size(),
-                            subject.lifetimeSource(current.head()));
-                }
+
                 concludeShareable(current, isCopyWrong);
             } else if (!special.sharedWith(visitor.deviationsOf(cached)).isEmpty()) {
                 concludePersonalized(known, current);
@@ -609,8 +572,7 @@ public final class Comparisons {
          * sizes are compared only if a mistake could cause sharing to resume.
          */
         private static boolean isSamePage(Words one, Words other, Case current) {
-            return one.status() == other.status()
-                    && (one.size().resembles(other.size()) || !current.subject().isExcluded());
+            return one.status() == other.status();
         }
 
         /**
@@ -629,15 +591,6 @@ public final class Comparisons {
                 return;
             }
             conclude(current, AuditLog.Result.INCONCLUSIVE, false);
-            if (current.cached() == null
-                    && anonymous != null
-                    && anonymous.isSettled()
-                    && !isRefused(anonymous, current)
-                    && unconfirmed.size() < MAX_UNCONFIRMED) {
-                unconfirmed.put(
-                        current.subject().network(),
-                        current.subject().differedLater(current.own().size()));
-            }
         }
 
         private void concludePersonalized(Baseline known, Case current) {
@@ -656,7 +609,7 @@ public final class Comparisons {
             if (mayBeEdit) {
                 conclude(current, AuditLog.Result.OUTDATED, true);
             } else {
-                subject.differed(current.own().size());
+                subject.differed();
                 conclude(current, AuditLog.Result.PERSONALIZED, isCopyWrong);
             }
         }

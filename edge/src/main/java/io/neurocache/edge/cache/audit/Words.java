@@ -126,10 +126,6 @@ final class Words {
         return status;
     }
 
-    PageSize size() {
-        return new PageSize(hashes.length);
-    }
-
     /** Returns a checksum of the exact text, including separators and timings. */
     long checksum() {
         return checksum;

@@ -1130,9 +1130,7 @@ final class Fill implements OriginListener {
                 reports.discarded(request, head, reason, call.upstream(), startMillis);
             }
             close(Fill::deliverNothing);
-        } else if (call.peerInfo() != null && initiator.mustBypass()) {
-            // The peer may have fetched this response for another visitor.
-            close(initiator::retry);
+
         } else if (head.fields().contains(Slices.FIELD)) {
             // A peer sent only the metadata of a sliced response, so there is no body to pass
             // through.

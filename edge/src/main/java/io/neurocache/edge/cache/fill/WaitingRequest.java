@@ -79,14 +79,6 @@ public interface WaitingRequest {
     void serveStale(int originStatus);
 
     /**
-     * Returns whether the client must no longer receive a shared response, because the page was
-     * found to be personalized while the request was waiting.
-     */
-    default boolean mustBypass() {
-        return false;
-    }
-
-    /**
      * Accepts a response that cannot be shared with other requests.
      *
      * @param call the upstream call, which can be paused and resumed for backpressure

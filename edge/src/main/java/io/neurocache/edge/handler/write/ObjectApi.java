@@ -106,9 +106,7 @@ public final class ObjectApi {
      * body is read.
      */
     public void put(Exchange exchange, String key) {
-        if (Purge.isNotice(key)) {
-            rejectReservedKey(exchange);
-        } else if (exchange.request().fields().contains("Content-Range")) {
+        if (exchange.request().fields().contains("Content-Range")) {
             responses.text(exchange, 400, "Partial PUT (Content-Range) is not supported.");
         } else if (CacheTag.of(exchange.request().fields()).dropped() > 0) {
             responses.text(
@@ -139,10 +137,7 @@ public final class ObjectApi {
      * the client receives 204 or 404, no edge serves the object anymore.
      */
     public void delete(Exchange exchange, String key) {
-        if (Purge.isNotice(key)) {
-            rejectReservedKey(exchange);
-            return;
-        }
+
         Consumer<Outcome> deleted =
                 outcome -> {
                     gate.unlock(key);
@@ -167,19 +162,6 @@ public final class ObjectApi {
                         rejection.run();
                     }
                 });
-    }
-
-    /**
-     * Rejects a write to the key of a {@linkplain Purge#NOTICE_PREFIX notice}. Every write purges
-     * its key, so a client could otherwise forge enough notices to displace the real ones.
-     */
-    private void rejectReservedKey(Exchange exchange) {
-        responses.text(
-                exchange,
-                400,
-                "Nothing was changed: keys that start with "
-                        + Purge.NOTICE_PREFIX
-                        + " are reserved.");
     }
 
     private void respondDeleted(Exchange exchange, Committed entry) {
@@ -224,10 +206,7 @@ public final class ObjectApi {
             return;
         }
         boolean isOfKeys = purge.target() == Target.KEYS;
-        if (isOfKeys && purge.names().stream().anyMatch(Purge::isNotice)) {
-            rejectReservedKey(exchange);
-            return;
-        }
+
         // Only a purge by key reports whether anything was found, because edges do not look up
         // individual objects for the other kinds of purge.
         Consumer<Committed> confirmed =

@@ -166,18 +166,10 @@ public record Audience(
         return of(response, freshness, policy, /* trustsPublic= */ true);
     }
 
-    /**
-     * Returns the audience whose requests may cause this response to be stored. The result is the
-     * same as that of {@link #of}, unless the policy stores responses {@linkplain
-     * StorePolicy#onlyFromGuests only from guests}.
-     */
+    /** Returns the audience whose requests may cause this response to be stored. */
     public static Audience forStoring(
             ResponseHead response, Freshness freshness, StorePolicy policy) {
-        return of(
-                response,
-                freshness,
-                policy,
-                !policy.ignored().contains(StorePolicy.Directive.PUBLIC));
+        return of(response, freshness, policy, true);
     }
 
     private static Audience of(

@@ -54,8 +54,7 @@ public final class Storability {
         OBSERVED("observed", ""),
         /** The request would have been a hit, but was forwarded to check the stored response. */
         CHECKED("checked", ""),
-        /** Checks against the origin have shown that the page differs between visitors. */
-        PERSONALIZED("personalized", ""),
+
         /** Responses to this method cannot be reused. */
         METHOD("method", ""),
         /** The request has a body, which may affect the response. */

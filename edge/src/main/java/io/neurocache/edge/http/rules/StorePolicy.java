@@ -3,7 +3,6 @@ package io.neurocache.edge.http.rules;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.ResponseHead;
 import io.neurocache.edge.http.Tokens;
-import java.util.EnumSet;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -79,28 +78,6 @@ public record StorePolicy(
         }
     }
 
-    /**
-     * Returns a copy of this policy that stores a response only if all of the request's credentials
-     * are part of the cache key, even if the response is marked {@code public}.
-     */
-    public StorePolicy onlyFromGuests() {
-        Set<Directive> more = EnumSet.of(Directive.PUBLIC);
-        more.addAll(ignored);
-        return new StorePolicy(
-                ttlSeconds,
-                errorTtlMillis,
-                setCookie,
-                caching,
-                compresses,
-                ttlByStatus,
-                staleWhileRevalidateSeconds,
-                more,
-                keyFields,
-                minTtlSeconds,
-                maxTtlSeconds,
-                Sharing.STRICT);
-    }
-
     /** Returns whether some responses {@linkplain #needsAddressCheck need an address check}. */
     public boolean checksAddresses() {
         return caching == Caching.DEFAULT_FOR_PAGES;
@@ -169,13 +146,7 @@ public record StorePolicy(
          * Represents {@code max-age=0} in a {@code public} response, which many Node.js servers
          * send by default. If it is ignored, the route's default lifetime applies.
          */
-        ZERO_MAX_AGE,
-        /**
-         * The {@code public} directive, which allows a response to be stored even if its request
-         * had credentials. Operators cannot configure a route to ignore it. Only {@link
-         * #onlyFromGuests} does so.
-         */
-        PUBLIC
+        ZERO_MAX_AGE
     }
 
     /** Determines whether responses are cached and where their lifetime comes from. */

@@ -50,15 +50,6 @@ public interface LocalCache {
     int apply(long index, Purge purge);
 
     /**
-     * Applies only the {@linkplain Purge#notices notices} in a purge, unless this edge has applied
-     * them before. An edge needs the notices even from purges that it can otherwise skip, because
-     * they also concern responses that it has yet to fetch.
-     *
-     * @param index the index of the purge's log entry
-     */
-    void applyNotices(long index, Purge purge);
-
-    /**
      * Asks the edge to prefetch objects that it has not cached yet. This is only a hint and may be
      * ignored.
      *

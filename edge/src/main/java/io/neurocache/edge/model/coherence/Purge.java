@@ -22,12 +22,6 @@ public record Purge(Target target, List<String> names, boolean isSoft) {
     public static final int MAX_BYTES = 128 << 10;
 
     /**
-     * The prefix of a <i>notice</i>, a reserved key that is purged to tell all edges to stop
-     * sharing a personalized page.
-     */
-    public static final String NOTICE_PREFIX = "neurocache/unshared/";
-
-    /**
      * Specifies whether a purge selects objects by key, by key prefix or by tag, or selects all
      * objects.
      */
@@ -53,16 +47,6 @@ public record Purge(Target target, List<String> names, boolean isSoft) {
             throw new IllegalArgumentException(
                     "a purge of " + target + " cannot have " + names.size() + " names");
         }
-    }
-
-    /** Returns whether a key is reserved for {@linkplain #NOTICE_PREFIX notices}. */
-    public static boolean isNotice(String key) {
-        return key.startsWith(NOTICE_PREFIX);
-    }
-
-    /** Returns the {@linkplain #NOTICE_PREFIX notices} among the purged keys. */
-    public List<String> notices() {
-        return target == Target.KEYS ? names.stream().filter(Purge::isNotice).toList() : List.of();
     }
 
     /** Returns whether this is a hard purge of individual keys. */

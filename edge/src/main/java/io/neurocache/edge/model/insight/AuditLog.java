@@ -7,6 +7,7 @@ import io.neurocache.edge.model.config.Route;
 import io.neurocache.edge.model.config.RouteKey;
 import io.neurocache.edge.model.config.Routes;
 import io.neurocache.edge.model.config.StaleWindow;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -16,9 +17,11 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.SequencedMap;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,6 +39,8 @@ public final class AuditLog {
 
     private static final int MAX_URL_CHARS = 300;
 
+    private static final long ALARM_MILLIS = Duration.ofHours(1).toMillis();
+
     private final Map<String, SiteLog> sites = new ConcurrentHashMap<>();
 
     /** The settings of each site's observed routes. Guarded by this. */
@@ -43,6 +48,11 @@ public final class AuditLog {
 
     /** The sites that serve at least one route from the cache. Guarded by this. */
     private Set<String> cachedSites = Set.of();
+
+    /** The latest alarm for each cache key, oldest first. Guarded by this. */
+    private final SequencedMap<String, Alarm> alarms = new LinkedHashMap<>();
+
+    private record Alarm(PersonalizedPage page, long raisedMillis) {}
 
     /** Creates an empty log. */
     public AuditLog() {}
@@ -168,14 +178,6 @@ public final class AuditLog {
     }
 
     /**
-     * Returns whether a result of {@link #urlOf} may stand for several pages, because it was
-     * redacted or truncated.
-     */
-    public static boolean isAmbiguous(String url) {
-        return url.length() > MAX_URL_CHARS || url.contains(UrlText.HIDDEN);
-    }
-
-    /**
      * Clears the log of each site whose observed routes have changed, which includes turning
      * observe mode on or off. Otherwise, the report would still show the mistakes of the old rules,
      * and would count responses that no visitor received as having been served.
@@ -207,6 +209,24 @@ public final class AuditLog {
         }
         observedRoutes = next;
         cachedSites = nextCached;
+    }
+
+    /** Records that a page differs between visitors. The alarm outlasts the end of a trial. */
+    public synchronized void raiseAlarm(String site, String key, long nowMillis) {
+        alarms.putLast(key, new Alarm(new PersonalizedPage(site, urlOf(key)), nowMillis));
+        if (alarms.size() > MAX_PAGES) {
+            alarms.pollFirstEntry();
+        }
+    }
+
+    /** Returns the pages with a matching cache key that raised an alarm within the last hour. */
+    public synchronized List<PersonalizedPage> personalizedPages(
+            long nowMillis, Predicate<String> keys) {
+        alarms.values().removeIf(alarm -> nowMillis - alarm.raisedMillis() > ALARM_MILLIS);
+        return alarms.entrySet().stream()
+                .filter(entry -> keys.test(entry.getKey()))
+                .map(entry -> entry.getValue().page())
+                .toList();
     }
 
     private SiteLog logOf(String site) {

@@ -4,11 +4,8 @@ package io.neurocache.edge.model.insight;
  * A page whose content at the origin was found to differ between visitors.
  *
  * @param url the URL, with any secrets redacted
- * @param isShared whether the cache still serves the page to visitors for whom no difference was
- *     found
- * @param isRecent whether a difference was seen within the last hour
  */
-public record PersonalizedPage(String site, String url, boolean isShared, boolean isRecent) {
+public record PersonalizedPage(String site, String url) {
     /** Tells an operator what to do about such a page. */
     public static final String ADVICE =
             "Have the origin mark personalized pages as private, or set \"cache: off\" for them. If"

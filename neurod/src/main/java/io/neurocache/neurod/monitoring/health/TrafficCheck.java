@@ -10,8 +10,6 @@ import io.neurocache.edge.model.insight.PersonalizedPage;
 import io.neurocache.edge.model.insight.RouteTraffic;
 import io.neurocache.neurod.monitoring.health.Finding.Kind;
 import io.neurocache.neurod.monitoring.health.Problem.Severity;
-import java.util.Collections;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -64,7 +62,6 @@ final class TrafficCheck {
         visitors(findings);
         origins(findings, ended);
         edge.personalizedPages().stream()
-                .filter(PersonalizedPage::isRecent)
                 .collect(Collectors.groupingBy(PersonalizedPage::site))
                 .forEach((site, pages) -> findings.add(personalized(site, pages)));
         for (var refusal : edge.refusedPurges()) {
@@ -75,20 +72,15 @@ final class TrafficCheck {
         }
     }
 
-    /** Describes a site's personalized pages, naming one that is still shared if there is any. */
+    /** Describes a site's personalized pages. */
     static Finding personalized(String site, List<PersonalizedPage> pages) {
-        PersonalizedPage example =
-                Collections.max(pages, Comparator.comparing(PersonalizedPage::isShared));
-        String consequence =
-                example.isShared()
-                        ? "Unless the page is in observe mode on all nodes, visitors may still get"
-                                + " someone else's version from the cache."
-                        : "This node no longer shares it, but similar pages may still be served to"
-                                + " the wrong visitors.";
+
         String others = pages.size() > 1 ? " Other pages are affected too." : "";
         return Kind.PAGE_PERSONALIZED.about(
                 site,
-                example.url() + " differs between visitors. " + consequence + others,
+                pages.getFirst().url()
+                        + " differs between visitors, but the cache has one copy for all of them."
+                        + others,
                 "Run neuroctl audit to list the pages found on any node. "
                         + PersonalizedPage.ADVICE);
     }

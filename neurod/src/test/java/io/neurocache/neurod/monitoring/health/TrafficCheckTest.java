@@ -4,9 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.neurocache.edge.client.OriginStats;
 import io.neurocache.edge.http.address.OriginAddress;
-import io.neurocache.edge.model.coherence.Purge;
-import io.neurocache.edge.model.config.Routes;
-import io.neurocache.edge.model.insight.PersonalizedPage;
 import io.neurocache.edge.testing.EdgeRig;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -18,25 +15,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Checks the problems that are derived from an edge's traffic. */
 class TrafficCheckTest {
-    @Test
-    void personalizedPagesRaiseOneProblemForTheirSite(@TempDir Path folder) throws IOException {
-        String notices =
-                """
-                neurocache/unshared/1-1-1/example.com/https://example.com/account?token=hunter2
-                neurocache/unshared/1-2f-c0ffee00/example.com/https://example.com/cart
-                """;
-        List<Finding> findings = new ArrayList<>();
-        try (EdgeRig rig = EdgeRig.start(folder, Routes.NONE)) {
-            rig.edge().apply(1, new Purge(Purge.Target.KEYS, notices.lines().toList(), false));
-            new TrafficCheck(rig.edge()).run(findings, new HashSet<>());
-        }
-        assertThat(findings)
-                .extracting(Finding::kind)
-                .containsExactly(Finding.Kind.PAGE_PERSONALIZED);
-        assertThat(findings.getFirst().message())
-                .contains("https://example.com/account", "no longer shares it", "Other pages")
-                .doesNotContain("hunter2");
-    }
 
     @Test
     void canceledCallsDoNotHideAFailingOrigin(@TempDir Path folder) throws IOException {
@@ -60,17 +38,5 @@ class TrafficCheckTest {
                         .containsExactly(Finding.Kind.ORIGIN_FAILING);
             }
         }
-    }
-
-    @Test
-    void aPageThatCanStillLeakIsNamedWithoutPromisingABypass() {
-        var unshared = new PersonalizedPage("*", "https://example.com/account", false, true);
-        var shared = new PersonalizedPage("*", "https://example.com/cart", true, true);
-        Finding finding = TrafficCheck.personalized("*", List.of(unshared, shared));
-        assertThat(finding.message())
-                .startsWith(shared.url())
-                .contains("visitors may still get someone else's version from the cache")
-                .doesNotContain("bypass", "no longer");
-        assertThat(finding.hint()).contains("purge the pages");
     }
 }

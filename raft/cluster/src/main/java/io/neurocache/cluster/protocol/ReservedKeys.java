@@ -18,13 +18,4 @@ public final class ReservedKeys {
     public static boolean contains(ByteString key) {
         return key.startsWith(PREFIX);
     }
-
-    /**
-     * Returns whether a purge lists a reserved key. Nodes purge such keys to send messages to each
-     * other, so the right to purge must not be enough to do the same.
-     */
-    public static boolean areListedIn(EdgeRequest.Purge purge) {
-        return purge.target() == EdgeRequest.Purge.Target.KEYS
-                && purge.names().stream().anyMatch(ReservedKeys::contains);
-    }
 }

@@ -74,22 +74,6 @@ public final class PurgeHistory {
                 });
     }
 
-    /**
-     * Visits the purges that have a name containing the given text, oldest first. The other purges
-     * are not parsed. The visitor must not modify the table.
-     */
-    public void forEachContaining(String text, Consumer<KvPurge> visitor) {
-        table.scan(
-                PREFIX,
-                ByteString.EMPTY,
-                cell -> {
-                    if (cell.value().text().contains(text)) {
-                        visitor.accept(purge(cell));
-                    }
-                    return true;
-                });
-    }
-
     /** Returns the number of purges in the history. */
     long count() {
         return count;

@@ -94,7 +94,6 @@ class AnonymousClientsIT {
                 "'op':'cas','key':'neurocache/config','expect':'0','value':'2'",
                 "'op':'del','key':'neurocache/config'",
                 "'op':'scan','prefix':'neurocache/'",
-                "'op':'purge','keys':['a','neurocache/unshared/1']",
                 "'op':'snapshot'",
                 "'op':'readSnapshot','index':1,'offset':0",
                 "'op':'members'",
