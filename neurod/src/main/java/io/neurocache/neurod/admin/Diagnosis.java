@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  * @param title a short summary of the outcome
  * @param text an explanation in a few sentences
  */
-record Diagnosis(
+public record Diagnosis(
         Verdict verdict,
         String code,
         Decider decider,
@@ -164,7 +164,7 @@ record Diagnosis(
      *
      * @param now the current time in milliseconds since the epoch
      */
-    static Diagnosis of(UrlReport report, long now) {
+    public static Diagnosis of(UrlReport report, long now) {
         Route route = report.route();
         if (route != null && route.redirect() != null) {
             String to = UrlText.of(route.redirect().change().to());

@@ -1,4 +1,4 @@
-package io.neurocache.neurod.admin;
+package io.neurocache.neurod.staleness;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -12,6 +12,7 @@ import io.neurocache.edge.model.insight.UrlReport;
 import io.neurocache.edge.testing.FakeOrigin;
 import io.neurocache.edge.testing.Unobserved;
 import io.neurocache.edge.testing.VirtualEdge;
+import io.neurocache.neurod.admin.Diagnosis;
 import io.neurocache.neurod.common.config.Origins;
 import io.neurocache.neurod.common.config.OriginsFile;
 import io.neurocache.neurod.common.config.Preset;

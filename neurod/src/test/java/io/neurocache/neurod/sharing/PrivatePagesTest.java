@@ -1,4 +1,4 @@
-package io.neurocache.neurod.common.config;
+package io.neurocache.neurod.sharing;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -10,6 +10,7 @@ import io.neurocache.edge.testing.Call;
 import io.neurocache.edge.testing.Conversation;
 import io.neurocache.edge.testing.FakeOrigin;
 import io.neurocache.edge.testing.VirtualEdge;
+import io.neurocache.neurod.common.config.OriginsFile;
 import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;

@@ -1,10 +1,14 @@
-package io.neurocache.neurod.common.config;
+package io.neurocache.neurod.sharing;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.neurocache.edge.testing.Conversation;
 import io.neurocache.edge.testing.FakeOrigin;
 import io.neurocache.edge.testing.VirtualEdge;
+import io.neurocache.neurod.common.config.Origins;
+import io.neurocache.neurod.common.config.OriginsFile;
+import io.neurocache.neurod.common.config.Preset;
+import io.neurocache.neurod.common.config.Recognitions;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,4 +1,4 @@
-package io.neurocache.neurod.common.config;
+package io.neurocache.neurod.sharing;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -8,6 +8,8 @@ import io.neurocache.edge.model.config.Routes;
 import io.neurocache.edge.testing.Conversation;
 import io.neurocache.edge.testing.FakeOrigin;
 import io.neurocache.edge.testing.VirtualEdge;
+import io.neurocache.neurod.common.config.ConfigException;
+import io.neurocache.neurod.common.config.OriginsFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,4 +1,4 @@
-package io.neurocache.neurod.common.config;
+package io.neurocache.neurod.sharing;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -9,6 +9,10 @@ import io.neurocache.edge.testing.Conversation;
 import io.neurocache.edge.testing.FakeCluster;
 import io.neurocache.edge.testing.FakeOrigin;
 import io.neurocache.edge.testing.VirtualEdge;
+import io.neurocache.neurod.common.config.Origins;
+import io.neurocache.neurod.common.config.OriginsFile;
+import io.neurocache.neurod.common.config.Preset;
+import io.neurocache.neurod.common.config.Recognitions;
 import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
