@@ -28,12 +28,22 @@ public enum FieldKind {
      */
     CLAIM(
             """
-            Client-IP Forwarded Front-End-Https Proxy Proxy-Client-IP Remote-User
-            Surrogate-Capability True-Client-IP WL-Proxy-Client-IP X-Client-IP
-            X-Cluster-Client-IP X-Host X-Originating-IP X-ProxyUser-IP X-Real-IP
-            X-Remote-Addr X-Remote-IP X-Remote-User X-Scheme X-Sendfile-Type X-Url-Scheme
+            Forwarded Front-End-Https Proxy Remote-User Surrogate-Capability X-Host
+            X-Remote-User X-Scheme X-Sendfile-Type X-Url-Scheme
             CF-* CloudFront-* Fastly-* SSL-Client-* X-Client-Cert* X-Forwarded* X-HTTP-Host-*
             X-Original-* X-Override-* X-Rewrite-* X-SSL-*
+            """),
+    /**
+     * Headers in which a reverse proxy reports the client's address. Like X-Forwarded-For, they are
+     * accepted only from a trusted proxy, and are written anew for each request to an origin.
+     */
+    ADDRESS(
+            """
+            X-Real-IP True-Client-IP CF-Connecting-IP CF-Connecting-IPv6 CF-Pseudo-IPv4
+            Fastly-Client-IP CloudFront-Viewer-Address Fly-Client-IP DO-Connecting-IP
+            X-Azure-ClientIP X-Azure-SocketIP X-Envoy-External-Address X-Sucuri-ClientIP
+            Incap-Client-IP Client-IP Proxy-Client-IP WL-Proxy-Client-IP X-Client-IP
+            X-Cluster-Client-IP X-Originating-IP X-ProxyUser-IP X-Remote-Addr X-Remote-IP
             """),
 
     /** The {@link #CLAIM} headers that identify the signed-in user. */
@@ -46,10 +56,10 @@ public enum FieldKind {
             """),
 
     /**
-     * The {@link #CLAIM} headers that describe the client, such as its IP address. These headers
+     * The {@link #CLAIM} headers that describe the client, such as its country. These headers
      * cannot override the URL.
      */
-    ABOUT_CLIENT("X-Real-IP True-Client-IP CF-* CloudFront-* Fastly-*"),
+    ABOUT_CLIENT("CF-* CloudFront-* Fastly-*"),
 
     /**
      * Headers that are omitted when the edge fetches a response for the cache, because that fetch
@@ -95,9 +105,9 @@ public enum FieldKind {
 
             Via CDN-Loop X-Varnish X-Timer X-Request-ID X-Request-Start X-Correlation-ID
             Traceparent Tracestate Baggage Sentry-Trace B3 X-B3-* X-Amzn-Trace-Id
-            X-Amz-Cf-Id X-Cloud-Trace-Context X-Azure-Ref X-Azure-ClientIP X-Azure-SocketIP
+            X-Amz-Cf-Id X-Cloud-Trace-Context X-Azure-Ref
             X-Azure-RequestChain Akamai-Origin-Hop X-Envoy-Attempt-Count
-            X-Envoy-Expected-Rq-Timeout-Ms X-Envoy-External-Address
+            X-Envoy-Expected-Rq-Timeout-Ms
             """),
 
     /** Headers whose name suggests that they carry a secret or identify the visitor. */

@@ -87,11 +87,12 @@ public final class UpstreamFields {
 
     /**
      * Returns whether a header describes the client and can be accepted from a trusted proxy.
-     * Variants such as {@code X_Real_IP} are not accepted, because the proxy strips only the
+     * Variants such as {@code Remote_User} are not accepted, because the proxy strips only the
      * hyphenated name from the requests that it receives.
      */
     private static boolean isAboutVisitor(Field line) {
         return (line.is(FieldKind.ABOUT_USER) || line.is(FieldKind.ABOUT_CLIENT))
+                && !line.is(FieldKind.ADDRESS)
                 && line.is(FieldKind.PLAIN);
     }
 
@@ -102,6 +103,7 @@ public final class UpstreamFields {
     public static boolean describesClient(String name) {
         return FieldKind.ABOUT_CLIENT.includes(name)
                 && !FieldKind.ABOUT_USER.includes(name)
+                && !FieldKind.ADDRESS.includes(name)
                 && FieldKind.PLAIN.includes(name);
     }
 
@@ -130,7 +132,9 @@ public final class UpstreamFields {
     }
 
     static boolean isEndToEnd(Field line) {
-        return !line.is(FieldKind.HOP_BY_HOP) && !line.is(FieldKind.CLAIM);
+        return !line.is(FieldKind.HOP_BY_HOP)
+                && !line.is(FieldKind.CLAIM)
+                && !line.is(FieldKind.ADDRESS);
     }
 
     /**

@@ -10,19 +10,22 @@ import io.neurocache.edge.http.Signatures;
 import io.neurocache.edge.http.Tokens;
 import io.neurocache.edge.http.UpstreamFields;
 import io.neurocache.edge.http.UpstreamFields.Sender;
+import io.neurocache.edge.http.address.OriginAddress;
 import io.neurocache.edge.http.rules.CacheKey;
 import io.neurocache.edge.http.rules.CompressionRules;
 import io.neurocache.edge.http.rules.Slice;
 import io.neurocache.edge.model.config.RequestValues;
 import io.neurocache.edge.model.config.Route;
 import io.neurocache.edge.model.config.UrlChange;
+import io.neurocache.edge.model.exchange.Visitor;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 
 /**
- * Builds the requests that are sent to origins and peers. Instances are immutable.
+ * Builds the requests that are sent to origins and peers. This class is thread-safe.
  *
  * <p>The edge sets the headers that describe the client, as listed in docs/reference/http.md.
  * Objects under {@code /cache/} do not belong to a site, so their requests use the origin's own
@@ -37,7 +40,16 @@ public final class UpstreamRequestBuilder {
      */
     private static final String LOOP = "CDN-Loop";
 
+    private static final int MAX_PROXIED_ORIGINS = 10_000;
+
     private final Supplier<String> pseudonym;
+
+    /**
+     * The latest visitor who reached each origin through a trusted proxy, as a stranger. It shows
+     * which address headers the origin expects. Only the latest one counts, so that a header that
+     * one client slips past the proxy has no lasting effect.
+     */
+    private final Map<List<OriginAddress>, Visitor> lastProxied = new ConcurrentHashMap<>();
 
     /**
      * Creates a builder.
@@ -70,7 +82,26 @@ public final class UpstreamRequestBuilder {
                 CacheKey.isPage(key)
                         ? ofPage(key, Fields.EMPTY)
                         : new RequestHead("GET", "", "", client.target(), Fields.EMPTY);
-        return toOrigin(client, new RequestValues(ofKey, client.visitor(), Map.of()), kept);
+        Visitor visitor = shownVisitor(client);
+        return toOrigin(client, visitor, new RequestValues(ofKey, visitor, Map.of()), kept);
+    }
+
+    /** Returns the visitor whose addresses the origin receives. */
+    private Visitor shownVisitor(ClientRequest client) {
+        Visitor visitor = client.visitor();
+        Route route = client.route();
+        List<OriginAddress> origins = route == null ? List.of() : route.origins();
+        if (visitor.isProxied()) {
+            if (lastProxied.size() > MAX_PROXIED_ORIGINS) {
+                lastProxied.clear();
+            }
+            lastProxied.put(origins, visitor.asStranger());
+        }
+        if (!visitor.isEdge()) {
+            return visitor;
+        }
+        return visitor.asStrangerLike(
+                visitor.isProxied() ? visitor : lastProxied.getOrDefault(origins, visitor));
     }
 
     /**
@@ -103,7 +134,9 @@ public final class UpstreamRequestBuilder {
         RequestHead request = client.head();
         Route route = client.route();
 
-        Fields.Builder fields = toOrigin.fields().toBuilder().remove(LOOP);
+        Fields.Builder fields =
+                toOrigin.fields().without(line -> line.is(FieldKind.ADDRESS)).toBuilder()
+                        .remove(LOOP);
         request.fields().all(LOOP).forEach(line -> fields.add(LOOP, line));
         if (route != null) {
             // Undo the route's additions to the request headers, because the peer will make the
@@ -118,6 +151,7 @@ public final class UpstreamRequestBuilder {
                         }
                     });
         }
+        fields.addAll(client.visitor().checkedAddressFields());
         fields.set(PeerRequestInfo.NAME, client.visitor().toPeer());
         String key = client.key();
         Slice slice = Slice.ofKey(key);
@@ -158,7 +192,8 @@ public final class UpstreamRequestBuilder {
                         isSigned ? hostAsSent(request) : request.authority(),
                         client.target(),
                         request.fields());
-        RequestHead head = toOrigin(client, client.visitor().values(sent), fields);
+        Visitor visitor = shownVisitor(client);
+        RequestHead head = toOrigin(client, visitor, visitor.values(sent), fields);
         Route route = client.route();
         if (route != null && route.isObserved() && route.dropsCookiesByPreset()) {
             Fields cookies =
@@ -197,7 +232,8 @@ public final class UpstreamRequestBuilder {
         return route == null ? List.of() : route.requestFields().names();
     }
 
-    private RequestHead toOrigin(ClientRequest client, RequestValues values, Fields kept) {
+    private RequestHead toOrigin(
+            ClientRequest client, Visitor visitor, RequestValues values, Fields kept) {
         String site = values.request().authority();
         String target = values.request().target();
         String passed = kept.combined(LOOP);
@@ -208,7 +244,8 @@ public final class UpstreamRequestBuilder {
                         .remove(SessionCookie.KEY_FIELD)
                         .remove(PeerRequestInfo.NAME)
                         .set(LOOP, (passed == null ? "" : passed + ", ") + pseudonym.get())
-                        .add("X-Forwarded-For", client.visitor().forwardedFor());
+                        .add("X-Forwarded-For", visitor.forwardedFor())
+                        .addAll(visitor.checkedAddressFields());
         Route route = client.route();
         UrlChange rewrite = route == null ? null : route.rewrite();
         String scheme = client.visitor().scheme();

@@ -2,6 +2,7 @@ package io.neurocache.edge.http.rules;
 
 import io.neurocache.base.Check;
 import io.neurocache.base.Sha256;
+import io.neurocache.edge.http.FieldKind;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.Tokens;
 import io.neurocache.edge.http.UpstreamFields;
@@ -59,14 +60,19 @@ public record VaryKey(List<String> names, List<String> values) {
 
     /**
      * Returns whether a key can be built from a response's Vary header. It must list at most {@link
-     * #MAX_NAMES} valid header names, and must not include {@code *}, Via or X-Forwarded-For.
+     * #MAX_NAMES} valid header names, and must not include {@code *}, Via or a header with the
+     * client's address.
      */
     public static boolean isUsable(Fields response) {
         return isUsable(nominated(response));
     }
 
     private static boolean isUsable(Set<String> names) {
-        return names.size() <= MAX_NAMES && names.stream().noneMatch(UNMATCHABLE::contains);
+        return names.size() <= MAX_NAMES && names.stream().noneMatch(VaryKey::isUnmatchable);
+    }
+
+    private static boolean isUnmatchable(String name) {
+        return UNMATCHABLE.contains(name) || FieldKind.ADDRESS.includes(name);
     }
 
     /**
@@ -107,7 +113,7 @@ public record VaryKey(List<String> names, List<String> values) {
         }
         // Ignore headers that the edge removes or derives from the cache key, because the origin
         // sees the same value in every request for that key.
-        names.removeIf(name -> !UpstreamFields.mayBeShared(name) && !UNMATCHABLE.contains(name));
+        names.removeIf(name -> !UpstreamFields.mayBeShared(name) && !isUnmatchable(name));
         if (response.contains("Content-Encoding")) {
             names.add(ACCEPT_ENCODING);
         }

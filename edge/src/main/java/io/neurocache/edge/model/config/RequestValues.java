@@ -54,7 +54,7 @@ public record RequestValues(RequestHead request, Client client, Map<String, Stri
          */
         String forwardedFor();
 
-        /** Returns the request ID, or an empty string for a prefetch. */
+        /** Returns the request ID, or an empty string for the edge's own request. */
         String requestId();
 
         HttpVersion version();

@@ -2,6 +2,7 @@ package io.neurocache.edge.model.exchange;
 
 import io.netty.util.NetUtil;
 import io.neurocache.base.Budget;
+import io.neurocache.edge.http.FieldKind;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.HttpVersion;
 import io.neurocache.edge.http.PeerRequestInfo;
@@ -21,6 +22,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,6 +36,7 @@ import org.jspecify.annotations.Nullable;
  * @param scheme the scheme that the client used, either {@code http} or {@code https}
  * @param version the HTTP version with which the request reached the cluster
  * @param id a random request ID, or 0 if the request did not come from a client
+ * @param addressFields the {@linkplain FieldKind#ADDRESS address headers} that a trusted proxy sent
  */
 public record Visitor(
         InetAddress address,
@@ -41,13 +44,20 @@ public record Visitor(
         String scheme,
         HttpVersion version,
         ClientCertificate certificate,
-        long id)
+        long id,
+        Fields addressFields)
         implements RequestValues.Client {
     /**
      * The maximum number of proxies that are recorded. This bounds both the work per request and
      * the size of the header sent to peers and origins.
      */
     private static final int MAX_PROXIES = 16;
+
+    /** Matches text that has the form of an IPv4 or IPv6 address, with or without a port. */
+    private static final Pattern ADDRESS_TEXT =
+            Pattern.compile(
+                    "(\\d{1,3}(\\.\\d{1,3}){3}|\\[?(\\p{XDigit}{0,4}:){2,7}(\\p{XDigit}{0,4}|[\\d.]{7,15})]?)"
+                        + "(:\\d{1,5})?");
 
     private static final InetAddress NO_ADDRESS = InetAddress.ofLiteral("0.0.0.0");
 
@@ -58,8 +68,30 @@ public record Visitor(
      */
     private static final InetAddress STRANGER = InetAddress.ofLiteral("192.88.99.1");
 
+    /** The only address header whose value always ends in a port. */
+    private static final String WITH_PORT = "CloudFront-Viewer-Address";
+
+    /**
+     * The address headers that the edge's own requests have even if no proxy has been seen to use
+     * them. CF-Connecting-IP is not among them, because an origin that is hosted at Cloudflare
+     * rejects it.
+     */
+    private static final Fields COMMON_ADDRESS_FIELDS =
+            Fields.of("X-Real-IP", "", "True-Client-IP", "", "Fastly-Client-IP", "", WITH_PORT, "");
+
     public Visitor {
         proxies = List.copyOf(proxies);
+    }
+
+    /** Creates a visitor for whom no proxy has sent address headers. */
+    public Visitor(
+            InetAddress address,
+            List<InetAddress> proxies,
+            String scheme,
+            HttpVersion version,
+            ClientCertificate certificate,
+            long id) {
+        this(address, proxies, scheme, version, certificate, id, Fields.EMPTY);
     }
 
     /** Creates a visitor that has no request ID or client certificate. */
@@ -76,7 +108,7 @@ public record Visitor(
     /**
      * Returns a copy whose addresses are replaced with a reserved address that no origin should
      * have on its allow list. The number of proxies stays the same, because origins often find the
-     * client by its position in X-Forwarded-For.
+     * client by its position in X-Forwarded-For. The copy has no request ID or certificate.
      */
     public Visitor asStranger() {
         return new Visitor(
@@ -85,7 +117,53 @@ public record Visitor(
                 scheme,
                 version,
                 ClientCertificate.NONE,
-                id);
+                0,
+                addressFields.map((name, _) -> reservedValue(name)));
+    }
+
+    /**
+     * Returns what an origin sees of the edge's own request: a {@linkplain #asStranger stranger}
+     * who came through the same proxies as the given visitor, and who has the common address
+     * headers too. An origin that missed its header would use the edge's address, which it may
+     * trust.
+     */
+    public Visitor asStrangerLike(Visitor other) {
+        Fields all = other.addressFields.toBuilder().setAll(COMMON_ADDRESS_FIELDS).build();
+        return new Visitor(address, other.proxies, scheme, version, certificate, id, all)
+                .asStranger();
+    }
+
+    private static String reservedValue(String name) {
+        return STRANGER.getHostAddress() + (name.equalsIgnoreCase(WITH_PORT) ? ":443" : "");
+    }
+
+    /** Returns whether this visitor represents the edge itself rather than a client. */
+    public boolean isEdge() {
+        return address.equals(NO_ADDRESS) || address.equals(STRANGER);
+    }
+
+    /** Returns whether a trusted proxy has reported this visitor's address. */
+    public boolean isProxied() {
+        return !proxies.isEmpty() || addressFields.count() > 0;
+    }
+
+    /**
+     * Returns the address headers to send to an origin or peer. A value that is not an address is
+     * replaced with the reserved address, because a proxy may let a client's text through, and a
+     * cached page could repeat that text.
+     */
+    public Fields checkedAddressFields() {
+        Fields.Builder checked = Fields.builder();
+        addressFields.forEach((name, value) ->
+                checked.add(
+                        Tokens.lower(name),
+                        ADDRESS_TEXT.matcher(value).matches() ? value : reservedValue(name)));
+        return checked.build();
+    }
+
+    /** Returns a request's address headers, except for spellings that a proxy would overlook. */
+    private static Fields addressFieldsOf(Fields request) {
+        return request.without(line -> !line.is(FieldKind.ADDRESS) || !line.is(FieldKind.PLAIN));
     }
 
     /**
@@ -120,7 +198,8 @@ public record Visitor(
                 new ClientCertificate(text(members, "certified"), Map.of()),
                 id.length() == 2 * Long.BYTES && id.chars().allMatch(HexFormat::isHexDigit)
                         ? HexFormat.fromHexDigitsToLong(id)
-                        : 0);
+                        : 0,
+                addressFieldsOf(request));
     }
 
     private static String text(Map<String, Item> members, String name) {
@@ -167,7 +246,8 @@ public record Visitor(
         List<String> schemes = Tokens.list(request, "X-Forwarded-Proto");
         String last = schemes.isEmpty() ? "" : Tokens.lower(schemes.getLast());
         String used = last.equals("https") || last.equals("http") ? last : scheme;
-        return new Visitor(client, passed, used, version, certificate, id);
+        return new Visitor(
+                client, passed, used, version, certificate, id, addressFieldsOf(request));
     }
 
     /**
