@@ -74,6 +74,7 @@ final class BodySender implements Exchange.Listener {
     private boolean closed;
     private @Nullable Future<?> pinTimer;
     private Pins.@Nullable Pin pin;
+    private @Nullable DecodingWriter decoding;
 
     /**
      * Creates a sender. Call {@link #progress} to start sending.
@@ -100,12 +101,20 @@ final class BodySender implements Exchange.Listener {
         this.trailers = trailers;
     }
 
+    /** Makes the sender decode the body from gzip. Call this before {@link #progress}. */
+    void decode() {
+        decoding = new DecodingWriter(exchange);
+    }
+
     /**
      * Sends data until the body ends, no more bytes are available, or the exchange becomes
      * unwritable.
      */
     void progress() {
-        while (!finished && !closed && exchange.isWritable()) {
+        while (!finished
+                && !closed
+                && exchange.isWritable()
+                && (decoding == null || !decoding.hasBacklog())) {
             if (part == parts.size()) {
                 finish();
             } else if (!sendSome(parts.get(part))) {
@@ -184,7 +193,11 @@ final class BodySender implements Exchange.Listener {
      * synchronously, which releases the body reader.
      */
     private boolean write(ByteBuf bytes) {
-        exchange.writeBody(bytes);
+        if (decoding == null) {
+            exchange.writeBody(bytes);
+        } else {
+            decoding.write(bytes);
+        }
         return !closed;
     }
 
@@ -197,7 +210,8 @@ final class BodySender implements Exchange.Listener {
                 state == BodyReader.State.COMPLETE
                         && source.available() <= Math.min(MAX_UNCOPIED_BYTES, current.length());
         boolean mayBeLast = readable <= TAIL_BYTES || parts.size() > 1;
-        return mayBeLast && !isSmall;
+        // The decoder needs a copy too, because it cannot detect a failed read from the slab.
+        return (mayBeLast && !isSmall) || decoding != null;
     }
 
     /**
@@ -212,19 +226,27 @@ final class BodySender implements Exchange.Listener {
 
     private void finish() {
         finished = true;
-        if (after.isEmpty() || write(new BodyPart(after, 0, 0).beforeBytes())) {
+        if (decoding != null) {
+            decoding.finish();
+        } else if (after.isEmpty() || write(new BodyPart(after, 0, 0).beforeBytes())) {
             exchange.finish(trailers.get());
         }
     }
 
     @Override
     public void writable() {
+        if (decoding != null) {
+            decoding.resume();
+        }
         progress();
     }
 
     @Override
     public void closed(boolean complete) {
         closed = true;
+        if (decoding != null) {
+            decoding.close();
+        }
         if (pinTimer != null) {
             pinTimer.cancel(false);
         }

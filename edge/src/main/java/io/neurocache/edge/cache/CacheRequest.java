@@ -3,6 +3,7 @@ package io.neurocache.edge.cache;
 import io.neurocache.edge.cache.fill.FillRequest;
 import io.neurocache.edge.cache.upstream.ClientRequest;
 import io.neurocache.edge.cache.upstream.FetchPath.Hop;
+import io.neurocache.edge.http.AcceptEncoding;
 import io.neurocache.edge.http.Credentials;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.PeerRequestInfo;
@@ -253,12 +254,13 @@ public record CacheRequest(
     }
 
     /**
-     * Returns this request without {@code Accept-Encoding} if the given response is not encoded. If
-     * the header were sent, an origin that omits {@code Vary} could switch to a different content
-     * coding.
+     * Returns a copy of this request that rules out content codings if the given response is not
+     * encoded. Otherwise, an origin that omits {@code Vary} could switch to gzip.
      */
     CacheRequest inCodingOf(Fields response) {
-        return response.contains("Content-Encoding") ? this : with(head.without("Accept-Encoding"));
+        return response.contains("Content-Encoding")
+                ? this
+                : with(head.with(AcceptEncoding.NAME, AcceptEncoding.UNENCODED));
     }
 
     /**
@@ -275,8 +277,7 @@ public record CacheRequest(
         for (String name : Tokens.list(response, "Vary")) {
             own.remove(name).addAll(head.fields().without(line -> !line.isNamed(name)));
         }
-        own.remove("Accept-Encoding");
-        response.all("Content-Encoding").forEach(coding -> own.add("Accept-Encoding", coding));
+        own.set(AcceptEncoding.NAME, AcceptEncoding.toOrigin(head.fields()));
         return with(head.withFields(own.build()));
     }
 

@@ -10,13 +10,13 @@ import io.neurocache.edge.cache.fill.StaleResponse;
 import io.neurocache.edge.cache.upstream.RecordedResponse;
 import io.neurocache.edge.client.OriginFailure;
 import io.neurocache.edge.client.OriginListener;
+import io.neurocache.edge.http.AcceptEncoding;
 import io.neurocache.edge.http.Credentials;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.ResponseHead;
 import io.neurocache.edge.http.Signatures;
 import io.neurocache.edge.http.Tokens;
-import io.neurocache.edge.http.UpstreamFields;
 import io.neurocache.edge.http.rules.CacheStatus;
 import io.neurocache.edge.http.rules.ResponseTimes;
 import io.neurocache.edge.http.rules.Storability;
@@ -185,8 +185,8 @@ final class Observer {
         if (!request.fields().contains("Accept-Encoding") || Signatures.isSigned(request)) {
             return request;
         }
-        String known = UpstreamFields.sharedValue(request.fields(), "Accept-Encoding");
-        return request.with("Accept-Encoding", known == null ? "identity" : known);
+        boolean acceptsGzip = AcceptEncoding.weight(request.fields(), AcceptEncoding.GZIP) > 0;
+        return request.with(AcceptEncoding.NAME, acceptsGzip ? AcceptEncoding.GZIP : "identity");
     }
 
     /** Measures and records one response on its way to the client. */

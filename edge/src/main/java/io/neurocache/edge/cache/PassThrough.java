@@ -11,6 +11,7 @@ import io.neurocache.edge.client.Caller;
 import io.neurocache.edge.client.OriginCall;
 import io.neurocache.edge.client.OriginFailure;
 import io.neurocache.edge.client.OriginListener;
+import io.neurocache.edge.http.AcceptEncoding;
 import io.neurocache.edge.http.Credentials;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.HopByHop;
@@ -93,6 +94,7 @@ final class PassThrough implements OriginListener {
     private @Nullable OriginCall call;
     private Runnable giveUp = () -> {};
     private @Nullable GzipStream gzip;
+    private @Nullable DecodingWriter decoding;
 
     /**
      * Whether the client has disconnected. The response is then needed only to determine what to
@@ -291,6 +293,9 @@ final class PassThrough implements OriginListener {
             Fields.Builder fields = sent.fields().toBuilder();
             head.fields().all("Upgrade").forEach(line -> fields.add("Upgrade", line));
             sent = sent.withFields(fields.build());
+        } else if (isDecoded(head)) {
+            decoding = bodyFollows ? new DecodingWriter(exchange) : null;
+            sent = sent.withFields(CompressionRules.ofDecoded(sent.fields()));
         } else if (bodyFollows && isCompressed(head, bodyLength)) {
             gzip = new GzipStream();
             sent = sent.withFields(CompressionRules.ofPassing(sent.fields()));
@@ -302,6 +307,19 @@ final class PassThrough implements OriginListener {
         } else if (head.status() == 101 && call != null) {
             exchange.receiveBody(new RequestBodyStream(call));
         }
+    }
+
+    /**
+     * Returns whether a fill has obtained a gzip response for a client that does not accept gzip.
+     */
+    private boolean isDecoded(ResponseHead head) {
+        if (!(call instanceof UpstreamCall fetch) || request.peer() != null) {
+            return false;
+        }
+        PeerResponseInfo info = fetch.peerInfo();
+        return (info == null || !info.isUpload())
+                && CompressionRules.needsDecoding(head.fields())
+                && AcceptEncoding.addsGzip(exchange.request().fields());
     }
 
     private boolean isCompressed(ResponseHead head, long bodyLength) {
@@ -426,13 +444,23 @@ final class PassThrough implements OriginListener {
             return;
         }
         receivedBytes += data.readableBytes();
-        boolean hasTimeLeft =
-                exchange.spendTurn(
-                        () -> exchange.writeBody(gzip == null ? data : gzip.compress(data)));
-        if (!ended && !(hasTimeLeft && exchange.isWritable()) && call != null) {
+        boolean takesMore = write(data);
+        if (!ended && !(takesMore && exchange.isWritable()) && call != null) {
             hold(CALL_BUFFER_BYTES);
             call.pause();
         }
+    }
+
+    /**
+     * Sends part of the body, and returns false if the next part has to wait for the client's turn.
+     */
+    private boolean write(ByteBuf data) {
+        if (decoding == null) {
+            return exchange.spendTurn(
+                    () -> exchange.writeBody(gzip == null ? data : gzip.compress(data)));
+        }
+        decoding.write(data);
+        return !decoding.hasBacklog();
     }
 
     @Override
@@ -449,7 +477,11 @@ final class PassThrough implements OriginListener {
             if (gzip != null) {
                 exchange.writeBody(gzip.end());
             }
-            exchange.finish(trailers);
+            if (decoding == null) {
+                exchange.finish(trailers);
+            } else {
+                decoding.finish();
+            }
         }
     }
 
@@ -492,13 +524,19 @@ final class PassThrough implements OriginListener {
     private final class Client implements Exchange.Listener {
         @Override
         public void writable() {
-            if (call != null && postponed == null) {
+            if (decoding != null) {
+                decoding.resume();
+            }
+            if (call != null && postponed == null && (decoding == null || !decoding.hasBacklog())) {
                 call.resume();
             }
         }
 
         @Override
         public void closed(boolean complete) {
+            if (decoding != null) {
+                decoding.close();
+            }
             if (!complete && !ended && isMiss()) {
                 throttle.abandoned(exchange, receivedBytes, bodyLength);
             }

@@ -63,12 +63,6 @@ import org.slf4j.LoggerFactory;
  * <p>This class is thread-safe.
  */
 public final class Refresher implements CacheRefresher {
-    /**
-     * The {@code Accept-Encoding} value of a typical browser. Without this header, the origin would
-     * send a variant that browsers do not use.
-     */
-    private static final VaryKey BROWSER_ENCODINGS =
-            new VaryKey(List.of("accept-encoding"), List.of("br, gzip"));
 
     private static final Logger LOG = LoggerFactory.getLogger(Refresher.class);
     private static final int MAX_PLAYLIST_BYTES = 1 << 20;
@@ -224,7 +218,7 @@ public final class Refresher implements CacheRefresher {
         CacheRequest list = request(playlist, SelectedVariant.NONE.id());
         try {
             String text = list == null ? null : text(playlist, list);
-            CacheRequest current = request(key, BROWSER_ENCODINGS);
+            CacheRequest current = request(key, VaryKey.ANY);
             if (text == null || current == null) {
                 return List.of();
             }
@@ -313,7 +307,7 @@ public final class Refresher implements CacheRefresher {
      * Returns null if the object may not be prefetched.
      */
     private @Nullable CacheRequest request(String key, long variant) {
-        CacheRequest usual = request(key, BROWSER_ENCODINGS);
+        CacheRequest usual = request(key, VaryKey.ANY);
         if (usual == null) {
             return null;
         }

@@ -6,6 +6,7 @@ import io.netty.buffer.Unpooled;
 import io.neurocache.edge.cache.BodySender.BodyPart;
 import io.neurocache.edge.cache.fill.OriginAllowance;
 import io.neurocache.edge.cache.upstream.UpstreamSelector;
+import io.neurocache.edge.http.AcceptEncoding;
 import io.neurocache.edge.http.CopyVersion;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.PeerRequestInfo;
@@ -14,6 +15,7 @@ import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.ResponseHead;
 import io.neurocache.edge.http.rules.ByteRanges;
 import io.neurocache.edge.http.rules.CacheStatus;
+import io.neurocache.edge.http.rules.CompressionRules;
 import io.neurocache.edge.http.rules.Conditional;
 import io.neurocache.edge.http.rules.Slice;
 import io.neurocache.edge.http.rules.SurrogateControl;
@@ -122,6 +124,7 @@ final class Responder {
         private final Exchange exchange;
         private final CacheRequest cacheRequest;
         private final SelectedResponse selected;
+        private final boolean isDecoded;
 
         /** The headers that are generated for this response, in addition to the stored headers. */
         private final Fields.Builder fields = Fields.builder(MAX_ADDED_HEADERS);
@@ -132,6 +135,10 @@ final class Responder {
             this.exchange = exchange;
             this.cacheRequest = cacheRequest;
             this.selected = selected;
+            this.isDecoded =
+                    selected.head().needsDecoding()
+                            && cacheRequest.peer() == null
+                            && AcceptEncoding.addsGzip(exchange.request().fields());
         }
 
         private void describeToPeer(int self, CacheStatus status) {
@@ -224,7 +231,7 @@ final class Responder {
         }
 
         private void whole() {
-            if (selected.length() >= 0 && selected.head().status() != 204) {
+            if (selected.length() >= 0 && !isDecoded && selected.head().status() != 204) {
                 fields.add("Content-Length", Long.toString(selected.length()));
             }
             if (respond(selected.head().status()) && !trySendImmediately()) {
@@ -239,7 +246,7 @@ final class Responder {
          */
         private boolean trySendImmediately() {
             ByteBuf bytes =
-                    exchange.isWritable()
+                    exchange.isWritable() && !isDecoded
                             ? selected.body().takeWhole(2 * BodySender.CHUNK_BYTES)
                             : null;
             if (bytes == null) {
@@ -297,9 +304,11 @@ final class Responder {
             boolean bodyFollows =
                     selected.length() != 0 && !exchange.request().method().equals("HEAD");
             if (selected.head().hasCacheStatus()
+                    || isDecoded
                     || cacheRequest.differsFromKey()
                     || (isForSurrogate() && selected.head().hasSurrogateControl())) {
-                // Decode the stored headers, because URLs may need rewriting, the origin's
+                // Decode the stored headers, because they or their URLs may need rewriting, the
+                // origin's
                 // Cache-Status must be placed before ours, or Surrogate-Control must be included.
                 respondAfter(selected.head().fields(), status, bodyFollows);
             } else {
@@ -319,7 +328,11 @@ final class Responder {
          */
         private void respondAfter(Fields stored, int status, boolean bodyFollows) {
             Fields.Builder all =
-                    cacheRequest.toVisitor(status, stored).toBuilder().addAll(fields.build());
+                    cacheRequest
+                            .toVisitor(
+                                    status, isDecoded ? CompressionRules.ofDecoded(stored) : stored)
+                            .toBuilder()
+                            .addAll(fields.build());
             if (!isForSurrogate()) {
                 all.remove(SurrogateControl.NAME);
             }
@@ -337,6 +350,9 @@ final class Responder {
             BodyReader body = selected.body();
             BodySender sender = new BodySender(exchange, allowance, body, parts, after, trailers);
 
+            if (isDecoded) {
+                sender.decode();
+            }
             exchange.setListener(sender);
             body.follow(sender::progress);
         }

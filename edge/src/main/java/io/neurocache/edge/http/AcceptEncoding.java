@@ -11,10 +11,36 @@ public final class AcceptEncoding {
      */
     public static final int NOT_LISTED = -1;
 
-    private static final String NAME = "Accept-Encoding";
+    public static final String NAME = "Accept-Encoding";
+
+    /** The one content coding that the edge requests for responses that it may store. */
+    public static final String GZIP = "gzip";
+
+    /** The value that rules out all content codings, in the form that browsers use for media. */
+    public static final String UNENCODED = "identity;q=1, *;q=0";
+
     private static final int FULL = 1000;
 
     private AcceptEncoding() {}
+
+    /**
+     * Returns the value to send upstream if the response may be stored. It is {@link #GZIP} even if
+     * the client does not list gzip, because the edge can decode the response. Such a client gets
+     * {@link #UNENCODED} only if it needs the origin's own bytes, which it shows by requesting a
+     * range or by ruling out gzip explicitly. A peer that receives either value passes it on
+     * unchanged.
+     */
+    public static String toOrigin(Fields request) {
+        int weight = weight(request, GZIP);
+        return weight == 0 || (weight == NOT_LISTED && request.contains("Range"))
+                ? UNENCODED
+                : GZIP;
+    }
+
+    /** Returns whether the edge requests gzip for a client that has not listed it. */
+    public static boolean addsGzip(Fields request) {
+        return weight(request, GZIP) == NOT_LISTED && !request.contains("Range");
+    }
 
     /**
      * Returns the weight of a content coding in thousandths, from 0 (not acceptable) to 1000. If

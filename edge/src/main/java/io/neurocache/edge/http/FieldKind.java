@@ -22,18 +22,6 @@ public enum FieldKind {
             """),
 
     /**
-     * Headers that a reverse proxy uses to tell an application about the original request and its
-     * client. Applications trust these headers without listing them in Vary, so ordinary clients
-     * must not be able to set them.
-     */
-    CLAIM(
-            """
-            Forwarded Front-End-Https Proxy Remote-User Surrogate-Capability X-Host
-            X-Remote-User X-Scheme X-Sendfile-Type X-Url-Scheme
-            CF-* CloudFront-* Fastly-* SSL-Client-* X-Client-Cert* X-Forwarded* X-HTTP-Host-*
-            X-Original-* X-Override-* X-Rewrite-* X-SSL-*
-            """),
-    /**
      * Headers in which a reverse proxy reports the client's address. Like X-Forwarded-For, they are
      * accepted only from a trusted proxy, and are written anew for each request to an origin.
      */
@@ -43,7 +31,21 @@ public enum FieldKind {
             Fastly-Client-IP CloudFront-Viewer-Address Fly-Client-IP DO-Connecting-IP
             X-Azure-ClientIP X-Azure-SocketIP X-Envoy-External-Address X-Sucuri-ClientIP
             Incap-Client-IP Client-IP Proxy-Client-IP WL-Proxy-Client-IP X-Client-IP
-            X-Cluster-Client-IP X-Originating-IP X-ProxyUser-IP X-Remote-Addr X-Remote-IP
+            X-Cluster-Client-IP
+            """),
+    /**
+     * Headers that a reverse proxy uses to tell an application about the original request and its
+     * client. Applications trust these headers without listing them in Vary, so ordinary clients
+     * must not be able to set them.
+     */
+    CLAIM(
+            ADDRESS,
+            """
+            Forwarded Front-End-Https Proxy Remote-User Surrogate-Capability X-Host
+            X-Originating-IP X-ProxyUser-IP X-Remote-Addr X-Remote-IP
+            X-Remote-User X-Scheme X-Sendfile-Type X-Url-Scheme
+            CF-* CloudFront-* Fastly-* SSL-Client-* X-Client-Cert* X-Forwarded* X-HTTP-Host-*
+            X-Original-* X-Override-* X-Rewrite-* X-SSL-*
             """),
 
     /** The {@link #CLAIM} headers that identify the signed-in user. */
@@ -153,6 +155,10 @@ public enum FieldKind {
 
     FieldKind(Predicate<String> test) {
         this.test = test;
+    }
+
+    FieldKind(FieldKind included, String moreNames) {
+        this(included.test.or(FieldNames.of(moreNames)::contains));
     }
 
     FieldKind(String names) {

@@ -1,6 +1,5 @@
 package io.neurocache.edge.http;
 
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -17,11 +16,6 @@ import org.jspecify.annotations.Nullable;
  * headers and the reasons.
  */
 public final class UpstreamFields {
-    /**
-     * The content codings that the edge requests from origins, in order of preference. The list is
-     * short because each coding may add a copy of the response to the cache.
-     */
-    private static final List<String> CODINGS = List.of("br", "gzip");
 
     /** Indicates whether a request came directly from a client or through a trusted proxy. */
     public enum Sender {
@@ -132,9 +126,7 @@ public final class UpstreamFields {
     }
 
     static boolean isEndToEnd(Field line) {
-        return !line.is(FieldKind.HOP_BY_HOP)
-                && !line.is(FieldKind.CLAIM)
-                && !line.is(FieldKind.ADDRESS);
+        return !line.is(FieldKind.HOP_BY_HOP) && !line.is(FieldKind.CLAIM);
     }
 
     /**
@@ -171,7 +163,7 @@ public final class UpstreamFields {
                 kept.add(value.equals(first.value()) ? first : new Field(first.name(), value));
             }
         }
-        return kept.build();
+        return kept.set(AcceptEncoding.NAME, AcceptEncoding.toOrigin(client)).build();
     }
 
     /**
@@ -179,14 +171,15 @@ public final class UpstreamFields {
      * if the header would not be sent.
      */
     public static @Nullable String sharedValue(Fields client, String name) {
+        if (name.equalsIgnoreCase(AcceptEncoding.NAME)) {
+            return AcceptEncoding.toOrigin(client);
+        }
         int at = client.find(name, 0);
         return at < client.count() && isShared(client.line(at)) ? normalized(client, name) : null;
     }
 
     private static @Nullable String normalized(Fields client, String name) {
-        if (name.equalsIgnoreCase("Accept-Encoding")) {
-            return acceptedCodings(client);
-        }
+
         if (name.equalsIgnoreCase("Accept-Language")) {
             return languages(String.join(",", client.all(name)));
         }
@@ -222,15 +215,5 @@ public final class UpstreamFields {
             }
         }
         return new String(chars);
-    }
-
-    /**
-     * Returns the {@link #CODINGS} that the client accepts as a comma-separated list, or null if it
-     * does not accept any of them.
-     */
-    private static @Nullable String acceptedCodings(Fields request) {
-        List<String> accepted = new ArrayList<>(CODINGS);
-        accepted.removeIf(coding -> AcceptEncoding.weight(request, coding) <= 0);
-        return accepted.isEmpty() ? null : String.join(", ", accepted);
     }
 }

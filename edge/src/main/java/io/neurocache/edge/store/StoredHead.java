@@ -9,6 +9,7 @@ import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.ResponseHead;
 import io.neurocache.edge.http.rules.Audience;
 import io.neurocache.edge.http.rules.CacheTag;
+import io.neurocache.edge.http.rules.CompressionRules;
 import io.neurocache.edge.http.rules.ContentCoding;
 import io.neurocache.edge.http.rules.DictionaryRules;
 import io.neurocache.edge.http.rules.Freshness;
@@ -36,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  * byte  0      layout version: {@value #LAYOUT}
  * byte  1      1 for an uploaded object, 2 for an origin response;
  *              bit 7: the headers include Cache-Status; bit 6: the body is stored in slices;
- *              bit 5: the response has a change record
+ *              bit 5: the response has a change record; bit 4: some clients need it decoded
  * bytes 2-3    status code
  * bytes 4-45   freshness (see Freshness.writeTo)
  * bytes 46-53  the applied log index at the time the response was requested
@@ -87,7 +88,8 @@ public final class StoredHead {
     private static final int CACHE_STATUS_BIT = 0x80;
     private static final int SLICED_BIT = 0x40;
     private static final int CHANGES_BIT = 0x20;
-    private static final int PROVENANCE_BITS = 0x1F;
+    private static final int GZIP_BIT = 0x10;
+    private static final int PROVENANCE_BITS = 0x0F;
     private static final int UPLOAD_CODE = 1;
 
     /**
@@ -188,8 +190,9 @@ public final class StoredHead {
         ByteBuffer meta = ByteBuffer.allocate(length);
         int cacheStatus = fields.contains("Cache-Status") ? CACHE_STATUS_BIT : 0;
         int sliced = Slices.of(fields) == null ? 0 : SLICED_BIT;
+        int gzip = !isUpload && CompressionRules.needsDecoding(fields) ? GZIP_BIT : 0;
         int code = isUpload ? UPLOAD_CODE : ORIGIN_CODE;
-        meta.put(LAYOUT).put((byte) (code | cacheStatus | sliced)).putShort((short) status);
+        meta.put(LAYOUT).put((byte) (code | cacheStatus | sliced | gzip)).putShort((short) status);
         freshness.writeTo(meta);
         meta.putLong(asOfIndex).putLong(routeIdentity);
         meta.put((byte) (copies.isPending() ? PENDING : count)).putInt(copies.checksum());
@@ -382,6 +385,11 @@ public final class StoredHead {
      */
     public boolean hasCacheStatus() {
         return (flags & CACHE_STATUS_BIT) != 0;
+    }
+
+    /** Returns whether the body must be decoded for a client that does not accept gzip. */
+    public boolean needsDecoding() {
+        return (flags & GZIP_BIT) != 0;
     }
 
     /** Returns whether the body is stored separately, in {@link Slices}. */

@@ -3,6 +3,7 @@ package io.neurocache.edge.cache;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import com.aayushatharva.brotli4j.Brotli4jLoader;
 import com.aayushatharva.brotli4j.decoder.BrotliInputStream;
@@ -10,19 +11,24 @@ import io.neurocache.edge.http.glob.Glob;
 import io.neurocache.edge.model.config.RouteKey;
 import io.neurocache.edge.model.config.Routes;
 import io.neurocache.edge.model.config.Rule;
+import io.neurocache.edge.testing.Call;
 import io.neurocache.edge.testing.Conversation;
 import io.neurocache.edge.testing.FakeOrigin;
 import io.neurocache.edge.testing.Rules;
 import io.neurocache.edge.testing.VirtualEdge;
 import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CountDownLatch;
 import java.util.function.UnaryOperator;
 import java.util.zip.GZIPInputStream;
+import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -312,6 +318,145 @@ class CompressionTest {
             send(rig, "DELETE", "/", "If-Match", "\"v1~br\", \"v2~gzip\", \"a~b\"");
             Conversation.Request received = origin.requests().getFirst();
             assertEquals("\"v1\", \"v2\", \"a~b\"", received.field("If-Match"));
+        }
+    }
+
+    /** Returns text compressed with gzip, with one char for each byte. */
+    private static String gzipped(String text) throws IOException {
+        var bytes = new ByteArrayOutputStream();
+        try (var out = new GZIPOutputStream(bytes)) {
+            out.write(text.getBytes(StandardCharsets.ISO_8859_1));
+        }
+        return bytes.toString(StandardCharsets.ISO_8859_1);
+    }
+
+    /** Returns an origin that uses gzip if the request asks for exactly that. */
+    private static FakeOrigin negotiating(String text, String cacheControl) throws IOException {
+        String encoded = gzipped(text);
+        return FakeOrigin.inMemory(
+                FakeOrigin.each((request, with) -> {
+                    boolean isGzip = "gzip".equals(request.field("Accept-Encoding"));
+                    String body = isGzip ? encoded : text;
+                    with.send(
+                            "HTTP/1.1 200 OK\r\nContent-Type: text/plain\r\nETag: \"v1\"\r\n"
+                                    + "Vary: Accept-Encoding\r\nContent-MD5: AA==\r\n"
+                                    + (isGzip ? "Content-Encoding: gzip\r\n" : "")
+                                    + "Cache-Control: %s\r\nContent-Length: %d\r\n\r\n"
+                                            .formatted(cacheControl, body.length())
+                                    + body);
+                }));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"max-age=600, 1", "'max-age=600, no-transform', 1", "no-store, 5"})
+    void allClientsAreServedFromOneEncoding(String cacheControl, int fetches) throws Exception {
+        try (FakeOrigin origin = negotiating(SCRIPT, cacheControl);
+                VirtualEdge rig = start(origin)) {
+            for (String accepted : List.of("", "gzip", "identity", "br")) {
+                HttpResponse<byte[]> response = get(rig, "/", accepted);
+                assertEquals(
+                        accepted.equals("gzip") ? "gzip" : "", field(response, "Content-Encoding"));
+                assertEquals(SCRIPT, decoded(response));
+            }
+            assertEquals(SCRIPT, decoded(get(rig, "/", BROWSER)));
+            assertEquals("gzip", origin.requests().getFirst().field("Accept-Encoding"));
+            assertEquals(fetches, origin.requests().size());
+        }
+    }
+
+    @Test
+    void aDecodedResponseMakesNoClaimsAboutTheEncodedBytes() throws Exception {
+        try (FakeOrigin origin = negotiating(SCRIPT, "max-age=600");
+                VirtualEdge rig = start(origin)) {
+            var responses =
+                    List.of(
+                            send(rig, "GET", "/"),
+                            send(rig, "HEAD", "/"),
+                            send(rig, "GET", "/", "If-None-Match", "W/\"v1\""));
+            assertThat(responses)
+                    .extracting(HttpResponse::statusCode)
+                    .containsExactly(200, 200, 304);
+            for (HttpResponse<byte[]> response : responses) {
+                assertEquals("W/\"v1\"", field(response, "ETag"));
+                assertEquals("Accept-Encoding", field(response, "Vary"));
+                for (String name : List.of("Content-Length", "Content-Encoding", "Content-MD5")) {
+                    assertEquals("", field(response, name), name);
+                }
+            }
+        }
+    }
+
+    @Test
+    void rangesOfClientsWithoutGzipComeFromAnUnencodedCopy() throws Exception {
+        try (FakeOrigin origin = negotiating(SCRIPT, "max-age=600");
+                VirtualEdge rig = start(origin)) {
+            for (int round = 0; round < 2; round++) {
+                assertEquals("gzip", field(get(rig, "/", BROWSER), "Content-Encoding"));
+                assertEquals(
+                        SCRIPT.substring(5, 10),
+                        decoded(send(rig, "GET", "/", "Range", "bytes=5-9")));
+                assertEquals("\"v1\"", field(get(rig, "/", "gzip;q=0"), "ETag"));
+            }
+            assertEquals(2, origin.requests().size());
+        }
+    }
+
+    @Test
+    void anArchiveIsNotDecoded() throws Exception {
+        String archive = gzipped(SCRIPT);
+        try (FakeOrigin origin =
+                        FakeOrigin.inMemory(
+                                answering(
+                                        archive,
+                                        "Content-Type: application/x-tar",
+                                        "Content-Encoding: gzip"));
+                VirtualEdge rig = start(origin)) {
+            assertEquals(archive.length(), get(rig, "/a.tar.gz", "").body().length);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"public, ''", "private, ''", "public, XXXX", "private, XXXX"})
+    void damagedGzipAbortsTheDecodedResponse(String directive, String end) throws Exception {
+        String whole = gzipped(SCRIPT);
+        String damaged = whole.substring(0, whole.length() - 4) + end;
+        try (FakeOrigin origin =
+                        FakeOrigin.inMemory(
+                                answering(
+                                        damaged,
+                                        "Cache-Control: " + directive,
+                                        "Content-Encoding: gzip"));
+                VirtualEdge rig = start(origin)) {
+            assertThrows(UncheckedIOException.class, () -> get(rig, "/", ""));
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"max-age=600", "no-store"})
+    void decodesOnlyAsFastAsTheClientReads(String cacheControl) throws Exception {
+        int length = 8 << 20;
+        String body = gzipped("0".repeat(length));
+        String head =
+                "HTTP/1.1 200 OK\r\nContent-Encoding: gzip\r\nCache-Control: "
+                        + cacheControl
+                        + "\r\nContent-Length: "
+                        + body.length()
+                        + "\r\n\r\n";
+        var isStalled = new CountDownLatch(1);
+        FakeOrigin.Script script =
+                FakeOrigin.each((_, with) -> {
+                    with.await(isStalled);
+                    with.send(head + body);
+                });
+        try (FakeOrigin origin = FakeOrigin.inMemory(script);
+                VirtualEdge rig = start(origin)) {
+            Call stalled = rig.begin("/stalled");
+            stalled.stopReading();
+            isStalled.countDown();
+            rig.pass(Duration.ofSeconds(1));
+            assertThat(rig.chargedBytes()).isBetween(96L << 10, 1L << 20);
+            stalled.disconnect();
+            assertEquals(length, get(rig, "/", "").body().length);
         }
     }
 }

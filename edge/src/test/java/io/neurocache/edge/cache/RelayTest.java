@@ -230,7 +230,7 @@ class RelayTest {
     void laterRequestsForAPrivatePagePassThrough() throws IOException {
         responseFields = PRIVATE;
         rig.get("/a", "Accept-Encoding", "zstd");
-        assertNull(arrived().field("Accept-Encoding"));
+        assertEquals("gzip", arrived().field("Accept-Encoding"));
         String status = EdgeRig.status(rig.get("/a", "Accept-Encoding", "zstd"));
         assertEquals("zstd", arrived().field("Accept-Encoding"));
         assertThat(status).contains("detail=private");

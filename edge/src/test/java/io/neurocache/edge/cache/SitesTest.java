@@ -379,7 +379,7 @@ class SitesTest {
         FakeOrigin.Script script =
                 FakeOrigin.each((request, with) ->
                         with.send(
-                                request.field("Accept-Encoding") == null
+                                !"gzip".equals(request.field("Accept-Encoding"))
                                         ? ok("plain")
                                         : compressed));
         try (FakeOrigin origin = FakeOrigin.inMemory(script);
@@ -394,7 +394,6 @@ class SitesTest {
                 assertEquals("gz!", body(answer));
             }
             assertEquals(1, origin.requests().size());
-            assertEquals("plain", body(rig.ask("GET", "a.example", "/")));
             String none = "Accept-Encoding: identity, gzip;q=0";
             assertEquals("plain", body(rig.ask("GET", "a.example", "/", none)));
         }

@@ -787,7 +787,7 @@ class SlicesTest {
                 (request, _) ->
                         file.fields =
                                 plain
-                                        + (request.field("Accept-Encoding") == null
+                                        + (!"gzip".equals(request.field("Accept-Encoding"))
                                                 ? ""
                                                 : "Content-Encoding: gzip\r\n");
         start();

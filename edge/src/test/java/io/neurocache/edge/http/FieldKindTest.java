@@ -17,7 +17,7 @@ final class FieldKindTest {
         "Keep-Alive, HOP_BY_HOP CONNECTION PLAIN TOKEN",
         "Keep_Alive, HOP_BY_HOP TOKEN",
         "HOST, NOT_SHARED FRAMING PLAIN TOKEN",
-        "x.real_ip, CLAIM ABOUT_CLIENT LOWER_CASE TOKEN",
+        "x.real_ip, ADDRESS CLAIM LOWER_CASE TOKEN",
         "X-Forwarded-User-With-A-Name-That-Is-Too-Long-To-Be-Kept, CLAIM ABOUT_USER SECRET PLAIN"
                 + " TOKEN",
         "HX-Request, SELECTOR PLAIN TOKEN",

@@ -588,7 +588,7 @@ class EdgeWarmerTest implements PredictionListener {
         assertEquals("gzip", refresh.field("Accept-Encoding"));
         assertEquals("Mozilla/5.0 (compatible; NeuroCache)", refresh.field("User-Agent"));
         assertEquals("*/*", refresh.field("Accept"));
-        assertEquals("0.0.0.0", refresh.field("X-Forwarded-For"));
+        assertEquals("192.88.99.1, 192.88.99.1", refresh.field("X-Forwarded-For"));
         for (String name : List.of("Cookie", "Authorization")) {
             assertNull(refresh.field(name), name);
         }

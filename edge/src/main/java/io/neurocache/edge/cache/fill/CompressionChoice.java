@@ -37,11 +37,12 @@ record CompressionChoice(ResponseHead head, Fields selecting, CompressedCopies c
                         && provenance == StoredHead.Provenance.ORIGIN
                         && CompressionRules.isCompressible(head)
                         && (bodyLength < 0 || CompressionRules.isWorthwhile(bodyLength));
+        Fields selecting = CompressionRules.selecting(head.fields(), request.head().fields());
         return isCompressed
                 ? new CompressionChoice(
                         DictionaryRules.advertise(request.key(), head, store.freshness()),
-                        CompressionRules.selecting(head.fields(), request.head().fields()),
+                        selecting,
                         CompressedCopies.PENDING)
-                : new CompressionChoice(head, head.fields(), CompressedCopies.NONE);
+                : new CompressionChoice(head, selecting, CompressedCopies.NONE);
     }
 }

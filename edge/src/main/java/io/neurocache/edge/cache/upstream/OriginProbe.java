@@ -7,6 +7,7 @@ import io.neurocache.edge.client.OriginCall;
 import io.neurocache.edge.client.OriginClient;
 import io.neurocache.edge.client.OriginFailure;
 import io.neurocache.edge.client.OriginListener;
+import io.neurocache.edge.http.AcceptEncoding;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.ResponseHead;
@@ -95,7 +96,12 @@ public final class OriginProbe implements OriginListener {
             int maxBytes) {
         String url = CacheKey.ofPage(head.scheme(), head.authority(), head.target());
         var client =
-                new ClientRequest(head, url, head.target(), route, Visitor.none(head.scheme()));
+                new ClientRequest(
+                        head.with(AcceptEncoding.NAME, AcceptEncoding.UNENCODED),
+                        url,
+                        head.target(),
+                        route,
+                        Visitor.none(head.scheme()));
         RequestHead request = upstreams.requests().shared(client);
         OriginProbe probe = new OriginProbe(maxBytes);
         loop.execute(() -> probe.start(upstreams.origins(), loop, route.originGroup(), request));

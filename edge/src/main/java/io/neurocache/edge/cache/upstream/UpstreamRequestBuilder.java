@@ -89,19 +89,28 @@ public final class UpstreamRequestBuilder {
     /** Returns the visitor whose addresses the origin receives. */
     private Visitor shownVisitor(ClientRequest client) {
         Visitor visitor = client.visitor();
-        Route route = client.route();
-        List<OriginAddress> origins = route == null ? List.of() : route.origins();
-        if (visitor.isProxied()) {
+        // The edge's own requests are not remembered, because one from a peer that has seen no
+        // proxy would displace what this edge knows.
+        if (visitor.isProxied() && !visitor.isEdge()) {
             if (lastProxied.size() > MAX_PROXIED_ORIGINS) {
                 lastProxied.clear();
             }
-            lastProxied.put(origins, visitor.asStranger());
+            lastProxied.put(originsOf(client), visitor.asStranger());
         }
-        if (!visitor.isEdge()) {
-            return visitor;
-        }
-        return visitor.asStrangerLike(
-                visitor.isProxied() ? visitor : lastProxied.getOrDefault(origins, visitor));
+        return visitor.isEdge() ? withProxies(client).asStranger() : visitor;
+    }
+
+    /** Returns the visitor, and adds what is known about the proxies if it is the edge itself. */
+    private Visitor withProxies(ClientRequest client) {
+        Visitor visitor = client.visitor();
+        return visitor.isEdge()
+                ? visitor.withProxiesOf(lastProxied.getOrDefault(originsOf(client), visitor))
+                : visitor;
+    }
+
+    private static List<OriginAddress> originsOf(ClientRequest client) {
+        Route route = client.route();
+        return route == null ? List.of() : route.origins();
     }
 
     /**
@@ -151,8 +160,9 @@ public final class UpstreamRequestBuilder {
                         }
                     });
         }
-        fields.addAll(client.visitor().checkedAddressFields());
-        fields.set(PeerRequestInfo.NAME, client.visitor().toPeer());
+        Visitor visitor = withProxies(client);
+        fields.addAll(visitor.checkedAddressFields());
+        fields.set(PeerRequestInfo.NAME, visitor.toPeer());
         String key = client.key();
         Slice slice = Slice.ofKey(key);
         if (slice != null) {

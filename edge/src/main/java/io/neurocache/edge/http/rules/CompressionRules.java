@@ -64,6 +64,10 @@ public final class CompressionRules {
                     "Signature",
                     "Trailer");
 
+    /** The media types of files that are meant to stay compressed, such as {@code .tar.gz}. */
+    private static final Pattern ARCHIVE =
+            Pattern.compile("(?i)application/(x-)?(gzip|g?tar|tgz|compressed)");
+
     private static final Pattern SUFFIX = Pattern.compile("~(br|gzip|dcb-[0-9a-f]{16})\"");
 
     private CompressionRules() {}
@@ -172,16 +176,47 @@ public final class CompressionRules {
      * @param dictionary the ID of the compression dictionary, or {@link DictionaryRules#NONE}
      */
     public static Fields ofCopy(Fields original, ContentCoding coding, long dictionary) {
-        Fields.Builder fields =
-                original.toBuilder()
-                        .remove("Accept-Ranges")
-                        .remove("Content-Digest")
-                        .remove("Content-MD5")
-                        .remove("Digest")
-                        .remove("Repr-Digest")
-                        .add("Content-Encoding", coding.token());
+        Fields.Builder fields = withoutByteFields(original).add("Content-Encoding", coding.token());
         String tag = original.first("ETag");
         return (tag == null ? fields : fields.set("ETag", tagOfCopy(tag, coding, dictionary)))
+                .build();
+    }
+
+    /** Removes the headers that are valid only for the exact bytes that the origin sent. */
+    private static Fields.Builder withoutByteFields(Fields fields) {
+        return fields.toBuilder()
+                .remove("Accept-Ranges")
+                .remove("Content-Digest")
+                .remove("Content-MD5")
+                .remove("Digest")
+                .remove("Repr-Digest");
+    }
+
+    /**
+     * Returns whether a response must be decoded for a client for which the edge {@linkplain
+     * AcceptEncoding#addsGzip added gzip}. This also applies under {@code no-transform}, because
+     * the edge only undoes what it requested. Archives are left alone, because some servers label
+     * them as encoded regardless of the request.
+     */
+    public static boolean needsDecoding(Fields response) {
+        String coding = response.combined("Content-Encoding");
+        String type = response.first("Content-Type");
+        return AcceptEncoding.GZIP.equalsIgnoreCase(coding)
+                && (type == null || !ARCHIVE.matcher(type).lookingAt());
+    }
+
+    /**
+     * Returns the headers for a decoded response. Its entity tag is weak, so that it still
+     * validates the response but never selects a range.
+     */
+    public static Fields ofDecoded(Fields encoded) {
+        Fields.Builder fields =
+                withoutByteFields(withVary(encoded, ACCEPT_ENCODING))
+                        .remove("Content-Encoding")
+                        .remove("Content-Length")
+                        .remove("Trailer");
+        String tag = encoded.first("ETag");
+        return (tag == null || EntityTags.isWeak(tag) ? fields : fields.set("ETag", "W/" + tag))
                 .build();
     }
 
@@ -210,14 +245,17 @@ public final class CompressionRules {
     }
 
     /**
-     * Returns the headers from which to compute the Vary key of an uncompressed response. If the
-     * client accepted gzip and the origin still did not compress, the encoding headers are removed
-     * from Vary. The response can then serve all clients, because the edge takes care of
-     * compression.
+     * Returns the headers from which to compute the Vary key of a response. If the origin did not
+     * compress although it was asked to, or if the media type does not compress well, the encoding
+     * headers are removed from Vary. The response can then serve requests with and without a range.
      */
     public static Fields selecting(Fields response, Fields request) {
         List<String> vary = Tokens.list(response, "Vary");
-        if (AcceptEncoding.weight(request, ContentCoding.GZIP.token()) <= 0
+        boolean mayHaveEncoding =
+                response.contains("Content-Encoding")
+                        || (AcceptEncoding.toOrigin(request).equals(AcceptEncoding.UNENCODED)
+                                && isCompressible(response.first("Content-Type")));
+        if (mayHaveEncoding
                 || !vary.removeIf(name ->
                         name.equalsIgnoreCase(ACCEPT_ENCODING)
                                 || name.equalsIgnoreCase(AVAILABLE_DICTIONARY))) {

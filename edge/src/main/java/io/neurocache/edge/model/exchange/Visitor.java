@@ -122,15 +122,24 @@ public record Visitor(
     }
 
     /**
-     * Returns what an origin sees of the edge's own request: a {@linkplain #asStranger stranger}
-     * who came through the same proxies as the given visitor, and who has the common address
-     * headers too. An origin that missed its header would use the edge's address, which it may
-     * trust.
+     * Returns a copy that also has the given stranger's proxies and address headers, as well as the
+     * common address headers. An origin that missed its header would use the edge's address, which
+     * it may trust.
      */
-    public Visitor asStrangerLike(Visitor other) {
-        Fields all = other.addressFields.toBuilder().setAll(COMMON_ADDRESS_FIELDS).build();
-        return new Visitor(address, other.proxies, scheme, version, certificate, id, all)
-                .asStranger();
+    public Visitor withProxiesOf(Visitor stranger) {
+        Fields all =
+                stranger.addressFields.toBuilder()
+                        .setAll(addressFields)
+                        .setAll(COMMON_ADDRESS_FIELDS)
+                        .build();
+        return new Visitor(
+                address,
+                proxies.isEmpty() ? stranger.proxies : proxies,
+                scheme,
+                version,
+                certificate,
+                id,
+                all);
     }
 
     private static String reservedValue(String name) {
