@@ -51,7 +51,8 @@ def guest():
 
 def tracked_guest():
     number = secrets.randbelow(10**9)
-    return Browser(SITE, {"_ga": f"GA1.1.{number}.1", "_ga_X1Y2Z3": f"GS2.1.s{number}", "_fbp": f"fb.1.1.{number}"})
+    analytics = {"_ga": f"GA1.1.{number}.1", "_ga_X1Y2Z3": f"GS2.1.s{number}", "_fbp": f"fb.1.1.{number}"}
+    return Browser(SITE, analytics | {"cmplz_banner-status": "dismissed", "twk_idm_key": f"{number:x}"})
 
 
 def expect_hit(page):
@@ -141,19 +142,16 @@ class Checks:
         self.application.upload(self.editor, Image("Picture.png", content))
 
     def findings_are_right(self):
-        """Checks that the node reports avoidable origin requests, but has no findings for cached pages or forms."""
+        """Checks that the node has no findings for cached pages, campaign links or forms."""
         advertised = self.application.public_pages[0]
+        clicks = []
         for _ in range(VISITS):
             guest().get(self.application.form_page).expect()
-            click = guest().get(f"{advertised}?fbclid={secrets.token_hex(8)}").expect()
-
-        def examine():
-            findings = self.node.api("/admin/findings")["findings"]
-            expect(click.is_hit or findings, f"no finding mentions the misses for {click}")
-            return findings
-
-        for finding in eventually(examine, seconds=60):
-            expect("fbclid" in finding["text"], f"the node reports a problem that the site does not have: {finding}")
+            clicks.append(guest().get(f"{advertised}?fbclid={secrets.token_hex(8)}").expect())
+        hits = sum(click.is_hit for click in clicks)
+        expect(hits >= MIN_HIT_RATIO * VISITS, f"only {hits} of {VISITS} campaign links were hits")
+        findings = self.node.api("/admin/findings")["findings"]
+        expect(not findings, f"the node reports problems that the site does not have: {findings}")
 
     def counts_match_log(self, earlier_requests):
         def compare():

@@ -170,6 +170,20 @@ paths:
       operationId: listSites
       summary: Returns the hosts with their origins and certificates.
       responses: { "200": { description: OK, json: { record: cluster.admin.AdminReply$Sites } } }
+  /admin/cookies:
+    get:
+      operationId: listLearnedCookies
+      summary: Returns the cookies that count as logins because a site's origin has set them.
+      responses: { "200": { description: OK, json: { record: cluster.admin.AdminReply$Cookies } } }
+  /admin/cookies/clear:
+    post:
+      operationId: clearLearnedCookies
+      summary: Clears a site's learned cookies on all nodes. Requires the admin scope.
+      query:
+        site: The site's first host.
+      responses:
+        "200": { description: OK, json: { record: cluster.admin.AdminReply$Cookies } }
+        "404": { description: No site with this name learns cookies. }
   /admin/origins:
     get:
       operationId: listRoutes

@@ -1,8 +1,8 @@
 application: Astro
 summary: >-
-  Prerendered pages and pages without a lifetime are cached for 10 seconds for guests. Actions,
-  server islands and visitors with a session bypass the cache. The node polls the home page, and
-  purges the site after a deployment.
+  Prerendered pages and pages without a lifetime are cached for 10 seconds for anonymous visitors.
+  Actions and server islands bypass the cache. The node polls the home page, and purges the site
+  after a deployment.
 # The development server, whose pages must not be cached, adds Vite's script to every page.
 recognize:
   - tag: '^<meta name="generator" content="Astro v'
@@ -15,12 +15,13 @@ default-ttl: 10s
 ignore-cache-control: zero-max-age
 # Pages that are rendered on demand change without a purge, so they must not be served stale.
 stale-while-revalidate: off
+# Each application chooses its own logins, so all cookies count. This one counts even if the operator
+# sets pass-cookies.
+pass-cookies: astro-session
 routes:
   # Astro does not add Vary when a page chooses its format based on the Accept header.
   - { header: "Accept=*{json,markdown}*", key-headers: [Accept] }
-  - { path: "_astro/**", cache: on, request-headers: { Cookie: "" } }
   - { path: "{_actions,_server-islands}/**", cache: off }
-  - { cookie: astro-session, cache: off }
 
 # Astro has no build ID. A prerendered page gets a new ETag with each build, and the names of
 # scripts and stylesheets contain a hash of their content.

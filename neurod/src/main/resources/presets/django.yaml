@@ -1,8 +1,7 @@
 application: Django
 summary: >-
-  Pages without a lifetime are cached for 10 seconds for guests, unless they set a cookie.
-  Admin pages and visitors with a session bypass the cache. Changes in the admin site purge the
-  cache.
+  Pages without a lifetime are cached for 10 seconds for anonymous visitors, unless they set a
+  cookie. Admin pages bypass the cache. Changes in the admin site purge the pages.
 # Django does not identify itself. Other software may send the same security headers as Django's
 # default middleware, so the first signature also requires a Python server.
 recognize:
@@ -20,15 +19,13 @@ default-ttl: 10s
 # Changes made outside Django's admin do not trigger a purge, so expired pages must not be served.
 stale-while-revalidate: off
 # The usual list of tracking parameters includes pk_*, which in Django often means a primary key.
-ignore-query: [utm_*, gclid, gbraid, wbraid, gad_*, fbclid, msclkid, srsltid]
+ignore-query: ["!pk_*", "pk_{campaign,kwd}"]
+# If csrftoken were removed from a request, Django would replace it and so invalidate open forms.
+login-cookies: "{sessionid,messages,csrftoken}"
 routes:
   # Django does not add Vary when a view chooses its format based on the Accept header.
   - { header: "Accept=*{json,markdown}*", key-headers: [Accept] }
-  - path: "static/**/*.{css,js,png,jpg,jpeg,gif,webp,avif,svg,ico,woff,woff2}"
-    cache: on
-    request-headers: { Cookie: "" }
   - { path: "{admin,accounts}/**", cache: off }
-  - { cookie: "{sessionid,messages}", cache: off }
 
 # The admin site sets the messages cookie after a change, but not when it redirects to the login page.
 purge-after:

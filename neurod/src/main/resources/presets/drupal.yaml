@@ -1,7 +1,7 @@
 application: Drupal
 summary: >-
-  Pages are cached for as long as Drupal allows. Signed-in users, private files and admin pages
-  bypass the cache. In Drupal 8 and later, edits purge the site.
+  Pages are cached for anonymous visitors for as long as Drupal allows. Private files and admin
+  pages bypass the cache. In Drupal 8 and later, edits purge the pages.
 advice: >-
   Drupal forbids caching until you set "Browser and proxy cache maximum age" at
   /admin/config/development/performance.
@@ -11,18 +11,14 @@ recognize:
   - headers: { X-Drupal-Dynamic-Cache: '.' }
 
 # Drupal marks its pages as varying on all cookies, although only session cookies matter.
-pass-cookies: none
+login-cookies: "{SESS*,SSESS*,NO_CACHE}"
 headers: { Cache-Tags: "", X-Cache-Tags: "", Purge-Cache-Tags: "" }
 routes:
-  - path: "{core,modules,themes,libraries,sites/*/files}/**/*.{css,js,png,jpg,jpeg,gif,webp,avif,svg,ico,woff,woff2}"
-    cache: on
-    request-headers: { Cookie: "" }
   # Drupal serves private files under /system/files.
   - path:
       - "{admin,user,flag,cron,system/files,**/ajax,**/ahah}/**"
       - "{,core/}{status,update,install,authorize,rebuild}.php"
     cache: off
-  - { cookie: "{SESS*,SSESS*,NO_CACHE}", cache: off }
 
 # Drupal redirects with 303 after saving a form. Guests get 403 on these paths, and a forged session
 # cookie is replaced or deleted. Each path can start with a language code, such as de or pt-br.

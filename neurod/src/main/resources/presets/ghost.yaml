@@ -1,6 +1,6 @@
 application: Ghost
 summary: >-
-  Public pages are cached for 2 minutes for guests. Members, previews and admin pages bypass the
+  Public pages are cached for 2 minutes for anonymous visitors. Previews and admin pages bypass the
   cache. Edits purge the affected pages.
 recognize:
   - tag: '^<meta name="generator" content="Ghost \d'
@@ -8,14 +8,9 @@ recognize:
 # By default, Ghost sends "public, max-age=0" with its public pages.
 default-ttl: 2m
 ignore-cache-control: zero-max-age
-pass-cookies: none
+login-cookies: "ghost-*"
 routes:
-  # Cookies are kept here, because a private site may require its password for these files.
-  - path: "{assets,public,content/images}/**/*.{css,js,png,jpg,jpeg,gif,webp,avif,svg,ico,woff,woff2}"
-    cache: on
-    pass-cookies: "ghost-private*"
   # Previews are under /p, and the links under /r count clicks in newsletters.
   - { path: "{ghost,members,p,r,email,private,unsubscribe}/**", cache: off }
   # Anyone can replace a page's logo and description with this header, which Ghost omits from Vary.
   - { header: X-Ghost-Preview, cache: off }
-  - { cookie: "ghost-*", cache: off }

@@ -1,7 +1,7 @@
 application: MediaWiki
 summary: >-
-  Articles are cached for guests for as long as MediaWiki allows. Visitors with a session bypass
-  the cache, except for scripts and styles.
+  Articles are cached for anonymous visitors for as long as MediaWiki allows. Scripts and styles are
+  cached for everyone.
 advice: >-
   MediaWiki forbids caching until you set $wgUseCdn = true in LocalSettings.php. Also list this
   node's address and port in $wgCdnServers, so that edits purge the cache.
@@ -9,13 +9,12 @@ recognize:
   - tag: '^<meta name="generator" content="MediaWiki '
 
 # MediaWiki marks its pages as varying on all cookies, although only those below matter.
-pass-cookies: none
-routes:
-  - path: "{,w/,mediawiki/}load.php"
-    cache: on
-    request-headers: { Cookie: "" }
+login-cookies:
   # The names of the session cookies start with the name of the wiki's database.
-  - { cookie: "*{_session,Token,UserID,LoggedOut}", cache: off }
-  # These visitors have just saved an edit, or have chosen a language or the mobile view.
-  - cookie: "{UseCDNCache,forceHTTPS,*language,mf_useformat,stopMobileRedirect}"
-    cache: off
+  - "*{_session,Token,UserID,LoggedOut}"
+  # These visitors have just saved an edit, or have chosen HTTPS or the mobile view.
+  - "{UseCDNCache,forceHTTPS,mf_useformat,stopMobileRedirect}"
+key-cookies: "*language"
+routes:
+  # This script serves styles and scripts. It takes the language from the URL and has no sessions.
+  - { path: "{,w/,mediawiki/}load.php", lift: key-cookies }

@@ -1,8 +1,8 @@
 application: Next.js
 summary: >-
-  Static pages are cached for guests and revalidated after 10 seconds, and /_next/static/ is cached
-  for everyone. Other requests bypass the cache if they have any cookies besides analytics cookies.
-  The node polls the home page, and purges the site after a deployment.
+  Static pages are cached for anonymous visitors and revalidated after 10 seconds, and
+  /_next/static/ is cached for everyone. The node polls the home page, and purges the site after a
+  deployment.
 recognize:
   - headers: { X-Powered-By: '^Next\.js' }
   - headers: { X-Nextjs-Cache: '.' }
@@ -22,8 +22,8 @@ request-headers:
 max-ttl: 10s
 routes:
   - { path: "_next/{static/**,image}", max-ttl: 365d }
-  - { path: "_next/static/**", cache: on }
-  - { header: Cookie, cache: off }
+  # Resized images have no file extension, but do not depend on the language either.
+  - { path: _next/image, lift: key-cookies }
   - { header: X-Middleware-Prefetch, cache: off }
 
 # Every page contains the build ID, which the App Router has called "b" since Next.js 15.

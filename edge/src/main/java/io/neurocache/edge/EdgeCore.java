@@ -37,6 +37,7 @@ import io.neurocache.edge.model.coherence.Cluster;
 import io.neurocache.edge.model.coherence.LocalCache;
 import io.neurocache.edge.model.coherence.ObjectCatalog;
 import io.neurocache.edge.model.coherence.Purge;
+import io.neurocache.edge.model.config.LearnedCookies;
 import io.neurocache.edge.model.config.Limit;
 import io.neurocache.edge.model.config.Limits;
 import io.neurocache.edge.model.config.LocalState;
@@ -354,6 +355,7 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
         // Update access control first. The node must stop trusting browsers on a host before a new
         // route starts serving an origin's pages there.
         accessControl.replaceRoutes(next);
+        learnedCookies().configure(next);
         routes.set(next.equals(Routes.PENDING) ? next : forThisEdge(next));
         accessControl.setAwaitingConfiguration(next.equals(Routes.PENDING));
         cache.routesReplaced();
@@ -369,7 +371,8 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
      */
     private Routes forThisEdge(Routes configured) {
         Routes effective = observesAll ? configured.observed() : configured;
-        var local = new LocalState(traffic::series, generations.update(effective));
+        var local =
+                new LocalState(traffic::series, generations.update(effective), learnedCookies());
         return keyRules.remember(effective.withLocalState(local));
     }
 
@@ -464,6 +467,10 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
     /** Returns how often the expired responses of each route turned out to have changed. */
     public List<RouteChanges> changes() {
         return staleRules.counts();
+    }
+
+    public LearnedCookies learnedCookies() {
+        return upstreams.learnedCookies();
     }
 
     public EdgeCounters counters() {

@@ -509,6 +509,20 @@ class NodeCommandsIT {
     }
 
     @Test
+    void learnedCookiesAreListedAndCleared() {
+        pages.put(
+                "/admin/cookies",
+                "{\"sites\":[{\"site\":\"a\",\"names\":[\"vip\"],\"overflowed\":true}]}");
+        pages.put("/admin/cookies/clear", "{}");
+        assertEquals(0, run("site", "cookies"), err::toString);
+        assertThat(out.toString(UTF_8)).contains("all cookies count: vip");
+        assertThat(methods).doesNotContain("POST");
+
+        assertEquals(0, run("site", "cookies", "--clear", "a", "--yes"), err::toString);
+        assertThat(methods).contains("POST");
+    }
+
+    @Test
     void aReloadShowsTheErrorsOfEachNode() {
         pages.put("/admin/reload", "The new configuration is active.\n");
         assertEquals(0, run("config", "reload"), err::toString);

@@ -28,6 +28,7 @@ import io.neurocache.neurod.cluster.Shields;
 import io.neurocache.neurod.cluster.acme.CertificateManager;
 import io.neurocache.neurod.cluster.join.Joiner;
 import io.neurocache.neurod.cluster.recognition.Applications;
+import io.neurocache.neurod.cluster.recognition.CookieReplicator;
 import io.neurocache.neurod.common.config.Origins;
 import io.neurocache.neurod.common.config.Settings;
 import io.neurocache.neurod.common.config.StartException;
@@ -75,6 +76,7 @@ final class Node implements AutoCloseable {
     final CertificateManager certificateManager;
     final ClusterConfig clusterConfig;
     final Applications applications;
+    final CookieReplicator cookies;
     final Joiner joiner;
     final ClusterTokens tokens;
 
@@ -194,6 +196,7 @@ final class Node implements AutoCloseable {
         this.metrics = monitoring.metrics();
         this.clusterConfig = administration.clusterConfig();
         this.joiner = administration.joiner();
+        this.cookies = administration.cookies();
         this.operators = administration.operators();
         this.models = prediction.models();
         this.prediction = prediction.service();

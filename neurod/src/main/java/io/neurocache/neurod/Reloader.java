@@ -160,6 +160,7 @@ final class Reloader {
             return;
         }
         hasFollowed = false;
+        node.cookies.replicaChanged();
         try {
             ClusterConfig.Version next = new SiteArguments(settings).reconcile(node.clusterConfig);
             // After a restart, reapply the cluster's configuration even if its version is

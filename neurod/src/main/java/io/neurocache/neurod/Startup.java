@@ -16,6 +16,7 @@ import io.neurocache.edge.model.exchange.RequestRecord;
 import io.neurocache.edge.model.insight.ErrorBarrier;
 import io.neurocache.neurod.admin.OperatorHandler;
 import io.neurocache.neurod.cluster.ClusterConfig;
+import io.neurocache.neurod.cluster.ClusterStore;
 import io.neurocache.neurod.cluster.ClusterTokens;
 import io.neurocache.neurod.cluster.EdgeMembership;
 import io.neurocache.neurod.cluster.RaftCatalog;
@@ -25,6 +26,7 @@ import io.neurocache.neurod.cluster.Shields;
 import io.neurocache.neurod.cluster.acme.CertificateManager;
 import io.neurocache.neurod.cluster.join.JoinApi;
 import io.neurocache.neurod.cluster.join.Joiner;
+import io.neurocache.neurod.cluster.recognition.CookieReplicator;
 import io.neurocache.neurod.common.config.Settings;
 import io.neurocache.neurod.common.config.StartException;
 import io.neurocache.neurod.monitoring.accesslog.AccessLog;
@@ -52,6 +54,8 @@ import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
@@ -384,7 +388,11 @@ final class Startup {
     }
 
     /** The components that implement the dashboard and the admin API. */
-    record Administration(ClusterConfig clusterConfig, Joiner joiner, OperatorHandler operators) {}
+    record Administration(
+            ClusterConfig clusterConfig,
+            Joiner joiner,
+            CookieReplicator cookies,
+            OperatorHandler operators) {}
 
     Administration createAdministration(
             Foundation foundation, Recorders recorders, Member member, Monitoring monitoring) {
@@ -396,9 +404,35 @@ final class Startup {
         var joinApi =
                 new JoinApi(
                         joiner, (text, note) -> archive.add(EventArchive.Kind.CLUSTER, text, note));
+        CookieReplicator cookies =
+                createCookieReplicator(foundation, monitoring.metrics().parts().edge());
         var operators =
                 new OperatorHandler(
-                        monitoring.metrics(), membership, clusterConfig, settings, joinApi);
-        return new Administration(clusterConfig, joiner, operators);
+                        monitoring.metrics(),
+                        membership,
+                        clusterConfig,
+                        settings,
+                        joinApi,
+                        cookies);
+        return new Administration(clusterConfig, joiner, cookies, operators);
+    }
+
+    private CookieReplicator createCookieReplicator(Foundation foundation, Edge edge) {
+        var thread =
+                new ScheduledThreadPoolExecutor(
+                        1,
+                        Thread.ofPlatform().daemon().name("cookie-replicator").factory(),
+                        new ThreadPoolExecutor.DiscardPolicy());
+        open.add(
+                "cookie replicator",
+                () -> {
+                    thread.shutdownNow();
+                    thread.close();
+                });
+        return new CookieReplicator(
+                edge.learnedCookies(),
+                new ClusterStore(foundation.raft()),
+                data.path().resolve("cookies"),
+                thread);
     }
 }

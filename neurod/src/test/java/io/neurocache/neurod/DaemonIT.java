@@ -20,6 +20,7 @@ import io.neurocache.cluster.client.Endpoint;
 import io.neurocache.cluster.client.RaftClient;
 import io.neurocache.cluster.sim.QuietLogs;
 import io.neurocache.edge.handler.access.AccessToken;
+import io.neurocache.edge.model.config.LearnedCookies;
 import io.neurocache.edge.model.config.Routes;
 import io.neurocache.edge.model.insight.EvictionPolicy;
 import io.neurocache.edge.model.tls.PemFiles;
@@ -364,6 +365,44 @@ final class DaemonIT {
 
             running.awaitReport(1, "");
             assertEquals(2, settings().origins().routes().list().size());
+        }
+    }
+
+    @Test
+    void tooManyLearnedCookiesAreAProblemUntilTheOperatorClearsThem() throws Exception {
+        options.remove("--origins");
+        StringBuilder response = new StringBuilder("HTTP/1.1 204 No Content\r\n");
+        for (int number = 0; number <= LearnedCookies.MAX_NAMES; number++) {
+            response.append("Set-Cookie: seen_" + number + "=1\r\n");
+        }
+        String site =
+                "{ sites: { '*': { origin: '%s', preset: ghost } }, listen: [{ http: '127.0.0.1:%d'"
+                        + " }] }";
+        try (FakeOrigin application = FakeOrigin.start(FakeOrigin.always(response + "\r\n"));
+                Running running = start()) {
+            int port = FreePorts.next();
+            apply(running.node, site.formatted(application.address(), port));
+            running.awaitReport(1, "");
+            get(port, "/ghost/");
+            LearnedCookies cookies = running.node.edge.learnedCookies();
+            Await.until(
+                    () -> cookies.of("*").replicated().size() > LearnedCookies.MAX_NAMES,
+                    () -> "the names are replicated");
+            assertThat(running.send("GET", "/admin/cookies", ""))
+                    .contains("seen_7", "\"overflowed\":true");
+            Await.until(
+                    () ->
+                            running.node
+                                    .metrics
+                                    .health()
+                                    .problems()
+                                    .toString()
+                                    .contains("cookies --clear '*'"),
+                    () -> "the overflow is a problem");
+
+            assertThat(running.send("POST", "/admin/cookies/clear?site=a", "")).startsWith("404");
+            assertThat(running.send("POST", "/admin/cookies/clear?site=*", "")).startsWith("200");
+            Await.until(() -> cookies.of("*").all().isEmpty(), () -> "the names are cleared");
         }
     }
 

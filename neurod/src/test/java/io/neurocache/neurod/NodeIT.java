@@ -72,6 +72,7 @@ class NodeIT {
                     "models",
                     "prediction",
                     "joiner",
+                    "cookie replicator",
                     "reservation of localhost",
                     "metrics",
                     "events",

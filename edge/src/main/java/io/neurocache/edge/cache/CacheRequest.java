@@ -17,7 +17,6 @@ import io.neurocache.edge.http.rules.CacheKey;
 import io.neurocache.edge.http.rules.Slice;
 import io.neurocache.edge.http.rules.StaleIfError;
 import io.neurocache.edge.http.rules.StorePolicy;
-import io.neurocache.edge.model.config.CookieFilter;
 import io.neurocache.edge.model.config.FieldChanges;
 import io.neurocache.edge.model.config.OriginGroup;
 import io.neurocache.edge.model.config.Route;
@@ -140,11 +139,7 @@ public record CacheRequest(
         if (route == null || !route.isCached() || !request.isRead()) {
             return changed;
         }
-        CookieFilter filter = route.cookieFilter();
-        Fields kept =
-                filter == null
-                        ? Credentials.withoutHarmlessCookies(changed.fields())
-                        : filter.apply(changed.fields());
+        Fields kept = route.filterCookies(changed.fields());
         return kept.equals(changed.fields()) ? changed : changed.withFields(kept);
     }
 

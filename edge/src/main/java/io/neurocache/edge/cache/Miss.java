@@ -26,6 +26,7 @@ import io.neurocache.edge.http.rules.StaleIfError;
 import io.neurocache.edge.http.rules.Storability;
 import io.neurocache.edge.http.rules.VaryKey;
 import io.neurocache.edge.model.config.Route;
+import io.neurocache.edge.model.config.RouteKey;
 import io.neurocache.edge.model.environment.SteadyClock;
 import io.neurocache.edge.model.exchange.Exchange;
 import io.neurocache.edge.model.exchange.MissReason;
@@ -330,7 +331,7 @@ final class Miss implements WaitingRequest, SlicedBody.Owner {
             return true;
         }
         return stale == null
-                && route.cookieFilter() == null
+                && route.find(RouteKey.PASS_COOKIES) == null
                 && ((fields.contains("Authorization") && UpstreamFields.hasUnsharedField(fields))
                         || hints.privateKeys().contains(key(), fields, waitingSinceNanos));
     }

@@ -34,23 +34,6 @@ public final class Credentials {
     private static final String COOKIE = "Cookie";
 
     /**
-     * Cookies that are set by analytics, advertising and consent scripts, by proxies, or by the
-     * NeuroCache dashboard. WordPress reads its test cookie only when the login form is submitted.
-     */
-    private static final FieldNames HARMLESS_COOKIES =
-            FieldNames.of(
-                    """
-                    _ga _ga_* _gid _gat _gat_* _gac_* _gcl_* __utm* __gads __gpi __eoi _fbp _fbc
-                    _pk_id.* _pk_ses.* _pk_ref.* _hjSession* _clck _clsk _uetsid _uetvid _ym_*
-                    _pin_unauth _ttp _tt_enable_cookie _rdt_uuid __hstc __hssc __hssrc hubspotutk
-                    ajs_anonymous_id ph_phc_* sbjs_* tk_ai __stripe_mid __stripe_sid
-                    OptanonConsent OptanonAlertBoxClosed CookieConsent cookieyes-consent
-                    euconsent-v2 __cf_bm _cfuvid cf_clearance wordpress_test_cookie
-                    """
-                            + SessionCookie.PREFIX
-                            + "*");
-
-    /**
      * Substrings that often appear in the names of headers that identify a user. They are checked
      * in addition to the words that {@link UrlText} uses to detect secrets.
      */
@@ -186,18 +169,7 @@ public final class Credentials {
     }
 
     private static boolean isHarmless(String cookie) {
-        int equals = cookie.indexOf('=');
-        if (equals < 0 || !HARMLESS_COOKIES.contains(cookie, 0, equals)) {
-            return cookie.isEmpty();
-        }
-        // Some parsers start a new cookie after whitespace or a comma, so check that no second
-        // cookie is hidden in the value.
-        for (int at = 0; at < cookie.length(); at++) {
-            char c = cookie.charAt(at);
-            if (!Tokens.isVisible(c) || c == ',') {
-                return cookie.indexOf('=', at) < 0;
-            }
-        }
-        return true;
+        return cookie.isEmpty()
+                || (Cookies.isHarmless(Cookies.name(cookie)) && !Cookies.isMalformed(cookie));
     }
 }

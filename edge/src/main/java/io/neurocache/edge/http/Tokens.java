@@ -5,7 +5,6 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -245,12 +244,20 @@ public final class Tokens {
         return elements;
     }
 
-    /** Returns a request's cookies as {@code name=value} strings, without decoding them. */
+    /**
+     * Returns a request's cookies as {@code name=value} strings, without decoding them. The caller
+     * may modify the returned list.
+     */
     public static List<String> cookies(Fields request) {
-        return request.all("Cookie").stream()
-                .flatMap(line -> Stream.of(line.split(";", -1)))
-                .map(Tokens::trim)
-                .toList();
+        List<String> cookies = new ArrayList<>();
+        for (String line : request.all("Cookie")) {
+            int end;
+            for (int start = 0; start <= line.length(); start = end + 1) {
+                end = indexOf(line, ';', start, line.length());
+                cookies.add(trim(line.substring(start, end)));
+            }
+        }
+        return cookies;
     }
 
     /**

@@ -131,6 +131,43 @@ public sealed interface SiteCommand extends Action.OnEdge {
         }
     }
 
+    /** The {@code site cookies} command, which shows or clears the learned cookies. */
+    @Command(
+            name = "site cookies",
+            header = "List the cookies that were learned to be possible logins.",
+            footer = {"neuroctl site cookies", "neuroctl site cookies --clear example.com"})
+    @Action.Timeout("30s")
+    final class Cookies implements SiteCommand {
+        @Option(
+                names = "--clear",
+                paramLabel = "NAME",
+                description = "Clear this site's list on all nodes. Asks for confirmation.")
+        String cleared = "";
+
+        @Override
+        public void run(Io io) throws IOException {
+            EdgeClient node = cleared.isEmpty() ? io.edge() : io.edgeForWrites();
+            if (!cleared.isEmpty()) {
+                io.confirm(
+                        "the learned cookies of "
+                                + cleared
+                                + " would not count as logins until the origin sets them again");
+                node.post(EdgeClient.query("/admin/cookies/clear", "site", cleared), "")
+                        .require(200);
+            }
+            io.list(
+                    "sites",
+                    node.json("/admin/cookies", AdminReply.Cookies.class).sites(),
+                    "SITE,LEARNED COOKIES",
+                    site -> List.of(site.site(), describe(site)));
+        }
+
+        private static String describe(AdminReply.SiteCookies site) {
+            String names = site.names().isEmpty() ? "-" : String.join(" ", site.names());
+            return site.overflowed() ? "too many, so all cookies count: " + names : names;
+        }
+    }
+
     /** The {@code site remove} command, which removes a site after asking for confirmation. */
     @Command(
             name = "site remove",

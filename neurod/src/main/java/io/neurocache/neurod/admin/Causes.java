@@ -13,7 +13,6 @@ import io.neurocache.edge.model.exchange.Outcome;
 import io.neurocache.edge.model.insight.OriginResponse;
 import io.neurocache.edge.model.insight.StoredCopy;
 import io.neurocache.edge.model.insight.UrlReport;
-import io.neurocache.neurod.common.config.Preset;
 import io.neurocache.neurod.monitoring.traffic.ChangeWatch;
 import io.neurocache.neurod.monitoring.traffic.SampledRequest;
 import java.util.HashMap;
@@ -51,9 +50,6 @@ final class Causes {
      * by the parameter patterns in query string syntax.
      */
     static final String QUERY = "?";
-
-    /** The request had a cookie that the full preset of the recognized application would remove. */
-    static final String PRESET = "preset";
 
     private static final long SHORT_MILLIS = 300_000;
     private static final int UNCHANGED_LIFETIMES = 5;
@@ -150,9 +146,7 @@ final class Causes {
         if (route == null || response == null || !route.isCached()) {
             return "";
         }
-        if (fullPresetWouldShare(request, route, report)) {
-            return PRESET;
-        }
+
         if (wasUnchanged(request, copy)) {
             boolean isShort =
                     copy != null
@@ -172,7 +166,7 @@ final class Causes {
             case SET_COOKIE -> cookieCause(response);
             case COOKIE ->
                     diagnosis.field().equalsIgnoreCase("Cookie")
-                                    && route.cookieFilter() == null
+                                    && route.find(RouteKey.PASS_COOKIES) == null
                                     && route.find(RouteKey.TTL) == null
                                     && isStatic(response, copy)
                             ? COOKIE
@@ -191,23 +185,6 @@ final class Causes {
                         && copy != null
                         && copy.changes().unchangedMillis()
                                 > UNCHANGED_LIFETIMES * copy.freshness().freshnessLifetimeMillis());
-    }
-
-    private static boolean fullPresetWouldShare(
-            SampledRequest request, Route route, UrlReport report) {
-        if (!request.hasCookies() || request.isCacheOff()) {
-            return false;
-        }
-        OriginResponse response = report.history().response();
-        boolean isCacheable =
-                report.copy() != null
-                        || (response != null && response.reason() == Storability.Reason.CREDENTIAL);
-        // Do not suggest the full preset if the route already filters cookies. Do not suggest it
-        // for a password-protected site either, because every request would then bypass the cache.
-        return isCacheable
-                && route.cookieFilter() == null
-                && route.access().users().isEmpty()
-                && Diagnosis.preset(report).filter(Preset::removesCookies).isPresent();
     }
 
     private static String cookieCause(OriginResponse response) {

@@ -13,7 +13,6 @@ import io.neurocache.edge.model.config.Routes;
 import io.neurocache.edge.model.config.Rule;
 import io.neurocache.edge.model.config.Site;
 import io.neurocache.edge.model.insight.UrlReport;
-import io.neurocache.neurod.common.config.Preset;
 import io.neurocache.neurod.monitoring.traffic.ChangeWatch;
 import io.neurocache.neurod.monitoring.traffic.SampledRequest;
 import io.neurocache.neurod.monitoring.traffic.SampledRequest.Kind;
@@ -223,9 +222,7 @@ final class Findings {
         if (request.reason().startsWith(Causes.QUERY)) {
             return Causes.QUERY;
         }
-        if (request.reason().equals(Causes.PRESET)) {
-            return Causes.PRESET;
-        }
+
         boolean hasFix =
                 !request.reason().isEmpty()
                         && !failedAfterChange(request)
@@ -300,25 +297,9 @@ final class Findings {
                             some,
                             Remedy.KEEP,
                             "The content is revalidated repeatedly but has not changed.");
-            case Causes.PRESET ->
-                    Preset.of(site.rules()).ifPresent(preset -> fullPreset(preset, some));
+
             default -> parameters(some);
         }
-    }
-
-    private void fullPreset(Preset preset, List<SampledRequest> some) {
-        add(
-                Causes.PRESET,
-                "Unknown cookies keep visitors to " + name() + " from getting cached pages",
-                "The site runs "
-                        + preset.application()
-                        + ", and these visitors have none of its session cookies. If you are sure"
-                        + " that no plugin uses its own cookie for a login or a form, set \"preset:"
-                        + " "
-                        + preset.label()
-                        + "\" to remove unknown cookies from requests for cached pages.",
-                some,
-                List.of());
     }
 
     private void setCookie(List<SampledRequest> some) {

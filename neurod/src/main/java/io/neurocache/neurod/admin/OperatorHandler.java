@@ -28,6 +28,7 @@ import io.neurocache.edge.model.insight.UrlReport;
 import io.neurocache.neurod.cluster.ClusterConfig;
 import io.neurocache.neurod.cluster.EdgeMembership;
 import io.neurocache.neurod.cluster.join.JoinApi;
+import io.neurocache.neurod.cluster.recognition.CookieReplicator;
 import io.neurocache.neurod.common.config.Origins;
 import io.neurocache.neurod.common.config.Settings;
 import io.neurocache.neurod.common.http.BlockingRequests;
@@ -97,6 +98,7 @@ public final class OperatorHandler implements ExchangeHandler {
     private final TrafficApi trafficApi;
     private final ConfigApi configApi;
     private final JoinApi joinApi;
+    private final CookieReplicator cookies;
     private final RelayApi relayApi;
     private final DiagnosticsApi diagnosticsApi;
     private final ReloadApi reloads;
@@ -139,7 +141,8 @@ public final class OperatorHandler implements ExchangeHandler {
             EdgeMembership members,
             ClusterConfig config,
             Settings settings,
-            JoinApi joinApi) {
+            JoinApi joinApi,
+            CookieReplicator cookies) {
         NodeMetrics.Parts parts = metrics.parts();
         this.metrics = metrics;
         this.edge = parts.edge();
@@ -148,6 +151,7 @@ public final class OperatorHandler implements ExchangeHandler {
         this.members = members;
         this.events = parts.events();
         this.joinApi = joinApi;
+        this.cookies = cookies;
 
         this.relayApi = new RelayApi(cluster, members);
         this.configApi =
@@ -253,6 +257,12 @@ public final class OperatorHandler implements ExchangeHandler {
         switch (path) {
             case "/admin/origins" -> json(exchange, _ -> OriginsJson.routes(origins.routes()));
             case "/admin/sites" -> json(exchange, _ -> OriginsJson.sites(origins, edge));
+            case "/admin/cookies" -> json(exchange, _ -> cookies.list());
+            case "/admin/cookies/clear" ->
+                    post(
+                            exchange,
+                            Scope.ADMIN,
+                            _ -> configs.start(exchange, () -> clearCookies(exchange)));
             case "/admin/slab" -> json(exchange, _ -> slab());
             case "/admin/traffic" -> searches.json(exchange, read(exchange), trafficApi::lists);
             case "/admin/findings" -> searches.json(exchange, read(exchange), trafficApi::findings);
@@ -541,6 +551,17 @@ public final class OperatorHandler implements ExchangeHandler {
                 MAX_BODY_BYTES,
                 receiver,
                 () -> error(exchange, ErrorCode.TOO_LARGE, "the request body is too large"));
+    }
+
+    private void clearCookies(Exchange exchange)
+            throws RequestException, IOException, InterruptedException {
+        if (!cookies.clear(Query.of(exchange.request().target()).text("site"))) {
+            throw new RequestException(
+                    404,
+                    "No site with this name learns cookies. \"neuroctl site cookies\" lists those"
+                            + " that do.");
+        }
+        Responses.json(exchange, cookies.list());
     }
 
     /** Adds an annotation to the dashboard's charts, for example to mark a deployment. */

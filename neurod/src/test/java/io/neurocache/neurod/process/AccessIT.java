@@ -165,6 +165,8 @@ class AccessIT {
         "GET, /admin/logs, read",
         "GET, /admin/threads, read",
         "POST, /admin/reload, admin",
+        "GET, /admin/cookies, read",
+        "POST, /admin/cookies/clear, admin",
         "POST, /admin/invite, admin",
         "GET, /admin/invitations, admin",
         "POST, /admin/invitations/revoke, admin",

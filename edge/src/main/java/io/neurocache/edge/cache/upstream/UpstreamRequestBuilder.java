@@ -204,13 +204,6 @@ public final class UpstreamRequestBuilder {
                         request.fields());
         Visitor visitor = shownVisitor(client);
         RequestHead head = toOrigin(client, visitor, visitor.values(sent), fields);
-        Route route = client.route();
-        if (route != null && route.isObserved() && route.dropsCookiesByPreset()) {
-            Fields cookies =
-                    SessionCookie.removeFrom(request.fields())
-                            .without(line -> !line.isNamed("Cookie"));
-            head = head.withFields(head.fields().toBuilder().setAll(cookies).build());
-        }
         return identity.count() == 0
                 ? head
                 : head.withFields(head.fields().toBuilder().setAll(identity).build());

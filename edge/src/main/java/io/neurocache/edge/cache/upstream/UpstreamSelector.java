@@ -22,6 +22,7 @@ import io.neurocache.edge.model.coherence.Cluster;
 import io.neurocache.edge.model.coherence.ObjectCatalog;
 import io.neurocache.edge.model.coherence.ObjectCatalog.Known;
 import io.neurocache.edge.model.coherence.TagHashes;
+import io.neurocache.edge.model.config.LearnedCookies;
 import io.neurocache.edge.model.config.OriginGroup;
 import io.neurocache.edge.model.config.Route;
 import io.neurocache.edge.model.environment.EdgeContext;
@@ -67,6 +68,7 @@ public final class UpstreamSelector {
     private final int ownId;
 
     private final OriginClient origins;
+    private final LearnedCookies learnedCookies = new LearnedCookies();
     final PeerClient peers;
     final ObjectCatalog objects;
     private final Cluster cluster;
@@ -409,9 +411,14 @@ public final class UpstreamSelector {
                         && head.isRead()
                         && bodyLength == 0
                         && !head.fields().contains("Upgrade");
+        var learning = new CookieListener(learnedCookies, group.site().name(), listener);
         return mayFollow
-                ? new RedirectingCall(origins, loop, group, head, caller, listener).start()
-                : origins.send(loop, group, head, bodyLength, caller, listener);
+                ? new RedirectingCall(origins, loop, group, head, caller, learning).start()
+                : origins.send(loop, group, head, bodyLength, caller, learning);
+    }
+
+    public LearnedCookies learnedCookies() {
+        return learnedCookies;
     }
 
     public OriginClient origins() {

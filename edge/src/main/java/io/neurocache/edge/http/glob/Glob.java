@@ -135,6 +135,16 @@ public final class Glob {
         return pattern;
     }
 
+    /** Returns whether the entire text matches at least one of the patterns. */
+    public static boolean anyMatches(List<Glob> patterns, String text) {
+        for (int index = 0; index < patterns.size(); index++) {
+            if (patterns.get(index).matches(text)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     /** Returns whether the entire key matches this pattern. */
     public boolean matches(CharSequence key) {
         return matches(key, 0, key.length());

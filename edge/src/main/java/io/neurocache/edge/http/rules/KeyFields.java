@@ -1,6 +1,7 @@
 package io.neurocache.edge.http.rules;
 
 import io.neurocache.base.Check;
+import io.neurocache.edge.http.Cookies;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.Tokens;
 import io.neurocache.edge.http.UpstreamFields;
@@ -19,6 +20,12 @@ import java.util.Set;
  */
 public record KeyFields(List<String> names, List<Glob> cookies) {
     public static final KeyFields NONE = new KeyFields(List.of(), List.of());
+
+    /** The cookies in which popular frameworks and plugins keep the visitor's language. */
+    public static final Glob LANGUAGE_COOKIES =
+            Glob.ofText(
+                    "{lang,locale,i18next,{NEXT,PARAGLIDE}_LOCALE,"
+                        + "{,django_,pll_,trp_,qtrans_front_,wp-wpml_current_,_icl_current_}language}");
 
     private static final String COOKIE = "Cookie";
 
@@ -63,8 +70,7 @@ public record KeyFields(List<String> names, List<Glob> cookies) {
             return false;
         }
         List<String> sent = Tokens.cookies(request);
-        return response.all("Set-Cookie").stream()
-                .map(line -> Tokens.trim(line.split(";", 2)[0]))
+        return Cookies.setBy(response).stream()
                 .anyMatch(pair -> selects(pair) && !sent.contains(pair));
     }
 
@@ -74,19 +80,20 @@ public record KeyFields(List<String> names, List<Glob> cookies) {
      * selects its own variant.
      */
     public Fields removeFrom(Fields request) {
-        if (names.isEmpty() && cookies.isEmpty()) {
+        if (names.isEmpty() && (cookies.isEmpty() || !request.contains(COOKIE))) {
             return request;
         }
         Fields.Builder rest = request.toBuilder().remove(COOKIE);
         names.forEach(rest::remove);
-        Tokens.cookies(request).stream()
-                .filter(pair -> !selects(pair))
-                .forEach(pair -> rest.add(COOKIE, pair));
+        for (String pair : Tokens.cookies(request)) {
+            if (!selects(pair) || Cookies.isMalformed(pair)) {
+                rest.add(COOKIE, pair);
+            }
+        }
         return rest.build();
     }
 
     private boolean selects(String pair) {
-        String name = Tokens.trim(pair.split("=", 2)[0]);
-        return cookies.stream().anyMatch(cookie -> cookie.matches(name));
+        return Glob.anyMatches(cookies, Cookies.name(pair));
     }
 }

@@ -8,7 +8,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -48,6 +47,7 @@ final class Combination {
 
     private final List<Matched> matched;
     private final List<String> identityFields;
+    private final boolean isForFiles;
 
     /**
      * The rule that rejects the request with an error status and overrides all other rules, or null
@@ -68,6 +68,11 @@ final class Combination {
      *     removed from client requests.
      */
     Combination(List<Matched> matched, List<String> identityFields) {
+        this(matched, identityFields, /* isForFiles= */ false);
+    }
+
+    private Combination(List<Matched> matched, List<String> identityFields, boolean isForFiles) {
+        this.isForFiles = isForFiles;
         this.identityFields = identityFields;
         this.matched = List.copyOf(matched);
         this.refusal = findRefusal(matched);
@@ -182,20 +187,43 @@ final class Combination {
     }
 
     /**
-     * Returns a filter that keeps the cookies listed in {@code pass-cookies} and {@code
-     * key-cookies}, or null if neither is set.
+     * Returns these rules as they apply to the URL of a static file, where a preset's key cookies
+     * are harmless. As part of the key, they would keep signed-in visitors from getting the stored
+     * file.
      */
-    @Nullable CookieFilter cookieFilter() {
-        List<Glob> passed = joined(RouteKey.PASS_COOKIES);
-        List<Glob> keyed = joined(RouteKey.KEY_COOKIES);
-        Stream<Glob> named = passed.stream().filter(name -> !name.pattern().equals("none"));
-        return passed.isEmpty() && keyed.isEmpty()
-                ? null
-                : new CookieFilter(Stream.concat(named, keyed.stream()).toList(), !keyed.isEmpty());
+    Combination forFiles() {
+        return new Combination(matched, identityFields, /* isForFiles= */ true);
+    }
+
+    CookieFilter cookieFilter() {
+        List<Glob> logins = joined(RouteKey.LOGIN_COOKIES);
+        var byDefault =
+                logins.isEmpty() ? CookieFilter.Others.ALL : CookieFilter.Others.LIKELY_LOGINS;
+        return new CookieFilter(
+                keyCookies(),
+                joined(RouteKey.PASS_COOKIES).stream()
+                        .filter(name -> !name.pattern().equals("none"))
+                        .toList(),
+                logins,
+                isForFiles ? joined(RouteKey.KEY_COOKIES) : List.of(),
+                ofOperator(RouteKey.PASS_COOKIES).isEmpty() ? byDefault : CookieFilter.Others.NONE);
     }
 
     KeyFields keyFields() {
-        return new KeyFields(joined(RouteKey.KEY_HEADERS), joined(RouteKey.KEY_COOKIES));
+        return new KeyFields(joined(RouteKey.KEY_HEADERS), keyCookies());
+    }
+
+    private List<Glob> keyCookies() {
+        return isForFiles ? ofOperator(RouteKey.KEY_COOKIES) : joined(RouteKey.KEY_COOKIES);
+    }
+
+    /** Returns the entries of a cumulative list that do not come from a preset. */
+    private <T> List<T> ofOperator(RouteKey<List<T>> key) {
+        return deciders(key).stream()
+                .filter(each -> each.rule.source().preset().isEmpty())
+                .flatMap(each -> each.rule.get(key, List.of()).stream())
+                .distinct()
+                .toList();
     }
 
     private <T> List<T> joined(RouteKey<List<T>> key) {

@@ -2,7 +2,6 @@ package io.neurocache.edge.model.config;
 
 import io.neurocache.base.Sha256;
 import io.neurocache.edge.http.Fields;
-import io.neurocache.edge.http.Tokens;
 import io.neurocache.edge.http.UrlText;
 import io.neurocache.edge.http.address.HostMap;
 import io.neurocache.edge.http.address.OriginAddress;
@@ -24,6 +23,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -56,7 +56,8 @@ public final class Route {
     private final StorePolicy storePolicy;
     private final KeyNormalizer keyNormalizer;
     private final FieldChanges requestFields;
-    private final @Nullable CookieFilter cookieFilter;
+    private final CookieFilter cookieFilter;
+    private final Predicate<String> isSetByOrigin;
     private final Combination rules;
     private final Map<Integer, FieldChanges> responseFields = new ConcurrentHashMap<>();
     private final List<String> personalVariables;
@@ -101,7 +102,9 @@ public final class Route {
         applied = rules.applied();
         restrictions = applied.stream().filter(Applied::restricts).map(Applied::rule).toList();
         origins = Objects.requireNonNullElse(rules.find(RouteKey.ORIGIN), List.of());
-        List<Rule> literal = rules.literal();
+        // Recognizing an application must not change the route names in the metrics.
+        List<Rule> literal =
+                rules.literal().stream().filter(rule -> !rule.source().isRecognized()).toList();
         Rule first = named != null || literal.isEmpty() ? named : literal.getFirst();
         pattern = first == null ? EVERYTHING : first.pattern();
         line = first == null ? 0 : first.source().line();
@@ -131,6 +134,7 @@ public final class Route {
                         get(RouteKey.SORT_QUERY),
                         get(RouteKey.SHARE_HOSTS));
         cookieFilter = rules.cookieFilter();
+        isSetByOrigin = cookie -> local.cookies().mayHaveSet(site, cookie);
         this.rules = rules;
         personalVariables =
                 requestFields.variables(_ -> true).filter(RequestValues::isPersonal).toList();
@@ -212,7 +216,12 @@ public final class Route {
                         rewrite == null ? "" : rewrite.source() + " " + rewrite,
                         requestFields.names(),
                         requestFields.added(),
-                        cookieFilter == null ? "" : cookieFilter.names(),
+                        cookieFilter.others() == CookieFilter.Others.ALL
+                                ? ""
+                                : List.of(
+                                        cookieFilter.passed(),
+                                        cookieFilter.logins(),
+                                        cookieFilter.others()),
                         distinctions);
         KeyFields keyFields = storePolicy.keyFields();
         List<StorePolicy.Directive> ignored = get(RouteKey.IGNORE_CACHE_CONTROL);
@@ -488,20 +497,6 @@ public final class Route {
         return get(RouteKey.OBSERVE);
     }
 
-    /**
-     * Returns whether the Cookie header is removed from origin requests by a preset rather than by
-     * the operator's own settings.
-     */
-    public boolean dropsCookiesByPreset() {
-        return Tokens.isAmong("Cookie", requestFields.names())
-                && applied.stream()
-                        .map(Applied::rule)
-                        .filter(rule -> rule.source().preset().isEmpty())
-                        .flatMap(rule ->
-                                rule.get(RouteKey.REQUEST_HEADERS, Map.of()).keySet().stream())
-                        .noneMatch(header -> header.name().equalsIgnoreCase("Cookie"));
-    }
-
     /** Returns whether clients may get an origin's responses from the cache on this route. */
     public boolean servesFromCache() {
         return isCached() && !isObserved() && !origins.isEmpty();
@@ -535,13 +530,13 @@ public final class Route {
         return requestFields.isForOneClient(storePolicy.keyFields().addToVary(response));
     }
 
-    /**
-     * Returns the filter that selects which cookies the cache and the origin see in a cacheable
-     * request. Returns null if no rule lists any cookies, in which case only the cookies that are
-     * known to be harmless are removed.
-     */
-    public @Nullable CookieFilter cookieFilter() {
+    public CookieFilter cookieFilter() {
         return cookieFilter;
+    }
+
+    /** Returns a request's headers with only the cookies that are in the key or that count. */
+    public Fields filterCookies(Fields request) {
+        return cookieFilter.apply(request, isSetByOrigin);
     }
 
     /**

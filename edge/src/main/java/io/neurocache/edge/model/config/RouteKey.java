@@ -270,6 +270,17 @@ public final class RouteKey<T> {
                     .opensUnless(StorePolicy.Sharing.STRICT::equals)
                     .scope(Scope.OWN_ORIGIN);
 
+    /**
+     * The application's login cookies. Other cookies then count only if they look like a session or
+     * are among the {@link LearnedCookies}.
+     */
+    public static final RouteKey<List<Glob>> LOGIN_COOKIES =
+            list("login-cookies", 64, Glob::ofName).addingUp(Match.LITERAL).scope(Scope.OWN_ORIGIN);
+
+    /**
+     * Cookies that count. If the operator sets this key, no others do except the {@link
+     * #LOGIN_COOKIES}.
+     */
     public static final RouteKey<List<Glob>> PASS_COOKIES =
             list("pass-cookies", 64, Glob::ofText).addingUp(Match.LITERAL).scope(Scope.OWN_ORIGIN);
 

@@ -8,7 +8,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -101,13 +100,6 @@ public final class Rule {
         Map<RouteKey<?>, Object> more = new LinkedHashMap<>(values);
         more.put(key, value);
         return new Rule(pattern, conditions, source, more, isExact);
-    }
-
-    /** Returns a copy of this rule with only the settings that satisfy the predicate. */
-    public Rule retaining(Predicate<RouteKey<?>> isKept) {
-        Map<RouteKey<?>, Object> kept = new LinkedHashMap<>(values);
-        kept.keySet().removeIf(isKept.negate());
-        return new Rule(pattern, conditions, source, kept, isExact);
     }
 
     /** Returns a copy of this rule that also requires the given conditions. */

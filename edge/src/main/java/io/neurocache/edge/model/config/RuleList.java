@@ -6,6 +6,7 @@ import io.neurocache.edge.http.UrlPath;
 import io.neurocache.edge.http.address.HostMap;
 import io.neurocache.edge.http.address.OriginAddress;
 import io.neurocache.edge.http.glob.Glob;
+import io.neurocache.edge.http.rules.StaticFiles;
 import io.neurocache.edge.model.config.Combination.Matched;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -79,6 +80,7 @@ final class RuleList {
         final @Nullable Matched last;
         volatile Node[] children = {};
         volatile @Nullable Route route;
+        volatile @Nullable Route routeForFiles;
 
         Node(@Nullable Node parent, @Nullable Matched last) {
             this.parent = parent;
@@ -170,21 +172,37 @@ final class RuleList {
                 node = child(node, rule, Match.POSSIBLE);
             }
         }
-        return routeOf(node);
+        Route route = routeOf(node);
+        boolean hasKeyCookies = route != null && !route.cookieFilter().keyed().isEmpty();
+        return hasKeyCookies && StaticFiles.hasExtension(path.target())
+                ? routeForFiles(node)
+                : route;
     }
 
     private @Nullable Route routeOf(Node node) {
         Route route = node.route;
         if (route == null) {
-            List<Matched> matched = new ArrayList<>();
-            for (Node each = node; each != null && each.last != null; each = each.parent) {
-                matched.add(each.last);
-            }
-            var combination = Combination.of(matched.reversed(), identityFields);
-            route = new Route(combination, null, hosts, local);
+            route = new Route(combination(node), null, hosts, local);
             node.route = route;
         }
         return route.hasDestination() ? route : null;
+    }
+
+    private Route routeForFiles(Node node) {
+        Route route = node.routeForFiles;
+        if (route == null) {
+            route = new Route(combination(node).forFiles(), null, hosts, local);
+            node.routeForFiles = route;
+        }
+        return route;
+    }
+
+    private Combination combination(Node node) {
+        List<Matched> matched = new ArrayList<>();
+        for (Node each = node; each != null && each.last != null; each = each.parent) {
+            matched.add(each.last);
+        }
+        return Combination.of(matched.reversed(), identityFields);
     }
 
     private Node child(Node parent, Rule rule, Match match) {

@@ -83,7 +83,12 @@ final class HeaderValueFuzzTest {
     private static final Visitor PROXY =
             new Visitor(InetAddress.ofLiteral("10.0.0.1"), List.of(), "http", HttpVersion.HTTP_1_1);
     private static final CookieFilter LANGUAGE_ONLY =
-            new CookieFilter(List.of(Glob.ofName("lang")), true);
+            new CookieFilter(
+                    List.of(Glob.ofName("lang")),
+                    List.of(),
+                    List.of(),
+                    List.of(),
+                    CookieFilter.Others.NONE);
     private static final NamedPattern SESSION =
             new NamedPattern(NamedPattern.Place.COOKIE, Glob.ofName("sid"), Glob.ofText("*"));
 
@@ -317,8 +322,11 @@ final class HeaderValueFuzzTest {
     private static void checkCookies(String value) {
         Fields request = Fields.of("Cookie", value);
         List<String> cookies = split(value, ";");
-        assertThat(Tokens.cookies(LANGUAGE_ONLY.apply(request)))
-                .isEqualTo(cookies.stream().filter(each -> each.startsWith("lang=")).toList());
+        assertThat(Tokens.cookies(LANGUAGE_ONLY.apply(request, _ -> false)))
+                .isEqualTo(
+                        cookies.stream()
+                                .filter(each -> each.matches("(?s)lang[ \t]*=.*"))
+                                .toList());
         assertThat(Tokens.cookies(SessionCookie.removeFrom(request)))
                 .noneMatch(each -> each.startsWith(SessionCookie.PREFIX));
 

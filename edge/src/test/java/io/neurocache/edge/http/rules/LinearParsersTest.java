@@ -119,8 +119,11 @@ class LinearParsersTest {
         parsers.put(
                 "session cookies",
                 text -> SessionCookie.removeFrom(Fields.of("Cookie", text + SessionCookie.PREFIX)));
-        CookieFilter filter = new CookieFilter(List.of(Glob.ofText("*a*b")), false);
-        parsers.put("cookies that pass", text -> filter.apply(Fields.of("Cookie", text)));
+        List<Glob> names = List.of(Glob.ofText("*a*b"));
+        var filter =
+                new CookieFilter(List.of(), names, names, names, CookieFilter.Others.LIKELY_LOGINS);
+        parsers.put(
+                "cookies that pass", text -> filter.apply(Fields.of("Cookie", text), _ -> false));
         for (NamedPattern.Place place : NamedPattern.Place.values()) {
             NamedPattern condition = new NamedPattern(place, Glob.ofText("a"), Glob.ofText("*a*b"));
             parsers.put(

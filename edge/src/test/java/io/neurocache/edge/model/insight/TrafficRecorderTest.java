@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.neurocache.base.Histogram;
 import io.neurocache.edge.http.address.OriginAddress;
 import io.neurocache.edge.http.glob.Glob;
+import io.neurocache.edge.model.config.LearnedCookies;
 import io.neurocache.edge.model.config.LocalState;
 import io.neurocache.edge.model.config.Routes;
 import io.neurocache.edge.model.config.Rule;
@@ -124,6 +125,7 @@ class TrafficRecorderTest {
     }
 
     private Routes register(Routes routes) {
-        return routes.withLocalState(new LocalState(recorder::series, Map.of()));
+        return routes.withLocalState(
+                new LocalState(recorder::series, Map.of(), new LearnedCookies()));
     }
 }

@@ -3,7 +3,8 @@ package io.neurocache.neurod.common.config;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.Tokens;
 import io.neurocache.edge.http.TrackingParameters;
-import io.neurocache.edge.model.config.Conditions;
+import io.neurocache.edge.http.rules.KeyFields;
+import io.neurocache.edge.model.config.KeyNormalizer;
 import io.neurocache.edge.model.config.RouteKey;
 import io.neurocache.edge.model.config.Rule;
 import io.neurocache.edge.model.config.Units;
@@ -37,8 +38,8 @@ import java.util.zip.GZIPInputStream;
  *   <li>{@code recognize}: a list of {@link Signature}s, any of which identifies the application
  * </ul>
  *
- * <p>A preset applies in full only if the operator selects it explicitly. If the node has merely
- * recognized the application, {@link RecognizedRules} decides which parts apply.
+ * <p>Every preset also ignores campaign parameters and has the common language cookies in its key.
+ * Its rules are the same whether the operator names it or the node recognizes the application.
  */
 public enum Preset {
     WORDPRESS,
@@ -52,10 +53,8 @@ public enum Preset {
     /** The value of the {@code preset} key that enables recognition. It is the default. */
     static final String AUTO = "auto";
 
-    /** The YAML that is added to a preset if the operator selects it explicitly. */
-    private static final String COMMON =
-            "routes: [{ header: Authorization, cache: off }]\nignore-query: "
-                    + TrackingParameters.PATTERNS;
+    private static final List<KeyNormalizer.Parameters> CAMPAIGN_PARAMETERS =
+            TrackingParameters.PATTERNS.stream().map(KeyNormalizer.Parameters::parse).toList();
 
     private static final Map<Preset, Definition> DEFINITIONS = new ConcurrentHashMap<>();
 
@@ -64,7 +63,6 @@ public enum Preset {
             String application,
             String summary,
             String advice,
-            boolean removesCookies,
             List<Signature> signatures,
             String yaml) {}
 
@@ -153,11 +151,6 @@ public enum Preset {
         return definition().advice;
     }
 
-    /** Returns whether the full preset removes unknown cookies from requests for cached pages. */
-    public boolean removesCookies() {
-        return definition().removesCookies;
-    }
-
     /**
      * Returns the preset's routes, the given rule and the preset's site-wide settings, in that
      * order of precedence. All of them inherit the given rule's conditions.
@@ -166,26 +159,31 @@ public enum Preset {
      * @param line the line number of the rule's {@code preset} key
      */
     List<Rule> around(Rule rule, int line) {
-        Rule.Source source = new Rule.Source(line, label(), false);
+        return around(rule, new Rule.Source(line, label(), false));
+    }
+
+    /** Works like {@link #around(Rule, int)}, but gives the preset's rules the given source. */
+    List<Rule> around(Rule rule, Rule.Source source) {
         Rule empty = new Rule(rule.pattern(), rule.conditions(), source);
-        List<Rule> common = rules(COMMON, empty);
-        List<Rule> rules = rules(definition().yaml, common.removeLast());
+        List<Rule> rules = rules(definition().yaml, empty);
         Rule siteWide = rules.removeLast();
-        rules.addAll(common);
-        // If the operator has set "cache: off", drop the preset's routes that would turn caching
-        // back on.
-        if (!rule.get(RouteKey.CACHE, true)) {
-            rules.removeIf(route -> route.get(RouteKey.CACHE, false));
-        }
         rules.replaceAll(route -> route.when(rule.conditions()));
+        var ignored = joined(CAMPAIGN_PARAMETERS, siteWide, RouteKey.IGNORE_QUERY);
+        // The operator's list extends the preset's. Its entries come last, so they take precedence.
+        var extended = joined(ignored, rule, RouteKey.IGNORE_QUERY);
+        if (extended.size() > ignored.size()
+                && extended.size() <= KeyNormalizer.MAX_PARAMETERS
+                && !rule.lifts(RouteKey.IGNORE_QUERY)) {
+            rules.add(empty.with(RouteKey.IGNORE_QUERY, extended));
+        }
         rules.add(rule);
-        rules.add(siteWide);
+        var keyed = joined(List.of(KeyFields.LANGUAGE_COOKIES), siteWide, RouteKey.KEY_COOKIES);
+        rules.add(siteWide.with(RouteKey.IGNORE_QUERY, ignored).with(RouteKey.KEY_COOKIES, keyed));
         return rules;
     }
 
-    /** Returns the routes in the preset's file, followed by its site-wide settings. */
-    List<Rule> rules(Rule.Source source) {
-        return rules(definition().yaml, new Rule(RuleReader.EVERYTHING, Conditions.NONE, source));
+    private static <T> List<T> joined(List<T> first, Rule rule, RouteKey<List<T>> key) {
+        return Stream.concat(first.stream(), rule.get(key, List.of()).stream()).toList();
     }
 
     private List<Rule> rules(String yaml, Rule defaults) {
@@ -228,7 +226,6 @@ public enum Preset {
                 mapping.string("application", text -> text, ""),
                 mapping.string("summary", text -> text, ""),
                 mapping.string("advice", text -> text, ""),
-                mapping.has(RouteKey.PASS_COOKIES.name()),
                 List.copyOf(signatures),
                 yaml);
     }

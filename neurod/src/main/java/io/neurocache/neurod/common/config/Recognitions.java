@@ -61,12 +61,13 @@ public record Recognitions(String text) {
         List<Rule> own =
                 site.rules().stream().filter(rule -> !rule.source().isRecognized()).toList();
         List<Rule> rules = new ArrayList<>(own);
+        // The last rule holds the site's own settings.
         find(site)
                 .ifPresent(preset ->
                         rules.addAll(
-                                RecognizedRules.of(
-                                        preset.rules(Rule.Source.recognized(preset.label())),
-                                        own)));
+                                preset.around(
+                                        rules.removeLast(),
+                                        Rule.Source.recognized(preset.label()))));
         return new Site(site.hosts(), site.servesHttp(), site.needsClientCertificate(), rules);
     }
 }

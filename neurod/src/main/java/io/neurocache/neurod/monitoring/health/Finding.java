@@ -21,6 +21,7 @@ record Finding(
         ORIGIN_FAILING(Severity.ERROR, 1),
         ORIGIN_CLOCK(Severity.WARNING, 5),
         PURGE_REFUSED(Severity.WARNING, 0),
+        TOO_MANY_COOKIES(Severity.WARNING, 0),
         PAGE_PERSONALIZED(Severity.WARNING, 0),
         NO_LEADER(Severity.ERROR, 3),
         NODE_DOWN(Severity.ERROR, 2),

@@ -4,6 +4,7 @@ import io.neurocache.edge.Edge;
 import io.neurocache.edge.client.OriginClock;
 import io.neurocache.edge.client.OriginStats;
 import io.neurocache.edge.http.address.OriginAddress;
+import io.neurocache.edge.model.config.LearnedCookies;
 import io.neurocache.edge.model.config.Routes;
 import io.neurocache.edge.model.exchange.Outcome;
 import io.neurocache.edge.model.insight.PersonalizedPage;
@@ -70,6 +71,21 @@ final class TrafficCheck {
                             .formatted(refusal.client(), refusal.reason());
             findings.add(Kind.PURGE_REFUSED.about(refusal.client(), message, refusal.hint()));
         }
+        LearnedCookies cookies = edge.learnedCookies();
+        cookies.sites().stream()
+                .filter(site -> cookies.of(site).overflows())
+                .forEach(site -> findings.add(tooManyCookies(site)));
+    }
+
+    private static Finding tooManyCookies(String site) {
+        return Kind.TOO_MANY_COOKIES.about(
+                site,
+                "The origin of %s has set more than %d different cookies, so visitors with any unknown cookie count as signed in and get no cached pages."
+                        .formatted(site, LearnedCookies.MAX_NAMES),
+                "Run neuroctl site cookies to see the names. Add a pattern for similar names to the"
+                        + " site's login-cookies, and then run neuroctl site cookies --clear '"
+                        + site
+                        + "'. Alternatively, list all cookies that matter in pass-cookies.");
     }
 
     /** Describes a site's personalized pages. */

@@ -284,22 +284,15 @@ class RecognitionTest {
     }
 
     @ParameterizedTest
-    @ValueSource(
-            strings = {
-                "ttl: 1h",
-                "min-ttl: 1h",
-                "sharing: as-stated",
-                "pass-cookies: none",
-                "set-cookie: strip",
-                "ignore-query: token",
-                "ignore-cache-control: private",
-                "request-headers: { Authorization: '' }",
-                "request-headers: { A: b }"
-            })
-    @Tag("long")
-    void unsafeSettingsInAPresetAreLeftOut(String settings) throws Exception {
+    @EnumSource
+    void aRecognizedPresetHasTheSameRulesAsANamedOne(Preset preset) throws Exception {
+        String settings = "ignore-query: ref, routes: [{ path: /a, ttl: 1h }]";
         configure(settings);
-        assertThat(RecognizedRules.of(site().rules(), List.of())).isEmpty();
+        put(site(), Optional.of(Preset.DRUPAL));
+        put(site(), Optional.of(preset));
+        String recognized = origins.describe().toString();
+        configure(settings + ", preset: " + preset.label());
+        assertThat(origins.describe()).hasToString(recognized.replace("recognized ", ""));
     }
 
     @ParameterizedTest
@@ -358,12 +351,6 @@ class RecognitionTest {
         serve("*", 200, "", "Cache-Control: max-age=60");
         get("/a", "Cookie: unknown=1");
         assertThat(cookies).containsOnly("null");
-    }
-
-    @Test
-    void aPresetMayShortenLifetimes() throws Exception {
-        configure("max-ttl: 10s");
-        assertThat(RecognizedRules.of(site().rules(), List.of())).hasSize(1);
     }
 
     @Test

@@ -80,6 +80,16 @@ public interface AdminReply {
      */
     record Route(@JsonUnwrapped Rule rule, String host, List<String> origins) {}
 
+    /** A response that lists the learned cookies of the sites that use {@code login-cookies}. */
+    record Cookies(List<SiteCookies> sites) {}
+
+    /**
+     * The names of the cookies that count as logins because a site's origin has set them.
+     *
+     * @param overflowed whether there were too many names, so that all cookies count
+     */
+    record SiteCookies(String site, List<String> names, boolean overflowed) {}
+
     /** A response that lists the configured sites. */
     record Sites(List<Site> sites) {}
 
