@@ -376,14 +376,14 @@ final class DaemonIT {
             response.append("Set-Cookie: seen_" + number + "=1\r\n");
         }
         String site =
-                "{ sites: { '*': { origin: '%s', preset: ghost } }, listen: [{ http: '127.0.0.1:%d'"
-                        + " }] }";
+                "{ sites: { '*': { origin: '%s', http: serve, preset: ghost } }, listen: [{ http:"
+                        + " '127.0.0.1:%d' }] }";
         try (FakeOrigin application = FakeOrigin.start(FakeOrigin.always(response + "\r\n"));
                 Running running = start()) {
             int port = FreePorts.next();
             apply(running.node, site.formatted(application.address(), port));
             running.awaitReport(1, "");
-            get(port, "/ghost/");
+            assertEquals(204, get(port, "/ghost/"));
             LearnedCookies cookies = running.node.edge.learnedCookies();
             Await.until(
                     () -> cookies.of("*").replicated().size() > LearnedCookies.MAX_NAMES,
