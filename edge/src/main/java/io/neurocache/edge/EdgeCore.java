@@ -79,6 +79,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
@@ -122,13 +123,11 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
     private final UploadRepair repair;
     private final KeyRuleFile keyRules;
     private final StaleRules staleRules;
-    private final SiteGenerations generations;
     private final Outside outside;
     private volatile List<Integer> sitePorts = List.of();
     private volatile List<Integer> httpsSitePorts = List.of();
     private volatile List<Integer> ownPort = List.of();
     private volatile boolean isServing;
-    private volatile boolean observesAll;
 
     /**
      * The configuration of an edge's storage.
@@ -211,7 +210,7 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
         upstreams.exchangeSitePorts(
                 keyRules::knownPortOf, port -> keyRules.addPort(port, inspections));
         staleRules = new StaleRules(Path.of(storage.slab().home() + ".changes"), inspections);
-        generations = new SiteGenerations(Path.of(storage.slab().home() + ".observed"));
+
         var changes = new ChangeTracker(context, staleRules);
         fills =
                 new ActiveFills(
@@ -345,18 +344,19 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
         return objects.apply(index, keyRules.asStored(purge));
     }
 
-    /** Adds {@code observe: on} to all routes that are activated from now on. */
-    public void observeAll() {
-        observesAll = true;
-    }
-
     /** Replaces the routes for new requests. */
     public void activate(Routes next) {
         // Update access control first. The node must stop trusting browsers on a host before a new
         // route starts serving an origin's pages there.
         accessControl.replaceRoutes(next);
         learnedCookies().configure(next);
-        routes.set(next.equals(Routes.PENDING) ? next : forThisEdge(next));
+        var local = new LocalState(traffic::series, learnedCookies());
+        Routes previous =
+                routes.getAndSet(
+                        next.equals(Routes.PENDING)
+                                ? next
+                                : keyRules.remember(next.withLocalState(local)));
+        purgeNewTrials(previous, next);
         accessControl.setAwaitingConfiguration(next.equals(Routes.PENDING));
         cache.routesReplaced();
         counters.audit.routesReplaced(routes.get());
@@ -366,14 +366,25 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
     }
 
     /**
-     * Applies {@code --observe} to the configured routes, and adds this edge's traffic counters,
-     * site generations and former cache key rules.
+     * Purges the hosts that enter observe mode, because a trial neither checks nor replaces their
+     * earlier copies. The trial's own copies have another {@linkplain Route#identity identity}, so
+     * the cache is cold when the trial ends.
      */
-    private Routes forThisEdge(Routes configured) {
-        Routes effective = observesAll ? configured.observed() : configured;
-        var local =
-                new LocalState(traffic::series, generations.update(effective), learnedCookies());
-        return keyRules.remember(effective.withLocalState(local));
+    private void purgeNewTrials(Routes previous, Routes next) {
+        Set<String> before = previous.observedHosts();
+        for (String host : next.observedHosts()) {
+            if (!before.contains(host)) {
+                Purge purge =
+                        host.startsWith("*")
+                                ? new Purge(
+                                        Purge.Target.TAGS, List.of(Route.wildcardTag(host)), false)
+                                : new Purge(
+                                        Purge.Target.PREFIX,
+                                        List.of("//" + HostMap.normalized(host) + "/"),
+                                        false);
+                invalidator.retry(outside.loops().next(), this, purge);
+            }
+        }
     }
 
     /** Prefetches the named objects, or does nothing if the edge is not serving yet. */

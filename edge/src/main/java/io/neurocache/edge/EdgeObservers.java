@@ -64,29 +64,8 @@ public record EdgeObservers(
         }
 
         @Override
-        public boolean hasBudget(Route route) {
-            return barrier.test(() -> observer.hasBudget(route));
-        }
-
-        @Override
-        public void checked(Route route, long bodyBytes) {
-            barrier.run(() -> observer.checked(route, bodyBytes));
-        }
-
-        @Override
         public void purgedKeys(List<String> keys, long index) {
             barrier.run(() -> observer.purgedKeys(keys, index));
-        }
-
-        @Override
-        public boolean allowsChecks() {
-            // Every hit calls this method, so it must not allocate a lambda.
-            try {
-                return observer.allowsChecks();
-            } catch (RuntimeException | Error e) {
-                barrier.report(e);
-                return false;
-            }
         }
     }
 

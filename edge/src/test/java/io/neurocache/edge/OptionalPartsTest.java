@@ -67,7 +67,6 @@ class OptionalPartsTest {
                         "forwarded",
                         "transferred",
                         "stored",
-                        "allowsChecks",
                         "isWanted",
                         "responseStarted",
                         "responseEnded");

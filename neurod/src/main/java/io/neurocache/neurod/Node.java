@@ -208,9 +208,7 @@ final class Node implements AutoCloseable {
     /** Binds the node's own HTTP port. The {@link Reloader} opens the site listeners later. */
     private void listen(Origins origins, ServerCertificate certificate, Closers open)
             throws IOException {
-        if (settings.isObserving()) {
-            edge.observeAll();
-        }
+
         edge.listen(
                 wasConfigured ? origins.routesWithListeners() : Routes.PENDING,
                 certificate,

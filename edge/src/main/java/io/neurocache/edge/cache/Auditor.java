@@ -139,7 +139,7 @@ final class Auditor {
     private boolean startCheck(
             Exchange exchange, CacheRequest request, ObjectRef object, boolean isStale) {
         Route route = request.route();
-        if (route == null || request.peer() != null || !context.observer().allowsChecks()) {
+        if (route == null || request.peer() != null) {
             return false;
         }
         if (isStale && request.head().fields().contains("Range")) {
@@ -187,7 +187,6 @@ final class Auditor {
 
     private void charge(Route route, long bodyBytes) {
         context.counters().checkRequests.increment();
-        context.observer().checked(route, bodyBytes);
     }
 
     /** Returns the anonymous request for the variant that the given response belongs to. */

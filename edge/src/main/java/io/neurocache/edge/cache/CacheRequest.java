@@ -207,7 +207,7 @@ public record CacheRequest(
     }
 
     private boolean hasRouteOf(PeerRequestInfo peer) {
-        return peer.routeHash() == (route == null ? 0 : route.settingsHash());
+        return peer.routeHash() == (route == null ? 0 : route.identity());
     }
 
     /** Returns the {@linkplain Route#identity identity} of the route, or 0 if there is no route. */

@@ -184,7 +184,7 @@ final class CheckBudget {
     }
 
     private Duration intervalOf(Route route) {
-        return origins.hasBudget(route) ? REQUEST_INTERVAL : EXHAUSTED_INTERVAL;
+        return REQUEST_INTERVAL;
     }
 
     /**

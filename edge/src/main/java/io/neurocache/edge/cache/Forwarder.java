@@ -78,7 +78,11 @@ final class Forwarder {
         PassThrough relay =
                 create(exchange, request, reason, notStored, context.clock().nanoTime());
 
-        relay.start(length -> send(exchange, request, head, length, watcher.apply(relay)));
+        // Other sites are recognized from their fills, which an observed site does not send.
+        boolean isSampled = notStored == Storability.Reason.OBSERVED;
+        OriginListener listener =
+                watcher.apply(isSampled ? upstreams.sampling(request.group(), relay) : relay);
+        relay.start(length -> send(exchange, request, head, length, listener));
     }
 
     /**

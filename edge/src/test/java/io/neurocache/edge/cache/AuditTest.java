@@ -22,7 +22,6 @@ import io.neurocache.edge.testing.Conversation;
 import io.neurocache.edge.testing.EdgeRig;
 import io.neurocache.edge.testing.FakeOrigin;
 import io.neurocache.edge.testing.Rules;
-import io.neurocache.edge.testing.Unobserved;
 import io.neurocache.edge.testing.VirtualEdge;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -141,11 +140,7 @@ class AuditTest {
     }
 
     private void start(UnaryOperator<Rule> settings) throws IOException {
-        edge =
-                VirtualEdge.startObserved(
-                        folder,
-                        routes(settings),
-                        Unobserved.checking(() -> chargedRequests++, () -> hasBudget));
+        edge = VirtualEdge.start(folder, routes(settings));
     }
 
     private void observe() throws IOException {
@@ -379,7 +374,7 @@ class AuditTest {
 
     /** Returns the name and value of the header that identifies a peer with default settings. */
     private String[] peerHeader() {
-        long hash = routes(rule -> rule).all().getFirst().route().settingsHash();
+        long hash = routes(rule -> rule).all().getFirst().route().identity();
         return edge.expectPeer(hash).split(": ", 2);
     }
 
@@ -424,15 +419,6 @@ class AuditTest {
 
         edge.edge().activate(new Routes(List.of(rest)));
         assertThat(report()).isEqualTo(AuditLog.Report.EMPTY);
-    }
-
-    @Test
-    void theObserveFlagOverridesTheSetting() throws IOException {
-        start(rule -> rule);
-        edge.edge().observeAll();
-        edge.edge().activate(routes(rule -> rule.with(RouteKey.OBSERVE, false)));
-        visit(1);
-        assertThat(EdgeRig.status(visit(2))).contains("detail=observed");
     }
 
     @Test

@@ -170,7 +170,7 @@ class OutageTest {
                 });
         try (FakeOrigin origin = FakeOrigin.inMemory(slow);
                 VirtualEdge rig = VirtualEdge.start(folder, origin)) {
-            long route = rig.edge().routes().all().getFirst().route().settingsHash();
+            long route = rig.edge().routes().all().getFirst().route().identity();
             String[] peer = rig.expectPeer(route).split(": ", 2);
             List<Call> calls = new ArrayList<>();
             for (int i = 0; i < 24; i++) {

@@ -782,7 +782,7 @@ class PeersIT {
     @Test
     void forgedPeerHeaderGrantsNothing() throws Exception {
         int fetcher = fetcher("site/a");
-        long origins = new Routes(List.of(route(origin))).all().getFirst().route().settingsHash();
+        long origins = new Routes(List.of(route(origin))).all().getFirst().route().identity();
         String question = "member=9, ordered=0, origins=" + origins;
         HttpResponse<String> answer =
                 edge(fetcher).get("/cache/site/a", "NeuroCache-Peer", question);

@@ -129,7 +129,7 @@ class ProxyKeyHeadersTest {
     @Test
     void aPeersHeaderReachesTheOriginEvenWithoutAFill() throws IOException {
         edge.edge().activate(routes("192.0.2.1", COUNTRY));
-        String peer = edge.expectPeer(edge.edge().routes().all().getFirst().route().settingsHash());
+        String peer = edge.expectPeer(edge.edge().routes().all().getFirst().route().identity());
         assertThat(
                         edge.ask(
                                 "GET",

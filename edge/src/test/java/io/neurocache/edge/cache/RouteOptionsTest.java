@@ -443,7 +443,7 @@ class RouteOptionsTest {
             String response = rig.ask("GET", "a", "/p");
             assertEquals(429, status(response));
             assertThat(response).contains("Retry-After: 1");
-            long routeHash = rig.edge().routes().all().getFirst().route().settingsHash();
+            long routeHash = rig.edge().routes().all().getFirst().route().identity();
             String forged = "NeuroCache-Peer: member=2, ordered=0, origins=" + routeHash;
             for (String key : List.of("", ", key=::", ", key=:a2V5:")) {
                 String rejected = rig.ask("GET", "a", "/p", forged + key);
@@ -464,7 +464,7 @@ class RouteOptionsTest {
                         VirtualEdge.start(
                                 folder,
                                 new Routes(List.of(route(origin).with(RouteKey.CACHE, false))))) {
-            long own = rig.edge().routes().all().getFirst().route().settingsHash();
+            long own = rig.edge().routes().all().getFirst().route().identity();
             for (long identity : List.of(own, own + 1)) {
                 assertEquals(404, status(rig.ask("GET", "a", "/p", rig.expectPeer(identity))));
             }

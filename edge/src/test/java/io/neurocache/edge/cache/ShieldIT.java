@@ -366,7 +366,7 @@ class ShieldIT {
                         + Base64.getEncoder().encodeToString("ali:word".getBytes(UTF_8));
         String forged =
                 "NeuroCache-Peer: member=1, ordered=0, page, key=:a2V5:, origins="
-                        + front.edge().routes().all().getFirst().route().settingsHash();
+                        + front.edge().routes().all().getFirst().route().identity();
 
         for (EdgeRig rig : rigs) {
             assertGets("HTTP/1.1 200", "v1", rig.ask("GET", "a", "/p", login));

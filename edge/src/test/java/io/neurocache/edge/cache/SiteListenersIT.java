@@ -273,8 +273,7 @@ class SiteListenersIT {
 
     @Test
     void anotherEdgeGetsPagesFromTheNodesOwnListener() throws Exception {
-        String peer =
-                rig.expectPeer(routes(false, List.of()).all().getFirst().route().settingsHash());
+        String peer = rig.expectPeer(routes(false, List.of()).all().getFirst().route().identity());
         String page = rig.ask("GET", HOST, "/admin/", peer);
         assertEquals("shop", body(page));
         assertThat(page).contains("\r\nNeuroCache-Peer: ");

@@ -10,8 +10,6 @@ import io.neurocache.cluster.server.Fences;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.address.OriginAddress;
-import io.neurocache.edge.model.config.RouteKey;
-import io.neurocache.edge.model.config.Units;
 import io.neurocache.edge.model.exchange.BodyAggregator;
 import io.neurocache.edge.model.exchange.Exchange;
 import io.neurocache.neurod.cluster.ClusterConfig;
@@ -77,29 +75,20 @@ record ConfigApi(
                 + " rollback on the node that has the original file, or remove sites with neuroctl"
                 + " site remove.";
 
-    private static final String OBSERVE_OVERRIDDEN =
-            "started with --observe or NEURO_OBSERVE, which overrides \"observe: off\". Restart the"
-                    + " node without that option.";
-
     /**
      * Where a node's configuration comes from. Nodes exchange this record through {@code
      * /admin/config/source}.
      *
      * @param file the path of the node's {@code --origins} file, or an empty string if it has none
      * @param sha256 the hash of the configuration's text, in hexadecimal
-     * @param observesAll whether the node was started with {@code --observe}
      */
-    record Source(int node, String file, String sha256, boolean observesAll) {}
+    record Source(int node, String file, String sha256) {}
 
     Source source() throws IOException, InterruptedException {
         Path file = settings.originsFile();
         // Resolve symbolic links, because the patch command refuses to follow them.
         String path = file == null ? "" : file.toRealPath().toString();
-        return new Source(
-                settings.id(),
-                path,
-                Sha256.hex(currentText(config.current())),
-                settings.isObserving());
+        return new Source(settings.id(), path, Sha256.hex(currentText(config.current())));
     }
 
     /**
@@ -140,14 +129,7 @@ record ConfigApi(
                                             .formatted(other.node(), own.file()));
                         }
                     }
-                    Responses.text(
-                            exchange,
-                            200,
-                            "The new configuration is active."
-                                    + (own.observesAll()
-                                            ? " All sites remain in observe mode, because this node"
-                                                  + " was started with --observe or NEURO_OBSERVE."
-                                            : ""));
+                    Responses.text(exchange, 200, "The new configuration is active.");
                 });
     }
 
@@ -200,46 +182,9 @@ record ConfigApi(
         } catch (IllegalArgumentException e) {
             throw new RequestException(String.valueOf(e.getMessage()));
         }
-        if (isEdit && turnsObserveOff(query)) {
-            requireNoObserveFlag();
-        }
+
         Fields tag = Fields.of("ETag", "\"" + found.number() + "\"");
         Responses.send(exchange, 200, "application/yaml", text.getBytes(UTF_8), tag);
-    }
-
-    private static boolean turnsObserveOff(Query query) {
-        String prefix = "observe=";
-        return query.text("set")
-                .lines()
-                .filter(setting -> setting.startsWith(prefix))
-                .anyMatch(setting ->
-                        Units.asOnOrOff(setting.substring(prefix.length())).equals("off"));
-    }
-
-    /** Rejects the request if any node runs with {@code --observe}, which overrides the setting. */
-    private void requireNoObserveFlag() throws RequestException, IOException, InterruptedException {
-        List<Integer> nodes = nodesWithObserveFlag();
-        if (!nodes.isEmpty()) {
-            throw new RequestException(
-                    409, "Node n" + nodes.getFirst() + " was " + OBSERVE_OVERRIDDEN);
-        }
-    }
-
-    private List<Integer> nodesWithObserveFlag() throws IOException, InterruptedException {
-        return Stream.concat(Stream.of(source()), otherSources().stream())
-                .filter(Source::observesAll)
-                .map(Source::node)
-                .toList();
-    }
-
-    /** Returns whether a configuration explicitly sets {@code observe: off} for a site or route. */
-    private boolean hasObserveOff(String text) throws RequestException {
-        try {
-            return settings.parseClusterOrigins(text).routes().all().stream()
-                    .anyMatch(each -> !each.rule().get(RouteKey.OBSERVE, true));
-        } catch (ConfigException e) {
-            throw new RequestException(String.join("\n", e.errors()));
-        }
     }
 
     /** Returns the text of this node's configuration, given the cluster's current version. */
@@ -299,7 +244,7 @@ record ConfigApi(
             throw new RequestException(409, refusal);
         }
         requireNone(errorsIn(text));
-        List<Integer> overriding = hasObserveOff(text) ? nodesWithObserveFlag() : List.of();
+
         String conflict =
                 "Another version has been applied since you read the file. Review it with neuroctl"
                         + " config view and try again.";
@@ -309,11 +254,7 @@ record ConfigApi(
                         .number();
         List<AdminReply.ConfigOutcome> nodes = new ArrayList<>();
         Map<Integer, String> problems = awaitNodes(number);
-        overriding.forEach(node ->
-                problems.merge(
-                        node,
-                        OBSERVE_OVERRIDDEN,
-                        (other, added) -> other.isEmpty() ? added : other + "; " + added));
+
         problems.forEach((node, problem) -> nodes.add(new AdminReply.ConfigOutcome(node, problem)));
         // As with a purge, 202 means that the change is committed but not in effect everywhere.
         int status = problems.values().stream().allMatch(String::isEmpty) ? 200 : 202;

@@ -52,7 +52,7 @@ public record Greeting(Edge edge, OperatorHandler handler, Origins origins, Prin
             }
         }
         printDashboard(operators);
-        applications.checkAll(() -> examine(sites), change -> line("Application", change));
+        applications.afterChecks(() -> examine(sites), change -> line("Application", change));
     }
 
     private void examine(List<AdminReply.Site> sites) {

@@ -56,7 +56,7 @@ final class EdgeWarmer implements WarmedCache {
      */
     private static final long SAVED_NANOS = 5_000_000_000L;
 
-    static final int MAX_ROUTES = 1_024;
+    private static final int MAX_ROUTES = 1_024;
     private static final int USER_AGENT_SLOTS = 256;
     private static final double NANOS = 1e9;
     private static final double MILLIS = 1e3;
@@ -168,10 +168,7 @@ final class EdgeWarmer implements WarmedCache {
                             event.key,
                             originName(Objects.requireNonNull(event.route)),
                             event.bodyBytes);
-            case CHECKED -> {
-                Route route = Objects.requireNonNull(event.route);
-                requests.setHasBudget(route, warmer.checked(originName(route), event.bodyBytes));
-            }
+
             case FORWARDED_FOR_PEER -> warmer.forwardedForPeer(event.key, now);
             case FAILED -> warmer.failed(request(event));
             case REFRESHED_BY_PEER -> warmer.fetchedByPeer(event.key);

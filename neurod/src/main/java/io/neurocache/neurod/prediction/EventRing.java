@@ -51,8 +51,7 @@ final class EventRing {
         FORWARDED,
         /** The body of a cacheable response to a {@link #FORWARDED} request has ended. */
         TRANSFERRED,
-        /** The edge has sent the origin a request to check a cached response. The key is empty. */
-        CHECKED,
+
         /**
          * The edge has sent the origin a request on behalf of a peer's client. Only the key is set.
          */

@@ -89,7 +89,7 @@ public final class PredictionService implements AutoCloseable {
         this.cluster = cluster;
         this.listener = listener;
         thread = Thread.ofPlatform().daemon().name("predict").unstarted(this::run);
-        requests.setBudget(budget);
+
         requests.setConsumer(thread);
         thread.start();
     }

@@ -3,7 +3,6 @@ package io.neurocache.neurod.prediction;
 import io.neurocache.base.Hashes;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.RequestHead;
-import io.neurocache.edge.http.address.OriginAddress;
 import io.neurocache.edge.http.rules.CacheControl;
 import io.neurocache.edge.model.coherence.Purge;
 import io.neurocache.edge.model.config.Route;
@@ -12,13 +11,10 @@ import io.neurocache.edge.model.exchange.RequestRecord;
 import io.neurocache.edge.model.exchange.SelectedVariant;
 import io.neurocache.edge.model.exchange.Visitor;
 import io.neurocache.edge.model.insight.CacheObserver;
-import io.neurocache.neurod.common.config.PrefetchBudget;
 import io.neurocache.neurod.prediction.EventRing.Event;
 import io.neurocache.neurod.prediction.EventRing.Kind;
 import io.neurocache.predict.warm.Request;
 import java.util.List;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -98,10 +94,6 @@ public final class RingObserver implements CacheObserver {
 
     private volatile @Nullable Thread consumer;
     private volatile boolean isAsleep;
-    private volatile boolean allowsChecks;
-
-    /** The origins that had budget left after their latest check. */
-    private final Set<List<OriginAddress>> fundedOrigins = ConcurrentHashMap.newKeySet();
 
     /** The total number of events in all previous batches. Only the consumer updates it. */
     private final AtomicLong taken = new AtomicLong();
@@ -161,46 +153,6 @@ public final class RingObserver implements CacheObserver {
             event.bodyBytes = bodyBytes;
             publish(event, false);
         }
-    }
-
-    @Override
-    public void checked(Route route, long bodyBytes) {
-        Event event = claim(Kind.CHECKED, "");
-        if (event != null) {
-            event.route = route;
-            event.bodyBytes = bodyBytes;
-            publish(event, false);
-        }
-    }
-
-    @Override
-    public boolean hasBudget(Route route) {
-        return fundedOrigins.contains(route.origins());
-    }
-
-    /** Records whether the budget of a route's origin covers another check. */
-    void setHasBudget(Route route, boolean hasBudget) {
-        if (fundedOrigins.size() > EdgeWarmer.MAX_ROUTES) {
-            fundedOrigins.clear();
-        }
-        if (hasBudget) {
-            fundedOrigins.add(route.origins());
-        } else {
-            fundedOrigins.remove(route.origins());
-        }
-    }
-
-    @Override
-    public boolean allowsChecks() {
-        return allowsChecks;
-    }
-
-    /**
-     * Enables or disables the checking of hits, depending on whether the budget allows any extra
-     * requests.
-     */
-    void setBudget(PrefetchBudget budget) {
-        allowsChecks = budget.percent() > 0;
     }
 
     @Override

@@ -3,16 +3,11 @@ package io.neurocache.neurod.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.neurocache.edge.model.insight.AuditLog;
-import io.neurocache.edge.testing.VirtualEdge;
-import io.neurocache.neurod.common.config.OriginsFile;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -51,30 +46,6 @@ class AuditsTest {
         assertThat(Audits.report("*", List.of(observing, caching)).lines(10))
                 .anyMatch(line -> line.endsWith(count))
                 .anyMatch(line -> line.endsWith(title));
-    }
-
-    @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
-                    observe: on, preset: wordpress | false
-                    observe: on, routes: [{ path: /a, observe: off, cache: off }] | false
-                    observe: on, routes: [{ path: /a, observe: off }] | true
-                    preset: wordpress, routes: [{ path: /a, observe: on }] | true
-                    """)
-    void aSiteCountsAsCachedIfACachingRouteIsNotObserved(
-            String settings, boolean isCached, @TempDir Path folder) throws Exception {
-        String text =
-                "sites: [{ hosts: example.com, origin: 'localhost:1', %s }]".formatted(settings);
-        var routes =
-                OriginsFile.read(Files.writeString(folder.resolve("origins.yaml"), text)).routes();
-        try (VirtualEdge rig = VirtualEdge.start(folder, routes)) {
-            assertThat(Audits.of(rig.edge()).cached()).hasSize(isCached ? 1 : 0);
-            rig.edge().observeAll();
-            rig.edge().activate(routes);
-            assertThat(Audits.of(rig.edge()).cached()).as("with --observe").isEmpty();
-        }
     }
 
     @Test

@@ -12,6 +12,7 @@ import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.rules.Storability;
 import io.neurocache.edge.model.config.Limit;
 import io.neurocache.edge.model.config.Limits;
+import io.neurocache.edge.model.config.Routes;
 import io.neurocache.edge.model.exchange.SelectedVariant;
 import io.neurocache.edge.model.insight.EvictionPolicy;
 import io.neurocache.edge.model.insight.ObjectWords;
@@ -882,7 +883,7 @@ class ExplainTest {
                         FakeOrigin.lines("HTTP/1.1 200 OK", FRESH, "Content-Length: 2", "", "ab"));
         try (FakeOrigin origin = FakeOrigin.inMemory(script)) {
             Origins origins = origins(origin);
-            try (VirtualEdge rig = VirtualEdge.start(folder, origins.routes().observed())) {
+            try (VirtualEdge rig = VirtualEdge.start(folder, observed(origin))) {
                 rig.get("/page");
                 assertThat(code(explain(rig, origins, "/page"))).isEqualTo("observed");
                 assertThat(explain(rig, origins, "/page")).contains("would be cacheable");
@@ -905,7 +906,7 @@ class ExplainTest {
                 });
         try (FakeOrigin origin = FakeOrigin.inMemory(script)) {
             Origins origins = origins(origin);
-            try (VirtualEdge rig = VirtualEdge.start(folder, origins.routes().observed())) {
+            try (VirtualEdge rig = VirtualEdge.start(folder, observed(origin))) {
                 rig.get("/page");
                 rig.get("/page", "Cookie", "user=alice");
                 rig.pass(Duration.ofSeconds(10));
@@ -937,7 +938,7 @@ class ExplainTest {
         FakeOrigin origin = FakeOrigin.inMemory(FakeOrigin.always(response));
         try {
             Origins origins = origins(origin);
-            try (VirtualEdge rig = VirtualEdge.start(folder, origins.routes().observed())) {
+            try (VirtualEdge rig = VirtualEdge.start(folder, observed(origin))) {
                 for (int i = 0; i < 3; i++) {
                     rig.get("/page", "Cookie", "session=1");
                     String json = explain(rig, origins, "/page");
@@ -1003,7 +1004,7 @@ class ExplainTest {
                         "ab");
         try (FakeOrigin origin = FakeOrigin.inMemory(FakeOrigin.always(response))) {
             Origins origins = origins(origin);
-            try (VirtualEdge rig = VirtualEdge.start(folder, origins.routes().observed())) {
+            try (VirtualEdge rig = VirtualEdge.start(folder, observed(origin))) {
                 rig.get("/a.css", "Cookie", "session=1");
                 assertThat(explain(rig, origins, "/a.css")).contains("pass-cookies: none");
                 rig.get("/a.css");
@@ -1016,7 +1017,7 @@ class ExplainTest {
     @Test
     void anObservedPageHasNoForecast() throws Exception {
         try (FakeOrigin origin = FakeOrigin.inMemory(FakeOrigin.each(ExplainTest::answer));
-                VirtualEdge rig = VirtualEdge.start(folder, origins(origin).routes().observed())) {
+                VirtualEdge rig = VirtualEdge.start(folder, observed(origin))) {
             var request = new RequestHead("GET", "http", "localhost", "/", Fields.EMPTY);
             var forecast = new ExplainedForecast(0, 0, 0, 0, "", List.of(), "", "Not refreshed");
             var explanation =
@@ -1035,7 +1036,7 @@ class ExplainTest {
     @Test
     void theSameObservationReportIsPrintedOnlyOnce() throws Exception {
         try (FakeOrigin origin = FakeOrigin.inMemory(FakeOrigin.each(ExplainTest::answer));
-                VirtualEdge rig = VirtualEdge.start(folder, origins(origin).routes().observed())) {
+                VirtualEdge rig = VirtualEdge.start(folder, observed(origin))) {
             List<String> printed = new ArrayList<>();
             var printer = new ObservationPrinter(rig.edge(), printed::add);
             for (int i = 0; i < 4; i++) {
@@ -1144,5 +1145,12 @@ class ExplainTest {
         String guide = Files.readString(GUIDE);
         codes.removeIf(code -> guide.contains("\n**`" + code + "`**"));
         assertEquals(Set.of(), codes, "missing in the guide");
+    }
+
+    private Routes observed(FakeOrigin origin) throws Exception {
+        String text =
+                "sites: { '*': { origin: '%s', http: serve, observe: on } }"
+                        .formatted(origin.address());
+        return OriginsFile.read(Files.writeString(folder.resolve("observed.yaml"), text)).routes();
     }
 }

@@ -18,7 +18,6 @@ import io.neurocache.edge.http.address.HostMap;
 import io.neurocache.edge.http.address.OriginAddress;
 import io.neurocache.edge.http.glob.Glob;
 import io.neurocache.edge.model.coherence.Purge;
-import io.neurocache.edge.model.config.Route;
 import io.neurocache.edge.model.config.RouteKey;
 import io.neurocache.edge.model.config.Routes;
 import io.neurocache.edge.model.config.Rule;
@@ -345,21 +344,6 @@ class EdgeWarmerTest implements PredictionListener {
     void aPlaylistCannotSendDotSegmentsToTheOrigin(String uri) throws IOException {
         open("/a.m3u8", "#EXTM3U\n1.ts\n" + uri + "\n3.ts\n");
         assertEquals(List.of("/3.ts"), play("/1.ts"));
-    }
-
-    @Test
-    void checksLearnWhetherTheOriginHasBudgetLeft() throws IOException {
-        Route route = rig.edge().routes().all().getFirst().route();
-        for (int i = 0; i < 10; i++) {
-            rig.get("/" + i);
-        }
-        requests.checked(route, 2);
-        warmer.runOnce(0.25);
-        assertThat(requests.hasBudget(route)).isTrue();
-
-        requests.checked(route, 2);
-        warmer.runOnce(0.25);
-        assertThat(requests.hasBudget(route)).isFalse();
     }
 
     @Test
@@ -798,7 +782,7 @@ class EdgeWarmerTest implements PredictionListener {
     }
 
     @Test
-    void turningPrefetchingOffKeepsTheChecksOfHits() {
+    void theClusterCanTurnPrefetchingOff() {
         var cluster =
                 new FakeClusterAccess() {
                     @Override
@@ -816,7 +800,6 @@ class EdgeWarmerTest implements PredictionListener {
                         this)) {
             service.followCluster();
             assertEquals(0, service.status().budget());
-            assertTrue(requests.allowsChecks());
         }
     }
 

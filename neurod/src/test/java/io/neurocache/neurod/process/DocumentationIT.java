@@ -197,32 +197,6 @@ class DocumentationIT {
 
     @Test
     @Tag("long")
-    void configChangesCannotTurnOffTheObserveFlag() throws Exception {
-        Path data = folder.resolve("observed");
-        String server = "127.0.0.1:" + origin.getAddress().getPort();
-        try (NeurodProcess trial =
-                NeurodProcess.start(
-                        data,
-                        server,
-                        "--listen",
-                        "127.0.0.1:0",
-                        "--log-level",
-                        "info",
-                        "--observe")) {
-            assertThat(trial.neuroctl(data, 1, "site", "set", "*", "ttl=7h", "observe=off"))
-                    .contains("n1 was started with --observe", "no node was changed");
-
-            Path file = folder.resolve("unobserved.yaml");
-            Files.writeString(
-                    file,
-                    "sites:\n  localhost: { origin: 'http://" + server + "', observe: off }\n");
-            assertThat(trial.neuroctl(data, 1, "config", "apply", file.toString()))
-                    .contains("not fully active", "started with --observe");
-        }
-    }
-
-    @Test
-    @Tag("long")
     void aNewOriginThatRefusesConnectionsCausesAWarning() throws Exception {
         Path data = folder.resolve("mistyped");
         String server = "127.0.0.1:" + origin.getAddress().getPort();

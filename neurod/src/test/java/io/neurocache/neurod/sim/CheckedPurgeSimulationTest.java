@@ -23,7 +23,7 @@ class CheckedPurgeSimulationTest {
                                 seed, counts, seeds.isReplay() ? System.out::println : null));
         System.out.println(counts);
         if (seeds.runsAllFixedSeeds()) {
-            assertThat(counts).containsKeys("check requests", "auto-stale hits");
+            assertThat(counts).containsKeys("hits forwarded for a check", "auto-stale hits");
         }
     }
 }

@@ -10,13 +10,11 @@ import io.neurocache.cluster.sim.ServerSimulation;
 import io.neurocache.cluster.sim.SimHost;
 import io.neurocache.cluster.sim.World;
 import io.neurocache.edge.CacheInspector;
-import io.neurocache.edge.EdgeObservers;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.model.coherence.Purge;
 import io.neurocache.edge.model.config.Routes;
 import io.neurocache.edge.model.insight.EdgeCounters;
 import io.neurocache.edge.testing.Purges;
-import io.neurocache.edge.testing.Unobserved;
 import io.neurocache.neurod.common.config.ConfigException;
 import io.neurocache.neurod.common.config.OriginsFile;
 import io.neurocache.raft.sim.SimRandom;
@@ -82,7 +80,6 @@ final class NodeSimulation implements Edges {
     private boolean isCalm;
     private boolean hasChecks;
     private @Nullable Routes scriptedRoutes;
-    private EdgeObservers observers = Unobserved.EDGE;
     private @Nullable Function<RequestHead, Origin.Response> scriptedOrigin;
     private boolean isStalled;
     private long losses;
@@ -537,9 +534,9 @@ origins:
         return this;
     }
 
-    /** Gives the edges a budget for checking their hits against the origin. */
+    /** Sends the edges enough requests that they check their hits against the origin. */
     NodeSimulation withChecks() {
-        observers = Unobserved.checking(() -> count("check requests"));
+
         hasChecks = true;
         return this;
     }
@@ -551,10 +548,6 @@ origins:
 
     boolean hasChecks() {
         return hasChecks;
-    }
-
-    EdgeObservers observers() {
-        return observers;
     }
 
     private Routes readRoutes(String text) {

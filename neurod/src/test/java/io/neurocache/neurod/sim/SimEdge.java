@@ -26,6 +26,7 @@ import io.neurocache.edge.model.exchange.Exchange;
 import io.neurocache.edge.model.exchange.ExchangeHandler;
 import io.neurocache.edge.model.insight.EvictionPolicy;
 import io.neurocache.edge.model.tls.PeerKey;
+import io.neurocache.edge.testing.Unobserved;
 import io.neurocache.neurod.cluster.CatalogReporter;
 import io.neurocache.neurod.cluster.EdgeMembership;
 import io.neurocache.neurod.cluster.RaftCatalog;
@@ -163,7 +164,7 @@ final class SimEdge implements EdgeEnvironment, EdgeClock {
                         new EdgeCore.Outside(this, loops.getFirst(), upstreams, upstreams),
                         cluster,
                         new RaftCatalog(server, id),
-                        simulation.observers());
+                        Unobserved.EDGE);
         if (!simulation.isLarge()) {
             disk.opened();
         }

@@ -168,16 +168,6 @@ final class OriginBudget {
         byteBalance -= bytes;
     }
 
-    /**
-     * Charges the balance for a request that checked a cached response against the origin. The
-     * charge cannot overdraw the balance, because checks continue at a low rate after the budget is
-     * exhausted and could otherwise suspend prefetching indefinitely.
-     */
-    void spendOnCheck(long bytes) {
-        balance -= Math.clamp(balance, 0, 1);
-        byteBalance -= Math.clamp(byteBalance, 0, (double) bytes);
-    }
-
     /** Records that a client had to wait for a response from the origin. */
     void waited(double seconds) {
         succeeded();

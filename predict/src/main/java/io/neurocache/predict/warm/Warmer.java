@@ -1,7 +1,6 @@
 package io.neurocache.predict.warm;
 
 import io.neurocache.base.Check;
-import io.neurocache.base.FetchCost;
 import io.neurocache.base.Hashes;
 import io.neurocache.base.LruTable;
 import io.neurocache.predict.forecast.Agent;
@@ -473,21 +472,6 @@ public final class Warmer {
             origin.earnBytes(bodyBytes);
             origin.spendBytes(bodyBytes);
         }
-    }
-
-    /**
-     * Reports an extra request that the cache sent to check a response, so that less of the
-     * origin's budget is left for prefetching.
-     *
-     * @return whether the remaining budget covers another such request
-     */
-    public boolean checked(String originName, long bodyBytes) {
-        OriginBudget origin = origins.get(originName);
-        if (origin == null) {
-            return false;
-        }
-        origin.spendOnCheck(bodyBytes);
-        return origin.canAfford(FetchCost.DEFAULT, 1, bodyBytes);
     }
 
     /**

@@ -214,7 +214,7 @@ public record FillRequest(
                                     client.visitor().asStranger()));
         }
 
-        long routeHash = client.route() == null ? 0 : client.route().settingsHash();
+        long routeHash = client.route() == null ? 0 : client.route().identity();
         return new FetchRequest(key(), routeHash, path, toPeers, whole, origins, caller);
     }
 
@@ -234,8 +234,8 @@ public record FillRequest(
         if (buildTag != null) {
             tags.add(buildTag);
         }
-        if (route != null && route.isOnDefaultSite()) {
-            tags.add(Route.DEFAULT_SITE_TAG);
+        if (route != null) {
+            tags.addAll(route.wildcardTags());
         }
         return tags.isEmpty() ? hashes : TagHashes.merge(tags, hashes);
     }

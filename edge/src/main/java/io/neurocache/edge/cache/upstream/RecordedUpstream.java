@@ -24,12 +24,12 @@ final class RecordedUpstream implements Upstream, OriginCall {
 
     @Override
     public OriginCall start(RequestHead request, OriginListener listener) {
-        OriginListener sampled = new SamplingListener(group, call.selector.samples, listener);
-        deliver(() -> sampled.head(response.head(), response.length()));
+
+        deliver(() -> listener.head(response.head(), response.length()));
         if (response.length() > 0) {
-            deliver(() -> sampled.data(response.body()));
+            deliver(() -> listener.data(response.body()));
         }
-        deliver(() -> sampled.end(Fields.EMPTY));
+        deliver(() -> listener.end(Fields.EMPTY));
         return this;
     }
 

@@ -138,6 +138,11 @@ public final class UpstreamSelector {
         return route == null ? listener : observer.apply(route, listener);
     }
 
+    /** Returns a listener that submits a forwarded response for sampling and passes it on. */
+    public OriginListener sampling(OriginGroup group, OriginListener next) {
+        return new SamplingListener(group, samples, next);
+    }
+
     /**
      * Submits the response to one of the edge's own requests, such as a build check, for sampling.
      */

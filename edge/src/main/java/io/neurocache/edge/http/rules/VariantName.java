@@ -53,7 +53,7 @@ public final class VariantName {
     private static String digest(String key, long route, VaryKey vary) {
         // Include the route only for conditional keys, because any other key holds responses for
         // just one route at a time.
-        String owner = CacheKey.isConditional(key) ? key + RouteIdentity.settingsHash(route) : key;
+        String owner = CacheKey.isConditional(key) ? key + route : key;
         String text = owner + '\n' + vary.names() + '\n' + String.join("\n", vary.values());
         return HexFormat.of().formatHex(Sha256.of(text), 0, 16);
     }

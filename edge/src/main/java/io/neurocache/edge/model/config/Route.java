@@ -10,7 +10,6 @@ import io.neurocache.edge.http.rules.CacheKey;
 import io.neurocache.edge.http.rules.CacheTag;
 import io.neurocache.edge.http.rules.Freshness;
 import io.neurocache.edge.http.rules.KeyFields;
-import io.neurocache.edge.http.rules.RouteIdentity;
 import io.neurocache.edge.http.rules.StaleIfError;
 import io.neurocache.edge.http.rules.StorePolicy;
 import io.neurocache.edge.http.rules.StorePolicy.Caching;
@@ -38,6 +37,8 @@ public final class Route {
      */
     public static final String DEFAULT_SITE_TAG = "neurocache-site:default";
 
+    private static final int IDENTITY_BITS = 48;
+
     private static final Glob EVERYTHING = Glob.of("**");
 
     private final @Nullable Object[] values;
@@ -62,7 +63,6 @@ public final class Route {
     private final Map<Integer, FieldChanges> responseFields = new ConcurrentHashMap<>();
     private final List<String> personalVariables;
     private final boolean isConditional;
-    private final long settingsHash;
     private final long identity;
 
     /**
@@ -140,8 +140,7 @@ public final class Route {
                 requestFields.variables(_ -> true).filter(RequestValues::isPersonal).toList();
         List<String> distinctions = rules.distinctions();
         isConditional = !distinctions.isEmpty();
-        settingsHash = hashSettings(distinctions, hosts);
-        identity = RouteIdentity.of(settingsHash, local.generations().getOrDefault(hosts, 0));
+        identity = hashSettings(distinctions, hosts);
     }
 
     private OriginRules newOriginRules() {
@@ -245,7 +244,7 @@ public final class Route {
                         + (keyNormalizer.equals(KeyNormalizer.NONE) ? "" : " " + keyNormalizer)
                         + (keyNormalizer.host().isEmpty() ? "" : " " + new TreeSet<>(hosts));
         long hash = ByteBuffer.wrap(Sha256.of(text)).getLong();
-        return Math.max(1, hash >>> (Long.SIZE - RouteIdentity.HASH_BITS));
+        return Math.max(1, hash >>> (Long.SIZE - IDENTITY_BITS));
     }
 
     /**
@@ -339,6 +338,17 @@ public final class Route {
     /** Returns whether this route belongs to the site that serves all unlisted hosts. */
     public boolean isOnDefaultSite() {
         return hosts.contains(HostMap.ANY);
+    }
+
+    /** Returns the implicit tags of the site's wildcard hosts, which cannot be purged by prefix. */
+    public List<String> wildcardTags() {
+        return hosts.stream().filter(host -> host.startsWith("*")).map(Route::wildcardTag).toList();
+    }
+
+    /** Returns the implicit tag of the responses of a site that has the given wildcard host. */
+    public static String wildcardTag(String host) {
+        String tag = host.equals(HostMap.ANY) ? DEFAULT_SITE_TAG : "neurocache-site:" + host;
+        return tag.substring(0, Math.min(tag.length(), CacheTag.MAX_TAG_CHARS));
     }
 
     /** Returns the index of this route's traffic counters. */
@@ -567,16 +577,8 @@ public final class Route {
     /**
      * Returns a hash of the settings that can affect the origin's response for a URL, such as the
      * origins, the changes made to requests, and the conditions that the request matched. The hash
-     * is a positive 48-bit number and is the same on every edge with the same configuration.
-     */
-    public long settingsHash() {
-        return settingsHash;
-    }
-
-    /**
-     * Returns the positive number that this edge stores with each response that the route fetches.
-     * A route serves only responses that have its identity. The identity changes when the {@link
-     * #settingsHash} changes, and when the site leaves observe mode on this edge.
+     * is a positive 48-bit number and is the same on every edge with the same configuration. A
+     * route serves only the responses that were stored with its identity.
      */
     public long identity() {
         return identity;

@@ -352,8 +352,8 @@ public final class RouteKey<T> {
             duration("stale-when-partitioned", "0s", "1d").byDefault(Duration.ofHours(1));
 
     /**
-     * Whether all requests go to the origin, while the edge reports what it would have served from
-     * its cache.
+     * Whether all of a site's requests go to the origin, while the edge reports what it would have
+     * served from its cache.
      */
     public static final RouteKey<Boolean> OBSERVE = onOrOff("observe").byDefault(false);
 
@@ -679,7 +679,7 @@ public final class RouteKey<T> {
 
     private static String liftable(String text) {
         Check.argument(
-                !List.of(ORIGIN.name, LIFT.name, SHARE_HOSTS.name).contains(text)
+                !List.of(ORIGIN.name, LIFT.name, SHARE_HOSTS.name, OBSERVE.name).contains(text)
                         && KEYS.stream().anyMatch(key -> key.name.equals(text)),
                 "must name a key such as allow, deny, basic-auth, rate-limit or ttl");
         return text;

@@ -15,6 +15,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
@@ -228,28 +229,12 @@ public final class Routes {
                 LocalState.NONE);
     }
 
-    /** Returns a copy of this table in which every route with an origin has {@code observe: on}. */
-    public Routes observed() {
-        HostMap<Site> observed =
-                sites.map(site ->
-                        new Site(
-                                site.hosts(),
-                                site.servesHttp(),
-                                site.needsClientCertificate(),
-                                observed(site.rules())));
-        return new Routes(
-                observed, observed(list()), trustedProxies, sitesHaveListeners, LocalState.NONE);
-    }
-
-    private static List<Rule> observed(List<Rule> rules) {
-        return rules.stream()
-                .map(rule ->
-                        rule.has(RouteKey.ORIGIN)
-                                        || rule.has(RouteKey.OBSERVE)
-                                        || rule.lifts(RouteKey.OBSERVE)
-                                ? rule.with(RouteKey.OBSERVE, true)
-                                : rule)
-                .toList();
+    /** Returns the hosts, including wildcards, of the sites that have {@code observe: on}. */
+    public Set<String> observedHosts() {
+        return sites.values().stream()
+                .filter(Site::isObserved)
+                .flatMap(site -> site.hosts().stream())
+                .collect(Collectors.toCollection(TreeSet::new));
     }
 
     public List<OriginGroup> originGroups() {

@@ -34,6 +34,11 @@ public record Site(
                 .toList();
     }
 
+    /** Returns whether the site has {@code observe: on}. */
+    public boolean isObserved() {
+        return rules.stream().anyMatch(rule -> rule.get(RouteKey.OBSERVE, false));
+    }
+
     /** Returns the origins in the site's top-level settings, or an empty list if there are none. */
     public List<OriginAddress> origins() {
         return origins(rules);

@@ -194,7 +194,7 @@ public final class AuditLog {
                 next.computeIfAbsent(route.site(), _ -> new ArrayList<>())
                         .add(
                                 new RouteSettings(
-                                        route.settingsHash(),
+                                        route.identity(),
                                         route.storePolicy(),
                                         route.find(RouteKey.STALE_WHILE_REVALIDATE)));
             } else if (route.servesFromCache()) {

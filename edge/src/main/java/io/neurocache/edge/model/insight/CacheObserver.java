@@ -74,27 +74,6 @@ public interface CacheObserver {
      */
     default void forwardedForPeer(String key) {}
 
-    /** Returns whether this edge may send extra requests to check its hits. */
-    default boolean allowsChecks() {
-        return false;
-    }
-
-    /**
-     * Returns whether a route's origin has budget left for extra requests. Any thread may call
-     * this.
-     */
-    default boolean hasBudget(Route route) {
-        return false;
-    }
-
-    /**
-     * Called when this edge has sent an origin an extra request in order to check a cached
-     * response.
-     *
-     * @param bodyBytes the number of body bytes that were received
-     */
-    default void checked(Route route, long bodyBytes) {}
-
     /**
      * Called when a purge by key that was submitted to this edge has removed at least one object.
      * This method may be called on any thread.

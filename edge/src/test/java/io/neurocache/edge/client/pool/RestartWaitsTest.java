@@ -139,7 +139,7 @@ class RestartWaitsTest {
         try (VirtualEdge edge = VirtualEdge.start(folder, routes)) {
             origin.close();
             Call client = edge.begin("/a");
-            String peer = edge.expectPeer(routes.all().getFirst().route().settingsHash());
+            String peer = edge.expectPeer(routes.all().getFirst().route().identity());
 
             for (String path : List.of("/a", "/b")) {
                 Call call =

@@ -17,7 +17,6 @@ import io.neurocache.edge.testing.Rules;
 import io.neurocache.edge.testing.Unobserved;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -125,7 +124,6 @@ class TrafficRecorderTest {
     }
 
     private Routes register(Routes routes) {
-        return routes.withLocalState(
-                new LocalState(recorder::series, Map.of(), new LearnedCookies()));
+        return routes.withLocalState(new LocalState(recorder::series, new LearnedCookies()));
     }
 }

@@ -105,14 +105,14 @@ public final class Applications implements AutoCloseable {
     }
 
     /**
-     * Checks all sites in the background, and runs {@code then} once their presets are active.
+     * Runs {@code then} in the background, once the checks that are due have taken effect.
      *
      * @param laterChanges receives a description of each later preset change, unless informational
      *     log messages are enabled
      */
-    public void checkAll(Runnable then, Consumer<String> laterChanges) {
+    public void afterChecks(Runnable then, Consumer<String> laterChanges) {
         thread.execute(() -> {
-            run(recognizer::checkAll);
+            run(recognizer::step);
             console = laterChanges;
             if (!thread.isShutdown()) {
                 run(then::run);

@@ -86,7 +86,7 @@ public final class Recognizer implements OriginSample.Selector {
         final List<OriginAddress> origins;
         final AtomicInteger hintsLeft = new AtomicInteger(HINTS_PER_SITE_AND_STEP);
         volatile Site site;
-        boolean needsCheck;
+        boolean needsCheck = true;
 
         /** Whether the last check found no sign of the application that had been recognized. */
         boolean wasMissing;
@@ -114,18 +114,24 @@ public final class Recognizer implements OriginSample.Selector {
         this.requestStep = requestStep;
     }
 
-    /** Sets the active configuration, which includes the presets recognized so far. */
+    /**
+     * Sets the active configuration, which includes the presets recognized so far. A site is
+     * checked in the next step if it is new, has other origins, or starts or ends a trial.
+     */
     public synchronized void configure(Origins origins) {
         Map<List<String>, Watched> next = new LinkedHashMap<>();
         for (Site site : origins.recognizableSites()) {
             Watched watched = sites.get(site.hosts());
-            if (watched == null || !watched.origins.equals(site.origins())) {
+            if (watched == null
+                    || !watched.origins.equals(site.origins())
+                    || watched.site.isObserved() != site.isObserved()) {
                 watched = new Watched(site, nanoTime.getAsLong());
             }
             watched.site = site;
             next.put(site.hosts(), watched);
         }
         sites = next;
+        requestStep.run();
     }
 
     @Override
@@ -169,19 +175,6 @@ public final class Recognizer implements OriginSample.Selector {
                 requestStep.run();
             }
         }
-    }
-
-    /**
-     * Checks all sites without waiting for a hint.
-     *
-     * @throws InterruptedException if the thread is interrupted while waiting
-     */
-    public void checkAll() throws InterruptedException {
-        for (Watched watched : sites.values()) {
-            check(watched);
-        }
-        // Some of the checks may have to be repeated.
-        requestStep.run();
     }
 
     private static boolean isSurprising(OriginSample sample, Site site) {

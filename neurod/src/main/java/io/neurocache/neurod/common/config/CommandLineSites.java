@@ -9,7 +9,6 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -73,7 +72,7 @@ final class CommandLineSites {
     }
 
     /** Returns the generated origins.yaml, or an empty string if there are no sites. */
-    String text(@Nullable HostPort listen, @Nullable String email, @Nullable String defaultTtl) {
+    String text(@Nullable HostPort listen, @Nullable String email, List<String> siteSettings) {
         if (byHost.isEmpty()) {
             return "";
         }
@@ -84,7 +83,7 @@ final class CommandLineSites {
             if (host.equals(HostMap.ANY)) {
                 lines.add("    http: serve");
             }
-            Stream.ofNullable(defaultTtl).forEach(ttl -> lines.add("    default-ttl: " + ttl));
+            siteSettings.forEach(setting -> lines.add("    " + setting));
         });
         if (listen != null || !hasHosts()) {
             HostPort address = listen == null ? loopback(DEFAULT_PORT) : listen;

@@ -45,7 +45,8 @@ final class RuleReader {
     static List<String> keys(String... more) {
         Stream<String> common =
                 RouteKey.all().stream()
-                        .filter(key -> !key.equals(RouteKey.SHARE_HOSTS))
+                        .filter(key ->
+                                !key.equals(RouteKey.SHARE_HOSTS) && !key.equals(RouteKey.OBSERVE))
                         .map(RouteKey::name);
         return Stream.concat(Stream.concat(Stream.of(more), common), Stream.of("s3-credentials"))
                 .distinct()

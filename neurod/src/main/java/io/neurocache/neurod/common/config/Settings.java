@@ -309,9 +309,4 @@ public record Settings(
     public static Path slabFile(Path dataDirectory) {
         return dataDirectory.resolve("slab").resolve(SLAB_FILE);
     }
-
-    /** Returns whether all sites are observed because of {@code --observe}. */
-    public boolean isObserving() {
-        return options.has(Flag.OBSERVE) && Units.parseOnOrOff(options.text(Flag.OBSERVE));
-    }
 }

@@ -180,9 +180,10 @@ final class SettingsReader {
      * string if there are none.
      */
     private String originsText(CommandLineSites sites) {
-        var _ = value(Flag.OBSERVE, Units::parseOnOrOff);
-        for (Flag option : List.of(Flag.ACME, Flag.LISTEN, Flag.DEFAULT_TTL)) {
-            if (options.has(option) && !options.hasSites()) {
+        boolean isObserved = Boolean.TRUE.equals(value(Flag.OBSERVE, Units::parseOnOrOff));
+        for (Flag option : List.of(Flag.ACME, Flag.LISTEN, Flag.DEFAULT_TTL, Flag.OBSERVE)) {
+            boolean isSet = option == Flag.OBSERVE ? isObserved : options.has(option);
+            if (isSet && !options.hasSites()) {
                 reject(
                         option,
                         "requires a site argument, such as shop.example=localhost:3000; if you use"
@@ -194,10 +195,18 @@ final class SettingsReader {
         } else if (options.hasSites() && options.has(Flag.ACME) && !sites.hasHosts()) {
             reject(Flag.ACME, "requires a host, as in shop.example=localhost:3000");
         }
+        List<String> siteSettings = new ArrayList<>();
+        String ttl = value(Flag.DEFAULT_TTL, CommandLineSites::word);
+        if (ttl != null) {
+            siteSettings.add("default-ttl: " + ttl);
+        }
+        if (isObserved) {
+            siteSettings.add("observe: on");
+        }
         return sites.text(
                 value(Flag.LISTEN, ListenersReader::address),
                 value(Flag.ACME, CommandLineSites::word),
-                value(Flag.DEFAULT_TTL, CommandLineSites::word));
+                siteSettings);
     }
 
     private JoinSettings join(

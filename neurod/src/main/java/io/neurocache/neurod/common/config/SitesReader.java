@@ -31,7 +31,15 @@ final class SitesReader {
 
     private static final List<String> SITE_KEYS =
             RuleReader.keys(
-                    "hosts", "share-hosts", "preset", "http", "cert", "key", "client-ca", "routes");
+                    "hosts",
+                    "share-hosts",
+                    "preset",
+                    "http",
+                    "cert",
+                    "key",
+                    "client-ca",
+                    "observe",
+                    "routes");
 
     /**
      * The keys that a site accepts in the mapping form, where its single host is already given as

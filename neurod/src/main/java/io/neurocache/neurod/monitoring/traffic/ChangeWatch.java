@@ -179,7 +179,7 @@ public final class ChangeWatch {
     }
 
     private static String describe(Routes.Listed listed) {
-        return listed.rule().describe(listed.rule().keys()) + " " + listed.route().settingsHash();
+        return listed.rule().describe(listed.rule().keys()) + " " + listed.route().identity();
     }
 
     /**

@@ -22,7 +22,6 @@ import io.neurocache.raft.ByteString;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -84,9 +83,7 @@ class CookieReplicatorTest {
                     new Rule(Glob.of("**"), Conditions.NONE, Rule.Source.NONE)
                             .with(RouteKey.LOGIN_COOKIES, List.of(Glob.ofName("app_*")))
                             .with(RouteKey.KEY_COOKIES, List.of(Glob.ofText("lang")));
-            routes =
-                    new Routes(List.of(rule))
-                            .withLocalState(new LocalState(_ -> 0, Map.of(), cookies));
+            routes = new Routes(List.of(rule)).withLocalState(new LocalState(_ -> 0, cookies));
             cookies.configure(Routes.PENDING);
             cookies.configure(routes);
         }

@@ -113,10 +113,30 @@ class RecognitionTest {
                 WIKI + ASTRO,
                 ASTRO + "<script src=\"/@vite/client\"></script>"
             })
-    void originWithoutClearSignsGetsNoExtraRequests(String page) throws Exception {
+    void originWithoutClearSignsIsCheckedOnlyOnce(String page) throws Exception {
         serve("*", 200, page);
         visit(3);
-        assertThat(probed).isEmpty();
+        assertThat(probed).hasSize(1);
+        assertThat(decisions).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "observe: on"})
+    void aSiteIsRecognizedBeforeItsFirstVisit(String settings) throws Exception {
+        serve("*", 200, "", WORDPRESS);
+        configure(settings);
+        stepIfRequested();
+        assertThat(decisions).containsExactly(Optional.of(Preset.WORDPRESS));
+    }
+
+    @Test
+    void anObservedSiteIsRecognizedIfItsOriginStartsLate() throws Exception {
+        serve("*", 503, "");
+        configure("observe: on");
+        visit(2);
+        serve("*", 200, "", WORDPRESS);
+        visit(3);
+        assertThat(decisions).containsExactly(Optional.of(Preset.WORDPRESS));
     }
 
     @Test
@@ -143,7 +163,7 @@ class RecognitionTest {
     })
     void followsOnlyAFewRedirectsWithinTheSite(String location, int requests) throws Exception {
         serve("/", 302, "", "Location: " + location);
-        recognizer.checkAll();
+        recognizer.step();
         assertThat(probed).hasSize(requests);
     }
 
@@ -160,17 +180,18 @@ class RecognitionTest {
     @Tag("long")
     void followsTheOriginThroughOutagesAndReplacements() throws Exception {
         serve("*", 503, "");
-        recognizer.checkAll();
+        recognizer.step();
         serve("*", 200, "", WORDPRESS);
         visit(2);
         serve("*", 503, "");
-        recognizer.checkAll();
-        recognizer.checkAll();
+        checkAgain();
+        checkAgain();
         serve("*", 200, "", NEXTJS);
         visit(10);
         serve("*", 200, "");
-        visit(20);
+        checkAgain();
         assertThat(decisions)
+                .as("one check does not drop a preset")
                 .containsExactly(Optional.of(Preset.WORDPRESS), Optional.of(Preset.NEXTJS));
         visit(32);
         assertThat(Preset.of(site().rules())).isEmpty();
@@ -338,7 +359,7 @@ class RecognitionTest {
                     "sites: [{ hosts: ['%s'], origin: %s }]"
                             .formatted(hosts.replace(",", "','"), shared.address());
             activate(OriginsFile.read(Files.writeString(folder.resolve("origins.yaml"), yaml)));
-            recognizer.checkAll();
+            recognizer.step();
             assertThat(decisions).hasSize(isRecognized ? 1 : 0);
         }
     }
@@ -439,5 +460,12 @@ class RecognitionTest {
             isStepRequested = false;
             recognizer.step();
         }
+    }
+
+    /** Checks the site as a node does after a restart. */
+    private void checkAgain() throws InterruptedException {
+        recognizer.configure(Origins.NONE);
+        recognizer.configure(origins);
+        recognizer.step();
     }
 }
