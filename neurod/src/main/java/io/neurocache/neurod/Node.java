@@ -97,7 +97,6 @@ final class Node implements AutoCloseable {
     private final EvictionManager eviction;
     private final PredictionService prediction;
     private final EdgeMembership membership;
-    private final Shields shields;
     private final RingObserver requests;
     private final OptionalAccessLog accessLog;
     private final Closers parts = new Closers();
@@ -188,7 +187,6 @@ final class Node implements AutoCloseable {
         this.events = recorders.events();
         this.accessLog = recorders.accessLog();
         this.requests = recorders.requests();
-        this.shields = member.shields();
         this.membership = member.membership();
         this.tokens = member.tokens();
         this.certificateManager = member.certificateManager();
@@ -260,7 +258,9 @@ final class Node implements AutoCloseable {
     }
 
     private void watchFallbacks(HealthMonitor monitor) {
-        monitor.watch(Fallback.NO_SHIELD, shields::problem);
+        monitor.watch(
+                Fallback.NO_SHIELD,
+                () -> Shields.problem(membership.zones().keySet(), edge.routes()));
         monitor.watch(
                 Fallback.NO_SHARING,
                 Fallback.whileGrowing(
@@ -381,7 +381,6 @@ final class Node implements AutoCloseable {
         }
         metrics.health().opened();
         operators.ready(this::unavailableReason);
-        shields.tick(membership.zones(), edge.routes());
         warmFromPeers();
     }
 
@@ -444,7 +443,6 @@ final class Node implements AutoCloseable {
         tokens.refresh();
         prediction.followCluster();
         eviction.saveIfDue();
-        shields.tick(membership.zones(), edge.routes());
         warmFromPeers();
     }
 

@@ -22,7 +22,6 @@ import io.neurocache.neurod.cluster.EdgeMembership;
 import io.neurocache.neurod.cluster.RaftCatalog;
 import io.neurocache.neurod.cluster.RaftCluster;
 import io.neurocache.neurod.cluster.RaftSettings;
-import io.neurocache.neurod.cluster.Shields;
 import io.neurocache.neurod.cluster.acme.CertificateManager;
 import io.neurocache.neurod.cluster.join.JoinApi;
 import io.neurocache.neurod.cluster.join.Joiner;
@@ -248,7 +247,6 @@ final class Startup {
      * cluster.
      */
     record Member(
-            Shields shields,
             EdgeMembership membership,
             ClusterTokens tokens,
             CertificateManager certificateManager) {}
@@ -258,11 +256,8 @@ final class Startup {
             Foundation foundation, Recorders recorders, Edge edge, Consumer<String> onFailure)
             throws StartException {
         ClusterServer raft = foundation.raft();
-        var shields = new Shields(raft, settings.id(), Shields::connectMicros);
-        open.add("shields", shields::close);
         var place = new PeerSet.Place(settings.zone(), settings.slabBytes());
-        var membership =
-                new EdgeMembership(raft, settings.id(), place, shields, edge::replacePeers);
+        var membership = new EdgeMembership(raft, settings.id(), place, edge::replacePeers);
         RaftCluster cluster = foundation.cluster();
         var tokens = new ClusterTokens(raft, edge.accessControl(), cluster::isRemoved);
         var observers = new ErrorBarrier("recording a purge", System::nanoTime);
@@ -289,7 +284,7 @@ final class Startup {
 
         var certificateManager = new CertificateManager(raft, data.tls(), Clock.systemUTC());
         open.add("certificate manager", certificateManager::close);
-        return new Member(shields, membership, tokens, certificateManager);
+        return new Member(membership, tokens, certificateManager);
     }
 
     /**

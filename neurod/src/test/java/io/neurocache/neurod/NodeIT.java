@@ -64,7 +64,6 @@ class NodeIT {
                     "access log",
                     "edge",
                     "eviction model",
-                    "shields",
                     "raft",
                     "cluster version",
                     "lease",

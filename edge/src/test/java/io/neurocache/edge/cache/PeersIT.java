@@ -804,7 +804,6 @@ class PeersIT {
                 PeerSets.of(member, peers).keys(),
                 7,
                 List.of(),
-                PeerSet.Place.DEFAULT,
-                PeerSet.Shields.NONE);
+                PeerSet.Place.DEFAULT);
     }
 }

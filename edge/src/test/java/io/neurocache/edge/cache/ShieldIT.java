@@ -128,7 +128,7 @@ class ShieldIT {
 
     private void start() throws IOException {
         origin = FakeOrigin.start(FakeOrigin.each(this::respond));
-        Routes routes = EdgeRig.routes(origin.address());
+        Routes routes = new Routes(List.of(shieldedRule()));
         List<Peer> peers = new ArrayList<>();
         for (int id = 1; id <= PLACES.size(); id++) {
             int member = id;
@@ -154,8 +154,7 @@ class ShieldIT {
                             PeerSets.of(1, peers).keys(),
                             7,
                             List.of(),
-                            self.place(),
-                            _ -> "fra");
+                            self.place());
             rigs.get(self.member() - 1).edge().replacePeers(set);
         }
         front = rigs.getFirst();
@@ -167,8 +166,12 @@ class ShieldIT {
         }
     }
 
+    private Rule shieldedRule() {
+        return Rules.of(Glob.of("**"), List.of(origin.address())).with(RouteKey.SHIELD, "fra");
+    }
+
     private void replaceRule(UnaryOperator<Rule> change) throws IOException {
-        Rule rule = change.apply(Rules.of(Glob.of("**"), List.of(origin.address())));
+        Rule rule = change.apply(shieldedRule());
         for (EdgeRig rig : rigs) {
             rig.edge().replaceRoutes(new Routes(List.of(rule)));
         }
@@ -180,7 +183,8 @@ class ShieldIT {
         cacheControl = "no-transform";
         Rule own =
                 new Rule(Glob.of("**"), Conditions.NONE, new Rule.Source(1, "", true))
-                        .with(RouteKey.ORIGIN, List.of(origin.address()));
+                        .with(RouteKey.ORIGIN, List.of(origin.address()))
+                        .with(RouteKey.SHIELD, "fra");
         Rule recognized =
                 new Rule(Glob.of("**"), Conditions.NONE, Rule.Source.recognized("wordpress"))
                         .with(RouteKey.DEFAULT_TTL, Duration.ofHours(1));
@@ -500,9 +504,7 @@ class ShieldIT {
     @Test
     void aTrustedProxysKeyHeaderSelectsTheCopyOnEveryEdge() throws Exception {
         start();
-        Rule rule =
-                Rules.of(Glob.of("**"), List.of(origin.address()))
-                        .with(RouteKey.KEY_HEADERS, List.of("CF-IPCountry"));
+        Rule rule = shieldedRule().with(RouteKey.KEY_HEADERS, List.of("CF-IPCountry"));
         replaceRule(_ -> rule);
         front.edge()
                 .replaceRoutes(

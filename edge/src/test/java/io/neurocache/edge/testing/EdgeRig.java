@@ -289,8 +289,7 @@ public final class EdgeRig implements AutoCloseable {
                         Set.of(key.fingerprint()),
                         0,
                         List.of(),
-                        PeerSet.Place.DEFAULT,
-                        PeerSet.Shields.NONE));
+                        PeerSet.Place.DEFAULT));
         return PeerRequestInfo.NAME
                 + ": "
                 + new PeerRequestInfo(2, 0, routeHash, true, false, 0, key.text()).fieldValue();

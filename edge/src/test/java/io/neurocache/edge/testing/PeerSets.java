@@ -3,7 +3,6 @@ package io.neurocache.edge.testing;
 import io.neurocache.edge.cache.upstream.PeerSet;
 import io.neurocache.edge.cache.upstream.PeerSet.Peer;
 import io.neurocache.edge.cache.upstream.PeerSet.Place;
-import io.neurocache.edge.cache.upstream.PeerSet.Shields;
 import java.util.List;
 import java.util.stream.Collectors;
 
@@ -11,7 +10,7 @@ import java.util.stream.Collectors;
 public final class PeerSets {
     private PeerSets() {}
 
-    /** Creates a set of edges that are all in service, without a cluster ID or shields. */
+    /** Creates a set of edges that are all in service, without a cluster ID. */
     public static PeerSet of(int self, List<Peer> edges) {
         return new PeerSet(
                 self,
@@ -25,7 +24,6 @@ public final class PeerSets {
                         .filter(peer -> peer.member() == self)
                         .map(Peer::place)
                         .findAny()
-                        .orElse(Place.DEFAULT),
-                Shields.NONE);
+                        .orElse(Place.DEFAULT));
     }
 }

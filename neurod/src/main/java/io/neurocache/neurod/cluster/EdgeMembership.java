@@ -41,7 +41,7 @@ public final class EdgeMembership {
     private final ClusterAccess cluster;
     private final int member;
     private final PeerSet.Place place;
-    private final PeerSet.Shields shields;
+
     private final Consumer<PeerSet> peers;
     private final AtomicBoolean isAnnouncing = new AtomicBoolean();
     private volatile List<KnownEdge> edges = List.of();
@@ -62,13 +62,10 @@ public final class EdgeMembership {
      *     block
      */
     public EdgeMembership(
-            ClusterAccess cluster,
-            int member,
-            PeerSet.Place place,
-            PeerSet.Shields shields,
-            Consumer<PeerSet> peers) {
+            ClusterAccess cluster, int member, PeerSet.Place place, Consumer<PeerSet> peers) {
+
         this.place = place;
-        this.shields = shields;
+
         this.cluster = cluster;
         this.member = member;
         this.peers = peers;
@@ -210,7 +207,7 @@ public final class EdgeMembership {
                         .add(new PeerSet.Peer(each.member(), address, its));
             }
         }
-        PeerSet next = new PeerSet(member, others, keys, clusterId, drained, logged, shields);
+        PeerSet next = new PeerSet(member, others, keys, clusterId, drained, logged);
         published = next;
         peers.accept(next);
     }

@@ -30,8 +30,7 @@ class EdgeMembershipTest {
     private final List<Consumer<Reply>> callbacks = new ArrayList<>();
     private final List<PeerSet> peerSets = new ArrayList<>();
     private final EdgeMembership edgeMembership =
-            new EdgeMembership(
-                    new Leader(), 2, PeerSet.Place.DEFAULT, PeerSet.Shields.NONE, peerSets::add);
+            new EdgeMembership(new Leader(), 2, PeerSet.Place.DEFAULT, peerSets::add);
 
     private final class Leader extends FakeClusterAccess {
         @Override
@@ -99,8 +98,7 @@ class EdgeMembershipTest {
     @Test
     void announcesLocationsAndUsesTheCommittedOnes() {
         var membership =
-                new EdgeMembership(
-                        new Leader(), 2, new PeerSet.Place("syd", 999), _ -> "fra", peerSets::add);
+                new EdgeMembership(new Leader(), 2, new PeerSet.Place("syd", 999), peerSets::add);
         membership.announce(ADDRESS, Set.of(KEY));
         assertEquals("syd", announced.getLast().zone());
         assertEquals(999, announced.getLast().cacheBytes());

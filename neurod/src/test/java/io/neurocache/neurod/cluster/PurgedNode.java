@@ -78,8 +78,7 @@ final class PurgedNode implements LocalCache, AutoCloseable {
         objects = new StoredObjects(store, cluster.activePurges(), counters, 8, environment);
         updates =
                 cluster.listener(
-                        new EdgeMembership(
-                                access, 1, PeerSet.Place.DEFAULT, PeerSet.Shields.NONE, _ -> {}),
+                        new EdgeMembership(access, 1, PeerSet.Place.DEFAULT, _ -> {}),
                         this,
                         (_, _, _) -> {});
         updates.opened(directoryId, machine.appliedIndex());

@@ -520,7 +520,8 @@ origins:
             text = text.replace("192.0.2.1", "192.0.2.0/24") + "trusted-proxies: 192.0.2.1\n";
         }
         return ROUTES.computeIfAbsent(
-                signedIn == null ? text : text + signedIn.site(), this::readRoutes);
+                zones.withShield(signedIn == null ? text : text + signedIn.site()),
+                this::readRoutes);
     }
 
     /**
@@ -529,7 +530,7 @@ origins:
      */
     NodeSimulation withSites(String configuration, Function<RequestHead, Origin.Response> script) {
         unchecked(() -> Files.createDirectories(directory));
-        scriptedRoutes = readRoutes(configuration);
+        scriptedRoutes = readRoutes(zones.withShield(configuration));
         scriptedOrigin = script;
         return this;
     }

@@ -170,12 +170,8 @@ final class SimEdge implements EdgeEnvironment, EdgeClock {
         }
 
         membership =
-                new EdgeMembership(
-                        server,
-                        id,
-                        simulation.zones().place(id),
-                        simulation.zones().shields(),
-                        this::publishPeers);
+                new EdgeMembership(server, id, simulation.zones().place(id), this::publishPeers);
+
         reporter = new CatalogReporter(server, cluster, id, () -> 1, core, world::nowNanos);
         listener =
                 cluster.listener(

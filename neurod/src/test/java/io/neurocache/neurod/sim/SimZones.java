@@ -83,13 +83,20 @@ final class SimZones {
         return new Place("zone" + zoneNumber(id), 1 + id % 4);
     }
 
-    PeerSet.Shields shields() {
-        return _ -> shield;
+    /** Adds this run's shield to every route of a configuration that names an origin. */
+    String withShield(String configuration) {
+        if (shield == null) {
+            return configuration;
+        }
+        return configuration
+                .replaceAll("(?m)^( +)origin:", "$1shield: " + shield + "\n$0")
+                .replaceAll("([{,]) origin:", "$1 shield: " + shield + ", origin:");
     }
 
     /**
      * Returns an edge's view of what the cluster has published. While the edges disagree, each one
-     * overestimates the others' weights, and so believes that another edge is the owner.
+     * overestimates the others' weights, and so believes that another edge is the owner. It also
+     * mistakes a random zone for the shield.
      */
     PeerSet view(PeerSet real) {
         if (!isConfused) {
@@ -102,7 +109,9 @@ final class SimZones {
                                 new Peer(
                                         peer.member(),
                                         peer.address(),
-                                        new Place(peer.place().zone(), random.between(1, 1_000))))
+                                        new Place(
+                                                swapWithShield(peer.place().zone(), believed),
+                                                random.between(1, 1_000))))
                         .toList();
         return new PeerSet(
                 real.self(),
@@ -110,8 +119,14 @@ final class SimZones {
                 real.keys(),
                 real.clusterId(),
                 real.drained(),
-                real.place(),
-                _ -> believed);
+                new Place(swapWithShield(real.place().zone(), believed), real.place().weight()));
+    }
+
+    private String swapWithShield(String zone, String believed) {
+        if (zone.equals(shield)) {
+            return believed;
+        }
+        return shield != null && zone.equals(believed) ? shield : zone;
     }
 
     /** Returns for how long the hosts seem to have been suspended, so that responses expire. */

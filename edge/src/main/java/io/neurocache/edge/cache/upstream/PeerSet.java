@@ -4,7 +4,6 @@ import io.neurocache.base.Check;
 import io.neurocache.base.Hashes;
 import io.neurocache.edge.client.PeerAddress;
 import io.neurocache.edge.model.coherence.NameHashes;
-import io.neurocache.edge.model.config.Route;
 import io.neurocache.edge.model.tls.KeyFingerprint;
 import io.neurocache.edge.model.tls.PeerKey;
 import java.util.Comparator;
@@ -14,7 +13,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * An immutable view of the edges in the cluster, used to decide which edge owns (fetches and
@@ -37,11 +35,10 @@ public record PeerSet(
         Set<KeyFingerprint> keys,
         long clusterId,
         List<Peer> drained,
-        Place place,
-        Shields shields) {
+        Place place) {
     /** A set without peers. */
     public static final PeerSet ALONE =
-            new PeerSet(1, List.of(), Set.of(), 0, List.of(), Place.DEFAULT, Shields.NONE);
+            new PeerSet(1, List.of(), Set.of(), 0, List.of(), Place.DEFAULT);
 
     /**
      * The zone and relative capacity of an edge.
@@ -55,20 +52,6 @@ public record PeerSet(
         public Place {
             Check.argument(weight >= 0, "weight must not be negative");
         }
-    }
-
-    /**
-     * Selects the shield zone, which contacts an origin on behalf of all other zones. An
-     * implementation is called for every miss and must be thread-safe.
-     */
-    public interface Shields {
-        /** Disables shielding, so that each zone contacts the origins directly. */
-        Shields NONE = _ -> null;
-
-        /**
-         * Returns the shield zone for a route with origins, or null if the route is not shielded.
-         */
-        @Nullable String zoneOf(Route route);
     }
 
     /**

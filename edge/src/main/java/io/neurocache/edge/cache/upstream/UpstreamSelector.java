@@ -25,6 +25,8 @@ import io.neurocache.edge.model.coherence.TagHashes;
 import io.neurocache.edge.model.config.LearnedCookies;
 import io.neurocache.edge.model.config.OriginGroup;
 import io.neurocache.edge.model.config.Route;
+import io.neurocache.edge.model.config.RouteKey;
+import io.neurocache.edge.model.config.Zones;
 import io.neurocache.edge.model.environment.EdgeContext;
 import io.neurocache.edge.model.environment.SteadyClock;
 import io.neurocache.edge.model.insight.EdgeCounters;
@@ -261,8 +263,10 @@ public final class UpstreamSelector {
                             peer -> edges.isNear(peer) && isUsable(peer) && !ahead.contains(peer)),
                     Hop.PREVIOUS_OWNER);
         }
-        String shield = edges.shields().zoneOf(route);
-        if (first != Hop.PREVIOUS_OWNER && shield != null && !shield.equals(edges.place().zone())) {
+        String shield = route.get(RouteKey.SHIELD);
+        if (first != Hop.PREVIOUS_OWNER
+                && Zones.isName(shield)
+                && !shield.equals(edges.place().zone())) {
             add(
                     steps,
                     edges.ranked(key, peer -> peer.place().zone().equals(shield) && isUsable(peer)),

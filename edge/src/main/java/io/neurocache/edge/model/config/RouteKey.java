@@ -121,12 +121,12 @@ public final class RouteKey<T> {
                     .scope(Scope.OWN_ORIGIN);
 
     /**
-     * The zone that contacts the origin on behalf of all other zones. The value is a zone name,
-     * {@link Zones#AUTO} or {@link Zones#OFF}.
+     * The zone that contacts the origin on behalf of all other zones. The value is a zone name or
+     * {@link Zones#OFF}.
      */
     public static final RouteKey<String> SHIELD =
             string("shield", text -> Zones.isName(text) ? Zones.parse(text) : text)
-                    .byDefault(Zones.AUTO)
+                    .byDefault(Zones.OFF)
                     .scope(Scope.OWN_ORIGIN);
 
     public static final RouteKey<Http2> HTTP2 =

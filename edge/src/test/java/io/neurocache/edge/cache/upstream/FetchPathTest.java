@@ -26,12 +26,12 @@ import io.neurocache.edge.model.config.Route;
 import io.neurocache.edge.model.config.RouteKey;
 import io.neurocache.edge.model.config.Routes;
 import io.neurocache.edge.model.config.Rule;
+import io.neurocache.edge.model.config.Zones;
 import io.neurocache.edge.model.environment.EdgeContext;
 import io.neurocache.edge.model.environment.SteadyClock;
 import io.neurocache.edge.model.exchange.Visitor;
 import io.neurocache.edge.model.insight.EdgeCounters;
 import io.neurocache.edge.model.tls.KeyFingerprint;
-import io.neurocache.edge.testing.EdgeRig;
 import io.neurocache.edge.testing.FakeCluster;
 import io.neurocache.edge.testing.LoopEnvironment;
 import io.neurocache.edge.testing.Rules;
@@ -55,13 +55,14 @@ import org.junit.jupiter.params.provider.CsvSource;
 class FetchPathTest {
     private static final List<String> ZONES =
             List.of("syd", "syd", "syd", "syd", "fra", "fra", "fra", "iad");
-    private static final Route ROUTE =
-            EdgeRig.routes(OriginAddress.parse("http://localhost:1")).all().getFirst().route();
+    private static final List<OriginAddress> ORIGINS =
+            List.of(OriginAddress.parse("http://localhost:1"));
 
     private final EmbeddedChannel time = new EmbeddedChannel();
     private final Set<Integer> failed = new HashSet<>();
     private final UpstreamSelector selector = selector();
     private boolean waitsForPeer;
+    private String shieldZone = Zones.OFF;
 
     private UpstreamSelector selector() {
         time.freezeTime();
@@ -90,8 +91,8 @@ class FetchPathTest {
                             new Place(ZONES.get(id - 1), 1L << (8 * (8 - id)))));
         }
         selector.replacePeers(
-                new PeerSet(
-                        self, edges, keys, 1, List.of(), edges.get(self - 1).place(), _ -> shield));
+                new PeerSet(self, edges, keys, 1, List.of(), edges.get(self - 1).place()));
+        shieldZone = shield;
     }
 
     private void settle(int self, String shield) {
@@ -100,9 +101,11 @@ class FetchPathTest {
     }
 
     private FetchPath path(Hop first) {
+        Rule rule = Rules.of(Glob.of("**"), ORIGINS).with(RouteKey.SHIELD, shieldZone);
+        Route route = new Routes(List.of(rule)).all().getFirst().route();
         RequestHead head = new RequestHead("GET", "http", "a", "/p", Fields.EMPTY);
         return selector.path(
-                new ClientRequest(head, "http://a/p", "/p", ROUTE, Visitor.none("http")),
+                new ClientRequest(head, "http://a/p", "/p", route, Visitor.none("http")),
                 first,
                 null);
     }
@@ -120,6 +123,12 @@ class FetchPathTest {
         assertEquals("OWNER 1, OWNER 2, SHIELD 5, SHIELD 6", steps(Hop.OWNER));
         assertEquals("SHIELD 5, SHIELD 6", steps(Hop.SHIELD));
         assertEquals("", steps(Hop.PREVIOUS_OWNER));
+    }
+
+    @Test
+    void withoutAShieldAMissStaysInItsZone() {
+        settle(2, Zones.OFF);
+        assertEquals("OWNER 1", steps(Hop.OWNER));
     }
 
     @Test
@@ -197,7 +206,7 @@ class FetchPathTest {
     void peerControlsTheTimeoutOnLongTimeoutRoutes(int seconds, boolean expected) {
         settle(2, "fra");
         Rule rule =
-                Rules.of(Glob.of("**"), ROUTE.origins())
+                Rules.of(Glob.of("**"), ORIGINS)
                         .with(RouteKey.RESPONSE_TIMEOUT, Duration.ofSeconds(seconds));
         OriginGroup origins = new Routes(List.of(rule)).all().getFirst().route().originGroup();
         RequestHead head = new RequestHead("GET", "http", "a", "/p", Fields.EMPTY);

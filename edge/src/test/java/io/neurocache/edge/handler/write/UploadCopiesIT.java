@@ -192,8 +192,7 @@ class UploadCopiesIT {
                                 Set.copyOf(drained.address().accepted()),
                                 0,
                                 List.of(drained),
-                                PeerSet.Place.DEFAULT,
-                                PeerSet.Shields.NONE));
+                                PeerSet.Place.DEFAULT));
 
         assertEquals("2", copies(edge(1).send("PUT", PATH, "new")));
         assertEquals(501, edge(2).send("PUT", PATH, "newer", "If-Match", "*").statusCode());

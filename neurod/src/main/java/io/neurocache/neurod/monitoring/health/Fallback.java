@@ -14,7 +14,8 @@ public enum Fallback {
     NO_SHIELD(
             Kind.SHIELD_MISSING,
             "is fetching from the origin instead of through a shield",
-            "Start a node in the shield zone, or correct the route's \"shield\" setting."),
+            "Set \"shield\" to the zone nearest to the origin, and keep a node in service there. If"
+                    + " each zone should fetch its own copy, set \"shield: off\"."),
     NO_SHARING(
             Kind.ROUTES_DIFFER,
             "is not sharing some pages with its peers",
