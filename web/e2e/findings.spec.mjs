@@ -111,31 +111,16 @@ test("the first configuration cannot be undone", async ({ page, allowErrors }) =
 test.describe("on a node with a local origins.yaml", () => {
     test.use({ sites: SITE });
 
-    test("a fix is a patch, and so is its undo when errors rise", async ({
-        page,
-        cluster,
-        node,
-    }) => {
-        const applyPatch = async () => {
-            const download = page.waitForEvent("download");
-            await button(page, "Download the patch").click();
-            await expect(button(page, "Apply")).toBeHidden();
-            execFileSync("patch", [cluster.originsFile, await (await download).path()]);
-            await node.post("/admin/reload");
-        };
-        const original = await node.config();
+    test("a fix is a patch", async ({ page, cluster, node }) => {
         await scrape(node);
         await page.goto(`/ui/sites?site=${SITE}`);
         await button(page, "Block").click();
-        await applyPatch();
+        const download = page.waitForEvent("download");
+        await button(page, "Download the patch").click();
+        await expect(button(page, "Apply")).toBeHidden();
+        execFileSync("patch", [cluster.originsFile, await (await download).path()]);
+        await node.post("/admin/reload");
         await expectAccessible(page, "dialog[open]");
         expect((await node.visit("/", SCRAPER)).statusCode).toBe(403);
-
-        cluster.origin.isFailing = true;
-        await node.visit("/search", { times: 10 });
-        await page.reload();
-        await button(page, "Undo the change").click();
-        await applyPatch();
-        expect(await node.config()).toBe(original);
     });
 });

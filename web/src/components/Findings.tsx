@@ -60,9 +60,7 @@ function changeOf({ site }: Finding, fix: Fix): Change {
     return {
         title: `${site}: ${fix.label}`,
         effect: `${fix.saving} ${fix.risk}`,
-        query: fix.version
-            ? { version: fix.version }
-            : { site, path: fix.paths.join("\n"), set: fix.settings.join("\n") },
+        query: { site, path: fix.paths.join("\n"), set: fix.settings.join("\n") },
         command: fix.command,
     };
 }

@@ -17,8 +17,6 @@ export interface Fix {
     risk: string;
     paths: string[];
     settings: string[];
-    /** The earlier configuration that this fix restores instead of changing settings, if any. */
-    version?: string;
     command: string;
 }
 

@@ -100,7 +100,7 @@ paths:
       operationId: getConfig
       summary: Returns the cluster's origins.yaml, or previews an edit without applying it. Requires the admin scope.
       query:
-        version: The number of an earlier version to return, or the name that a finding gives it.
+        version: The number of an earlier version to return.
         add: The host of a site to add.
         origin: The origin of the site to add.
         acme: Your email address for the certificate authority.

@@ -357,7 +357,7 @@ final class Node implements AutoCloseable {
      */
     void publish(Origins origins, ServerCertificate certificate) {
         operators.replaceOrigins(origins);
-        metrics.changes().activated(origins);
+        metrics.health().activated(origins.text());
         requests.purgedMany();
         events.configure(origins);
         applications.activated(origins);

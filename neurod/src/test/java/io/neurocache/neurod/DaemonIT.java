@@ -443,7 +443,7 @@ final class DaemonIT {
     }
 
     @Test
-    void reportsErrorsAfterAChangeUntilItIsUndone() throws Exception {
+    void errorsForVisitorsNameTheLatestChange() throws Exception {
         options.remove("--origins");
         int port = FreePorts.next();
         String site =
@@ -456,23 +456,15 @@ final class DaemonIT {
             apply(running.node, working);
             running.awaitReport(1, "");
             assertThat(get(port, "/contact")).isEqualTo(200);
-            awaitResponse(() -> running.send("GET", "/admin/traffic", ""), "/contact");
 
             apply(running.node, site.formatted("127.0.0.1:1", port));
             running.awaitReport(2, "");
             for (int i = 0; i < 5; i++) {
                 assertThat(get(port, "/contact")).isEqualTo(502);
             }
-            Await.until(() -> problems.get().contains("errors-after-change"), problems);
+            Await.until(() -> problems.get().contains("visitor-errors"), problems);
             assertThat(problems.get())
-                    .contains("status 502", "access rules")
-                    .doesNotContain("/contact");
-            String version = problems.get().replaceFirst("(?s).*config rollback ([\\w-]+).*", "$1");
-            assertThat(running.send("GET", "/admin/config?version=" + version, ""))
-                    .isEqualTo("200 " + working);
-
-            apply(running.node, working);
-            Await.until(() -> !problems.get().contains("errors-after-change"), problems);
+                    .contains("The configuration last changed at", "config rollback");
         }
     }
 

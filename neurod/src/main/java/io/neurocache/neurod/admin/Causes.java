@@ -13,10 +13,8 @@ import io.neurocache.edge.model.exchange.Outcome;
 import io.neurocache.edge.model.insight.OriginResponse;
 import io.neurocache.edge.model.insight.StoredCopy;
 import io.neurocache.edge.model.insight.UrlReport;
-import io.neurocache.neurod.monitoring.traffic.ChangeWatch;
 import io.neurocache.neurod.monitoring.traffic.SampledRequest;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -55,15 +53,11 @@ final class Causes {
     private static final int UNCHANGED_LIFETIMES = 5;
 
     private final Function<String, UrlReport> explain;
-    private final List<ChangeWatch.Regression> regressions;
     private final long now;
     private final Map<String, Optional<UrlReport>> reports = new HashMap<>();
 
-    Causes(
-            Function<String, UrlReport> explain,
-            List<ChangeWatch.Regression> regressions,
-            long now) {
-        this.regressions = regressions;
+    Causes(Function<String, UrlReport> explain, long now) {
+
         this.explain = explain;
         this.now = now;
     }
@@ -79,15 +73,9 @@ final class Causes {
 
     /**
      * Returns why a request reached the origin, or an empty string if no setting would have
-     * prevented that origin request. For a request that has been failing since a configuration
-     * change, returns the name of the configuration to restore.
+     * prevented that origin request.
      */
     String of(SampledRequest request) {
-        for (ChangeWatch.Regression regression : regressions) {
-            if (regression.includes(request)) {
-                return regression.version();
-            }
-        }
         if (request.kind() != SampledRequest.Kind.ORIGIN || !request.method().equals("GET")) {
             return "";
         }

@@ -23,7 +23,6 @@ import io.neurocache.neurod.common.http.NodeReplies;
 import io.neurocache.neurod.common.http.Query;
 import io.neurocache.neurod.common.http.RequestException;
 import io.neurocache.neurod.common.http.Responses;
-import io.neurocache.neurod.monitoring.traffic.ChangeWatch;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
@@ -32,7 +31,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
@@ -54,8 +52,7 @@ record ConfigApi(
         Fences fences,
         Settings settings,
         BlockingRequests requests,
-        RelayApi relay,
-        ChangeWatch changes) {
+        RelayApi relay) {
     /** How long to wait for the other nodes to report where their configuration comes from. */
     private static final Duration SOURCES_TIMEOUT = Duration.ofSeconds(3);
 
@@ -161,19 +158,12 @@ record ConfigApi(
             throws RequestException, IOException, InterruptedException {
         boolean isEdit = Stream.of("add", "site", "remove").anyMatch(query.values()::containsKey);
         String number = isEdit ? "" : query.text("version");
-        Optional<String> recent = changes.textOf(number);
-        if (recent.isEmpty() && number.startsWith(ChangeWatch.NAME_PREFIX)) {
-            throw new RequestException(
-                    404,
-                    "This node has no record of that configuration. Send the request to the node"
-                            + " that reported the errors.");
-        }
         Version found =
-                number.isEmpty() || recent.isPresent()
+                number.isEmpty()
                         ? config.current()
                         : config.version(Query.parseNumber("version", number))
                                 .orElseThrow(() -> new RequestException(404, "No such version."));
-        String text = number.isEmpty() ? currentText(found) : recent.orElse(textOf(found));
+        String text = number.isEmpty() ? currentText(found) : textOf(found);
         if (text.isBlank() && !number.isEmpty()) {
             throw new RequestException(404, NO_OWN_FILE);
         }
@@ -346,9 +336,6 @@ record ConfigApi(
      * restrictions.
      */
     private List<String> addedErrors(String current, String text) {
-        if (changes.wasActive(text)) {
-            return List.of();
-        }
         List<String> exempt = errorsIn(current).stream().map(ConfigApi::withoutPosition).toList();
         return errorsIn(text).stream()
                 .filter(error -> !exempt.contains(withoutPosition(error)))

@@ -13,7 +13,6 @@ import io.neurocache.edge.model.config.Routes;
 import io.neurocache.edge.model.config.Rule;
 import io.neurocache.edge.model.config.Site;
 import io.neurocache.edge.model.insight.UrlReport;
-import io.neurocache.neurod.monitoring.traffic.ChangeWatch;
 import io.neurocache.neurod.monitoring.traffic.SampledRequest;
 import io.neurocache.neurod.monitoring.traffic.SampledRequest.Kind;
 import io.neurocache.neurod.monitoring.traffic.Traffic;
@@ -146,10 +145,9 @@ final class Findings {
     }
 
     /**
-     * Returns the findings that account for the most origin requests, in descending order, preceded
-     * by any suggestions to undo a change. Suggestions to serve stale responses come last, because
-     * they save no origin requests. The sampled requests must already be labeled with their {@link
-     * Causes}.
+     * Returns the findings that account for the most origin requests, in descending order.
+     * Suggestions to serve stale responses come last, because they save no origin requests. The
+     * sampled requests must already be labeled with their {@link Causes}.
      */
     static List<Finding> in(Traffic traffic, Routes routes, Causes causes) {
         var bySite = traffic.requests().stream().collect(groupingBy(SampledRequest::site));
@@ -163,43 +161,8 @@ final class Findings {
             found.addAll(of.found);
         }
         found.sort(Comparator.comparingLong(Finding::requests).reversed());
-        Stream<Finding> undos =
-                bySite.values().stream()
-                        .map(requests -> where(requests, Findings::failedAfterChange))
-                        .filter(failed -> !failed.isEmpty())
-                        .map(Findings::undo);
         found.addAll(StaleAdvice.offers(routes, traffic.changes()));
-        return Stream.concat(undos, found.stream()).limit(MAX_FINDINGS).toList();
-    }
-
-    private static boolean failedAfterChange(SampledRequest request) {
-        return request.reason().startsWith(ChangeWatch.NAME_PREFIX);
-    }
-
-    private static Finding undo(List<SampledRequest> failed) {
-        String url = top(failed, SampledRequest::url, 1).getFirst();
-        SampledRequest example = where(failed, each -> each.url().equals(url)).getFirst();
-        String version = example.reason();
-        Fix fix =
-                new Fix(
-                        "Undo the change",
-                        "This restores the configuration from before the errors began.",
-                        "Any later changes are undone too, including new access rules. The errors"
-                                + " may have another cause, such as a deployment or a malicious"
-                                + " visitor.",
-                        List.of(),
-                        List.of(),
-                        version,
-                        "neuroctl config rollback " + version);
-        return new Finding(
-                example.site() + " " + version,
-                example.site(),
-                "Errors on " + example.site() + " rose after a configuration change",
-                "Requests for pages that worked before the change are failing. For example, %s %s now gets status %d."
-                        .formatted(example.method(), path(url), example.status()),
-                url,
-                count(failed),
-                List.of(fix));
+        return found.stream().limit(MAX_FINDINGS).toList();
     }
 
     /**
@@ -223,10 +186,8 @@ final class Findings {
             return Causes.QUERY;
         }
 
-        boolean hasFix =
-                !request.reason().isEmpty()
-                        && !failedAfterChange(request)
-                        && isPlain(path(request.url()));
+        boolean hasFix = !request.reason().isEmpty() && isPlain(path(request.url()));
+
         return hasFix ? request.reason() + " " + folder(request) : "";
     }
 
@@ -427,7 +388,6 @@ final class Findings {
                 remedy.risk.formatted(String.join(", ", subjects)) + warning,
                 paths,
                 settings,
-                "",
                 String.join(" ", words));
     }
 

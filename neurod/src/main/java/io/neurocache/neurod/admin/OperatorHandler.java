@@ -155,18 +155,10 @@ public final class OperatorHandler implements ExchangeHandler {
 
         this.relayApi = new RelayApi(cluster, members);
         this.configApi =
-                new ConfigApi(
-                        config,
-                        members,
-                        cluster.fences(),
-                        settings,
-                        configs,
-                        relayApi,
-                        metrics.changes());
+                new ConfigApi(config, members, cluster.fences(), settings, configs, relayApi);
         this.reloads = new ReloadApi(configApi::confirmReload);
         this.catalogApi = new CatalogApi(edge, cluster, relayApi, this::checkedScope);
-        this.trafficApi =
-                new TrafficApi(parts, metrics::sites, relayApi, metrics.changes(), () -> origins);
+        this.trafficApi = new TrafficApi(parts, metrics::sites, relayApi, () -> origins);
         this.diagnosticsApi = new DiagnosticsApi(settings.dataDirectory());
     }
 

@@ -76,7 +76,6 @@ final class StaleAdvice {
                             + " outdated.",
                         List.of(),
                         List.of(SETTING),
-                        "",
                         "neuroctl site set " + argument + " " + SETTING);
         return Optional.of(
                 new Finding(

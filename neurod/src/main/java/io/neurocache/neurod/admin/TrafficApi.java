@@ -19,7 +19,6 @@ import io.neurocache.neurod.common.http.RequestException;
 import io.neurocache.neurod.monitoring.metrics.NodeMetrics;
 import io.neurocache.neurod.monitoring.metrics.SiteHistory;
 import io.neurocache.neurod.monitoring.metrics.SiteHistory.Period;
-import io.neurocache.neurod.monitoring.traffic.ChangeWatch;
 import io.neurocache.neurod.monitoring.traffic.SampledRequest;
 import io.neurocache.neurod.monitoring.traffic.SiteCounts;
 import io.neurocache.neurod.monitoring.traffic.Traffic;
@@ -53,7 +52,6 @@ record TrafficApi(
         NodeMetrics.Parts node,
         Supplier<SiteHistory> history,
         RelayApi relay,
-        ChangeWatch changes,
         Supplier<Origins> origins) {
     /**
      * The number of sampled requests to collect across the cluster. Each node is asked for an equal
@@ -259,10 +257,7 @@ record TrafficApi(
 
     private Causes causes() {
         RequestHead none = new RequestHead("GET", "https", "", "/", Fields.EMPTY);
-        return new Causes(
-                url -> node.edge().explain(url, none),
-                changes.regressions(),
-                System.currentTimeMillis());
+        return new Causes(url -> node.edge().explain(url, none), System.currentTimeMillis());
     }
 
     private Traffic read(String site, Window window, int size, boolean hasCauses) {

@@ -17,7 +17,6 @@ import io.neurocache.neurod.common.config.OriginsFile;
 import io.neurocache.neurod.common.config.Preset;
 import io.neurocache.neurod.common.config.Recognitions;
 import io.neurocache.neurod.common.http.Query;
-import io.neurocache.neurod.monitoring.traffic.ChangeWatch;
 import io.neurocache.neurod.monitoring.traffic.Traffic;
 import io.neurocache.neurod.monitoring.traffic.TrafficSampler;
 import java.io.IOException;
@@ -29,7 +28,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -53,10 +51,7 @@ class FindingsTest {
     @TempDir Path folder;
 
     private final TrafficSampler sampler = new TrafficSampler(0);
-    private volatile Predicate<Conversation.Request> fails = _ -> false;
-    private long nanos;
     private final AtomicInteger edits = new AtomicInteger();
-    private final ChangeWatch changes = new ChangeWatch(sampler, () -> nanos);
     private volatile Function<Conversation.Request, String> fields = _ -> FRESH;
 
     /** Creates an origin that echoes the request's cookies in everything except style sheets. */
@@ -64,7 +59,6 @@ class FindingsTest {
             FakeOrigin.inMemory(
                     FakeOrigin.each((request, with) -> {
                         boolean isSame = "\"same\"".equals(request.field("If-None-Match"));
-                        String status = fails.test(request) ? "403 Forbidden" : "200 OK";
                         String body =
                                 request.target().endsWith(".css")
                                         ? "p {}"
@@ -74,7 +68,7 @@ class FindingsTest {
                         }
                         with.send(
                                 FakeOrigin.lines(
-                                        isSame ? "HTTP/1.1 304 Same" : "HTTP/1.1 " + status,
+                                        isSame ? "HTTP/1.1 304 Same" : "HTTP/1.1 200 OK",
                                         fields.apply(request),
                                         "Content-Length: " + body.length(),
                                         "",
@@ -101,7 +95,6 @@ class FindingsTest {
 
     private Routes parse() throws Exception {
         var origins = OriginsFile.read(Files.writeString(folder.resolve("origins.yaml"), text));
-        changes.activated(origins);
         routes = origins.routes();
         return routes;
     }
@@ -133,11 +126,8 @@ class FindingsTest {
 
     private List<Finding> findings() {
         RequestHead none = new RequestHead("GET", "https", "", "/", Fields.EMPTY);
-        Causes causes =
-                new Causes(
-                        url -> rig.edge().explain(url, none),
-                        changes.regressions(),
-                        rig.now().toEpochMilli());
+        Causes causes = new Causes(url -> rig.edge().explain(url, none), rig.now().toEpochMilli());
+
         Traffic traffic =
                 sampler.read("", TrafficSampler.Window.MINUTES, 4_096).withReasons(causes::of);
         return Findings.in(traffic.withChanges(rig.edge().changes()), routes, causes);
@@ -571,7 +561,8 @@ class FindingsTest {
         repeat(40, VISITOR, "/", "Cookie: chat=#");
         assertThat(only().text()).contains("preset: " + preset.label());
         assertThat(only().fixes()).as("an unknown cookie may be a session").isEmpty();
-        change("preset: " + preset.label());
+        text += "\n    preset: " + preset.label();
+        rig.edge().activate(parse());
         get(VISITOR, "/", "Cookie: chat=a");
         assertHit(get(VISITOR, "/", "Cookie: chat=b"));
         assertThat(get(VISITOR, "/", "Cookie: " + session + "=1")).endsWith(session + "=1");
@@ -591,129 +582,6 @@ class FindingsTest {
                                 "https://shop.example" + path,
                                 new RequestHead("GET", "https", "", "/", Fields.EMPTY));
         assertThat(Diagnosis.of(report, rig.now().toEpochMilli()).change().text()).contains(advice);
-    }
-
-    private void change(String setting) throws Exception {
-        text += "\n    " + setting;
-        rig.edge().activate(parse());
-    }
-
-    private void submitForm(int count) throws IOException {
-        submitForm(count, VISITOR);
-    }
-
-    private void submitForm(int count, String client) throws IOException {
-        for (int i = 0; i < count; i++) {
-            rig.ask(
-                    "POST",
-                    "shop.example",
-                    "/contact",
-                    "X-Forwarded-Proto: https",
-                    "X-Forwarded-For: " + client);
-        }
-    }
-
-    @ParameterizedTest
-    @ValueSource(ints = {0, 10})
-    void oneClientCannotMakeAChangeLookBroken(int earlierVisits) throws Exception {
-        start();
-        get(VISITOR, "/contact");
-        get("198.51.100.2", "/contact");
-        repeat(earlierVisits, SCRAPER, "/contact");
-        change("min-ttl: 1m");
-        fails = request -> request.method().equals("POST");
-        submitForm(20, SCRAPER);
-        assertThat(findings()).isEmpty();
-
-        submitForm(1, "198.51.100.3");
-        submitForm(1, "198.51.100.4");
-        assertThat(only().text()).contains("POST /contact now gets status 403");
-    }
-
-    @ParameterizedTest
-    @ValueSource(ints = {0, 3})
-    void offersToUndoAChangeThatBreaksAForm(int earlierSubmissions) throws Exception {
-        start();
-        String working = text;
-        get(VISITOR, "/contact");
-        submitForm(earlierSubmissions);
-        change("pass-cookies: none");
-        fails = request -> request.method().equals("POST");
-        repeat(100, VISITOR, "/contact");
-        submitForm(4);
-        assertThat(findings()).isEmpty();
-        submitForm(1);
-        assertThat(only().text()).contains("POST /contact now gets status 403");
-
-        change("min-ttl: 1m");
-        submitForm(5);
-        text = changes.textOf(only().fixes().getFirst().version()).orElseThrow();
-        assertThat(text).as("the last configuration that worked").isEqualTo(working);
-        rig.edge().activate(parse());
-        submitForm(5);
-        assertThat(findings()).isEmpty();
-    }
-
-    @Test
-    @Tag("long")
-    void watchesRarelyRequestedPagesTogetherForAnHour() throws Exception {
-        start("cache: off");
-        repeat(5, VISITOR, "/product/#");
-        get(VISITOR, "/");
-        change("preserve-host: off");
-        fails = request -> request.target().startsWith("/product");
-        repeat(5, VISITOR, "/product/#");
-        repeat(50, VISITOR, "/");
-        assertThat(only().title()).startsWith("Errors on shop.example rose");
-
-        nanos += Duration.ofHours(1).toNanos();
-        assertThat(findings()).isEmpty();
-    }
-
-    @Test
-    void doesNotBlameAChangeForOldErrorsScannersOrBlockedClients() throws Exception {
-        start();
-        fails = request -> !request.target().equals("/");
-        get(VISITOR, "/");
-        get(VISITOR, "/broken");
-        change("deny: " + SCRAPER);
-        repeat(10, VISITOR, "/broken");
-        repeat(10, VISITOR, "/.env");
-        repeat(10, SCRAPER, "/");
-        assertThat(findings()).isEmpty();
-    }
-
-    @Test
-    void doesNotBlameAChangeToAnotherSite() throws Exception {
-        start();
-        submitForm(1);
-        change("\n  - { hosts: example.com, origin: 3000 }");
-        fails = _ -> true;
-        submitForm(5);
-        assertThat(findings()).isEmpty();
-    }
-
-    @Test
-    void offersToUndoARateLimitThatRejectsSeveralClients() throws Exception {
-        start();
-        get(VISITOR, "/");
-        change("rate-limit: 1/1h");
-        repeat(10, SCRAPER, "/");
-        assertThat(findings()).isEmpty();
-        repeat(2, VISITOR, "/");
-        repeat(2, "198.51.100.2", "/");
-        assertThat(only().text()).contains("status 429");
-    }
-
-    @Test
-    @Tag("long")
-    void offersToUndoAWrongOriginAddress() throws Exception {
-        start();
-        get(VISITOR, "/");
-        text = text.replace(origin.address().toString(), "127.0.0.1:1");
-        rig.edge().activate(parse());
-        repeat(5, VISITOR, "/");
-        assertThat(only().text()).contains("GET / now gets status 502");
     }
 
     @Test

@@ -65,7 +65,6 @@ record Finding(
         CERTIFICATE_UNUSABLE(Severity.WARNING, 0),
         RELOAD_FAILED(Severity.WARNING, 0),
         RESTART_NEEDED(Severity.WARNING, 0),
-        ERRORS_AFTER_CHANGE(Severity.WARNING, 0),
         BACKUP_FAILED(Severity.WARNING, 0),
         ACCESS_LOG_DROPPING(Severity.WARNING, 1);
 

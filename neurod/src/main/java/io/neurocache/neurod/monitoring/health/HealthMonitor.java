@@ -11,7 +11,6 @@ import io.neurocache.neurod.monitoring.events.NodeEvents;
 import io.neurocache.neurod.monitoring.health.Finding.Kind;
 import io.neurocache.neurod.monitoring.health.Problem.Severity;
 import io.neurocache.neurod.monitoring.health.ProblemTracker.Change;
-import io.neurocache.neurod.monitoring.traffic.ChangeWatch;
 import io.neurocache.raft.auth.ClusterTls;
 import io.neurocache.raft.auth.PortSecurity;
 import java.io.IOException;
@@ -80,7 +79,6 @@ public final class HealthMonitor {
                             Kind.ROUTES_DIFFER,
                             Kind.PURGE_REFUSED,
                             Kind.PAGE_PERSONALIZED,
-                            Kind.ERRORS_AFTER_CHANGE,
                             Kind.ONLY_MEMBER)
                     .map(Kind::text)
                     .collect(Collectors.toUnmodifiableSet());
@@ -93,7 +91,6 @@ public final class HealthMonitor {
     private final ProblemTracker tracker;
     private final TrafficCheck traffic;
     private final ClusterHealth cluster;
-    private final ChangeWatch changes;
     private final InternalErrors internalErrors;
     private final Map<Fallback, Supplier<String>> fallbacks = new ConcurrentHashMap<>();
     private final UploadCheck uploads = new UploadCheck();
@@ -136,7 +133,6 @@ public final class HealthMonitor {
             ClusterServer raft,
             NodeEvents events,
             ClusterHealth cluster,
-            ChangeWatch changes,
             InternalErrors internalErrors,
             Path data,
             LongSupplier droppedLogLines) {
@@ -146,7 +142,6 @@ public final class HealthMonitor {
         this.tracker = new ProblemTracker(this::publish);
         this.traffic = new TrafficCheck(edge);
         this.cluster = cluster;
-        this.changes = changes;
         this.internalErrors = internalErrors;
         this.data = data;
         this.droppedLogLines = droppedLogLines;
@@ -272,29 +267,11 @@ public final class HealthMonitor {
             checks.run("event-loops", slow, edge::pingLoops);
             checks.run("disks", slow, edge::checkDisks);
             checks.run("certificates", slow, this::expiringCertificates);
-            checks.run("changes", slow, this::errorsAfterChanges);
         }
         findings.addAll(slow);
         findings.addAll(dataDirectoryFindings);
         checks.run("disks", findings, () -> cacheDisks(findings));
         checks.run("access-log", findings, () -> accessLog(findings, droppedLogLines.getAsLong()));
-    }
-
-    private void errorsAfterChanges() {
-        for (ChangeWatch.Regression each : changes.regressions()) {
-            // Leave out the URL, because visitors choose it and this message is sent to webhooks.
-            String message =
-                    "Requests for the site %s have been failing with status %d since its configuration changed."
-                            .formatted(each.site(), each.failed().getFirst().status());
-            String hint =
-                    "Run neuroctl top to see the paths and clients, because a deployment or a"
-                        + " malicious visitor can also cause errors. To undo the change and all"
-                        + " later changes, including new access rules, run neuroctl config rollback"
-                        + " "
-                            + each.version()
-                            + ".";
-            slow.add(Kind.ERRORS_AFTER_CHANGE.about(each.site(), message, hint));
-        }
     }
 
     private void expiringCertificates() {
@@ -416,6 +393,11 @@ public final class HealthMonitor {
      */
     public @Nullable Problem problemOf(OriginAddress origin) {
         return tracker.find(Finding.id(Kind.ORIGIN_FAILING, origin.toString()));
+    }
+
+    /** Records the active configuration's text, so that problems can name the latest change. */
+    public void activated(String configuration) {
+        traffic.activated(configuration, Instant.now());
     }
 
     public Reload reload() {

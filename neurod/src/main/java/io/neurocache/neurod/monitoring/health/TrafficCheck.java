@@ -11,6 +11,8 @@ import io.neurocache.edge.model.insight.PersonalizedPage;
 import io.neurocache.edge.model.insight.RouteTraffic;
 import io.neurocache.neurod.monitoring.health.Finding.Kind;
 import io.neurocache.neurod.monitoring.health.Problem.Severity;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -19,6 +21,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A health check that detects a high error rate in responses to clients, failing origins, origins
@@ -51,8 +54,28 @@ final class TrafficCheck {
      */
     private final Set<OriginAddress> down = new HashSet<>();
 
+    /** The text of the active configuration, or null before the first one. Guarded by this. */
+    private @Nullable String configuration;
+
+    private volatile String changeHint = "";
+
     TrafficCheck(Edge edge) {
         this.edge = edge;
+    }
+
+    /**
+     * Records the active configuration. Neither the first one nor a reload of the same text counts
+     * as a change. This method is thread-safe.
+     */
+    synchronized void activated(String text, Instant now) {
+        if (configuration != null && !configuration.equals(text)) {
+            changeHint =
+                    " The configuration last changed at "
+                            + now.truncatedTo(ChronoUnit.SECONDS)
+                            + ". If the errors began then, undo the change in your file, or with"
+                            + " neuroctl config history and neuroctl config rollback.";
+        }
+        configuration = text;
     }
 
     /**
@@ -111,7 +134,7 @@ final class TrafficCheck {
                             + " from.";
             findings.add(
                     Kind.VISITOR_ERRORS
-                            .of("Visitors are getting errors.", hint)
+                            .of("Visitors are getting errors.", hint + changeHint)
                             .times(clientErrors.latest()));
         }
     }

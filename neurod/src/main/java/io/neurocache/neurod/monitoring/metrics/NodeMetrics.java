@@ -13,7 +13,6 @@ import io.neurocache.neurod.monitoring.health.ClusterHealth;
 import io.neurocache.neurod.monitoring.health.HealthMonitor;
 import io.neurocache.neurod.monitoring.health.InternalErrors;
 import io.neurocache.neurod.monitoring.metrics.CollectionSchedule.Demand;
-import io.neurocache.neurod.monitoring.traffic.ChangeWatch;
 import io.neurocache.neurod.monitoring.traffic.SiteCounts;
 import io.neurocache.neurod.monitoring.traffic.TrafficSampler;
 import io.neurocache.neurod.prediction.PredictionService;
@@ -38,7 +37,6 @@ public final class NodeMetrics implements AutoCloseable {
 
     private final Parts parts;
     private final HealthMonitor health;
-    private final ChangeWatch changes;
     private final MetricsHistory history;
     private final SiteHistory sites;
     final LastMinute lastMinute = new LastMinute();
@@ -74,15 +72,12 @@ public final class NodeMetrics implements AutoCloseable {
      */
     public NodeMetrics(Parts parts, ClusterHealth cluster, Path data) {
         this.parts = parts;
-        this.changes = new ChangeWatch(parts.traffic, System::nanoTime);
-
         this.health =
                 new HealthMonitor(
                         parts.edge,
                         parts.raft,
                         parts.events,
                         cluster,
-                        changes,
                         parts.internalErrors,
                         data,
                         parts.droppedLogLines);
@@ -97,10 +92,6 @@ public final class NodeMetrics implements AutoCloseable {
 
     public HealthMonitor health() {
         return health;
-    }
-
-    public ChangeWatch changes() {
-        return changes;
     }
 
     public MetricsHistory history() {

@@ -35,7 +35,6 @@ import java.util.function.ToLongFunction;
  * @param reason the lowercase name of the {@link MissReason} if the request reached an origin, or
  *     an empty string otherwise
  * @param originMicros the time that the request spent waiting for an origin
- * @param generation the number of configuration changes on the node before this request ended
  * @param weight the number of actual requests that this sampled request represents
  */
 public record SampledRequest(
@@ -52,7 +51,6 @@ public record SampledRequest(
         String reason,
         long bytes,
         long originMicros,
-        int generation,
         double weight) {
     static final int MAX_CHARS = 200;
 
@@ -76,7 +74,7 @@ public record SampledRequest(
         }
     }
 
-    static SampledRequest of(String site, RequestRecord record, int generation) {
+    static SampledRequest of(String site, RequestRecord record) {
         RequestHead request = record.request();
         // Redact secrets before splitting or truncating the URL, because a partial secret might not
         // be recognized.
@@ -101,7 +99,6 @@ public record SampledRequest(
                 kind == Kind.ORIGIN && reason != null ? Tokens.lower(reason.name()).intern() : "",
                 record.bodyBytes(),
                 hasWaited ? waitMicros(record) : 0,
-                generation,
                 1);
     }
 
@@ -156,7 +153,6 @@ public record SampledRequest(
                 nextReason,
                 bytes,
                 originMicros,
-                generation,
                 nextWeight);
     }
 

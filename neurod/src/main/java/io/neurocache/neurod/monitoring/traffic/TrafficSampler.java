@@ -17,7 +17,6 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.concurrent.atomic.LongAdder;
@@ -45,7 +44,6 @@ public final class TrafficSampler implements ResponseListener {
     private static final Kind[] KINDS = Kind.values();
 
     private final long startNanos;
-    private final AtomicInteger generation = new AtomicInteger();
     private volatile Minute current = new Minute(0);
 
     /**
@@ -135,7 +133,7 @@ public final class TrafficSampler implements ResponseListener {
             this.slots = new AtomicReferenceArray<>(size);
         }
 
-        void add(String site, RequestRecord request, int generation) {
+        void add(String site, RequestRecord request) {
             bytes.add(request.bodyBytes());
             if (request.source() != Outcome.HIT) {
                 waitMicros.add(SampledRequest.waitMicros(request));
@@ -149,7 +147,7 @@ public final class TrafficSampler implements ResponseListener {
                             ? ThreadLocalRandom.current().nextLong(before + 1)
                             : seen.getAndIncrement();
             if (slot < slots.length()) {
-                slots.set((int) slot, SampledRequest.of(site, request, generation));
+                slots.set((int) slot, SampledRequest.of(site, request));
                 if (isFull) {
                     seen.accumulateAndGet(requests.sum(), Math::max);
                 }
@@ -202,7 +200,7 @@ public final class TrafficSampler implements ResponseListener {
         Outcome source = response.source();
         if (route != null && source.isFromEndClient()) {
             current.of(route.site())[Kind.of(source, response.status()).ordinal()].add(
-                    route.site(), response, generation.get());
+                    route.site(), response);
         }
     }
 
@@ -219,25 +217,6 @@ public final class TrafficSampler implements ResponseListener {
                 }
             });
         }
-    }
-
-    /**
-     * Records a configuration change. Requests that complete after this call are attributed to the
-     * new configuration.
-     */
-    void startGeneration() {
-        generation.incrementAndGet();
-    }
-
-    /**
-     * Returns a sample of the last hour's requests that were served under the current
-     * configuration.
-     */
-    List<SampledRequest> readGeneration(int maxRequests) {
-        int wanted = generation.get();
-        return read("", Window.HOUR, maxRequests).requests().stream()
-                .filter(each -> each.generation() == wanted)
-                .toList();
     }
 
     /** Starts a new sample if the current minute has ended. Call this method once a second. */

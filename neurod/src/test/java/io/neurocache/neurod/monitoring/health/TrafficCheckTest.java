@@ -5,8 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.neurocache.edge.client.OriginStats;
 import io.neurocache.edge.http.address.OriginAddress;
 import io.neurocache.edge.testing.EdgeRig;
+import io.neurocache.edge.testing.FakeOrigin;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -38,5 +40,38 @@ class TrafficCheckTest {
                         .containsExactly(Finding.Kind.ORIGIN_FAILING);
             }
         }
+    }
+
+    @Test
+    void errorsNameTheLatestChangeButNotAStartOrAReload(@TempDir Path folder) throws IOException {
+        try (FakeOrigin origin =
+                        FakeOrigin.start(
+                                FakeOrigin.each((_, with) ->
+                                        with.send(
+                                                "HTTP/1.1 500 Error\r\n"
+                                                        + "Content-Length: 0\r\n\r\n")));
+                EdgeRig rig = EdgeRig.start(folder, EdgeRig.routes(origin.address()))) {
+            var check = new TrafficCheck(rig.edge());
+            check.activated("first", Instant.EPOCH);
+            assertThat(errorHint(check)).isEmpty();
+            for (int i = 0; i < 5; i++) {
+                rig.ask("GET", "a", "/" + i);
+            }
+            assertThat(errorHint(check)).isNotEmpty().doesNotContain("changed");
+
+            check.activated("second", Instant.ofEpochSecond(60));
+            check.activated("second", Instant.ofEpochSecond(120));
+            assertThat(errorHint(check)).contains("last changed at 1970-01-01T00:01:00Z");
+        }
+    }
+
+    private static String errorHint(TrafficCheck check) {
+        List<Finding> findings = new ArrayList<>();
+        check.run(findings, new HashSet<>());
+        return findings.stream()
+                .filter(each -> each.kind() == Finding.Kind.VISITOR_ERRORS)
+                .map(Finding::hint)
+                .findAny()
+                .orElse("");
     }
 }

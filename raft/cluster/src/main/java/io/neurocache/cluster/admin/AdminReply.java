@@ -380,8 +380,6 @@ public interface AdminReply {
      * The settings that resolve a {@link Finding}, in the syntax of {@code neuroctl site set}.
      *
      * @param risk a description of what the settings could break
-     * @param version the earlier configuration to restore instead of changing any settings, or an
-     *     empty string
      */
     record Fix(
             String label,
@@ -389,7 +387,6 @@ public interface AdminReply {
             String risk,
             List<String> paths,
             List<String> settings,
-            String version,
             String command) {}
 
     /**
