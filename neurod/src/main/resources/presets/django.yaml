@@ -33,3 +33,6 @@ purge-after:
     status: 302
     response-header: "Set-Cookie=messages=*"
     unless: { response-header: ["Location=*[?&]next=*", "Set-Cookie=messages=*Max-Age=0*"] }
+    # Any change may unpublish a page, and a cleared checkbox does not even appear in the form.
+    then: purge-pages
+    cases: [{ path: "**/add/", then: expire }]

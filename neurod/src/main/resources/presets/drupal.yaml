@@ -20,8 +20,9 @@ routes:
       - "{,core/}{status,update,install,authorize,rebuild}.php"
     cache: off
 
-# Drupal redirects with 303 after saving a form. Guests get 403 on these paths, and a forged session
-# cookie is replaced or deleted. Each path can start with a language code, such as de or pt-br.
+# Drupal redirects with 303 after saving a form. Anonymous visitors get 403 on these paths, and a
+# forged session cookie is replaced or deleted. Each path can start with a language code,
+# such as de or pt-br.
 purge-after:
   - path:
       - "{,??/,??-??/,zh-han?/}admin/**"
@@ -33,3 +34,13 @@ purge-after:
     status: 303
     unless:
       response-header: ["Location=*/{user/login,node/preview}*", "Set-Cookie={SESS,SSESS}*"]
+    then: purge-pages
+    cases:
+      - path: ["**/media/*/{edit,delete}", "**/admin/{modules,appearance,config/development}{,/**}"]
+        then: purge-site
+      - { path: "**/{{node,media,block}/add/*,layout,comment/*/delete}", then: expire }
+      # A save is a plain edit only if its form can be read and leaves the page published.
+      - path: "**/edit"
+        body: ['status\[value\]=1', "moderation_state*=published"]
+        unless: { body: "*password*=?*" }
+        then: expire

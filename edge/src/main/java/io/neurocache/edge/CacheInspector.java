@@ -306,9 +306,7 @@ public final class CacheInspector {
         ActivePurges purges = context.cluster().activePurges();
         Verdict verdict = head.verdict(purges, key);
         Freshness freshness =
-                verdict == Verdict.SOFT_PURGED
-                        ? head.freshness().staleFrom(head.softPurgeMillis(purges, key))
-                        : head.freshness();
+                verdict == Verdict.SOFT_PURGED ? head.softPurged(purges, key) : head.freshness();
         return verdict == Verdict.PURGED
                 ? null
                 : new StoredCopy(

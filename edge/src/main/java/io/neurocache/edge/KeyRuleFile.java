@@ -102,7 +102,7 @@ final class KeyRuleFile {
                         .flatMap(name -> asStored(purge.target(), name))
                         .distinct()
                         .toList();
-        return names.isEmpty() ? purge : new Purge(purge.target(), names, purge.isSoft());
+        return names.isEmpty() ? purge : new Purge(purge.target(), names, purge.mode());
     }
 
     private Stream<String> asStored(Purge.Target target, String name) {

@@ -266,7 +266,7 @@ public final class BuildWatcher {
          * Slows the checks down if new builds keep appearing, because visitors may be able to
          * change the checked page, for example by posting a comment.
          */
-        private final PurgeBackoff backoff = PurgeBackoff.forGuests(loop.ticker().nanoTime());
+        private final PurgeBackoff backoff = PurgeBackoff.forAnonymous(loop.ticker().nanoTime());
 
         private Application application;
         private long failures;
@@ -445,9 +445,11 @@ public final class BuildWatcher {
                     invalidator.purge(
                             loop,
                             name,
-                            Invalidator.Cause.EDITOR,
-                            Purge.Target.TAGS,
-                            application.tag);
+                            new Invalidator.Change(
+                                    Purge.Target.TAGS,
+                                    application.tag,
+                                    Purge.Mode.HARD,
+                                    Invalidator.Cause.EDITOR));
         }
 
         private void followPurge() {

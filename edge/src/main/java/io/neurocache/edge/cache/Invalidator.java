@@ -38,10 +38,11 @@ import org.slf4j.LoggerFactory;
  * from the {@link BuildWatcher}, from applications whose purge requests have failed, and from
  * unsafe requests such as POST (RFC 9111 §4.4).
  *
- * <p>After an unsafe request, the responses for its URL are removed from this edge immediately and
- * purged from the other edges asynchronously, so the client does not have to wait. Because an edge
- * does not know what its peers have cached, it submits a purge even if it has no copy of the
- * response. Until that purge is committed, the key is not fetched from peers.
+ * <p>After an unsafe request, the responses for its URL are {@linkplain Purge.Mode#INVALIDATE
+ * invalidated} on this edge immediately and on the other edges asynchronously, so the client does
+ * not have to wait. Because an edge does not know what its peers have cached, it submits a purge
+ * even if it has no copy of the response. Until that purge is committed, the key is not fetched
+ * from peers.
  *
  * <p>Any client can send unsafe requests, and each purge takes up space in the cluster's log and in
  * every node's purge history. Three measures limit this cost:
@@ -97,12 +98,22 @@ public final class Invalidator {
     enum Cause {
         /** A URL was invalidated on this edge, and the other edges are purged in the background. */
         URL,
-        /** The origin announced a change by a client without credentials. */
-        GUEST,
-        /** The origin announced a change by a client with credentials, or has a new build. */
+        /** The origin announced a change that any visitor can make. */
+        ANONYMOUS,
+        /** The origin announced a change by a signed-in visitor, or has a new build. */
         EDITOR,
         /** An application's purge request failed, and the application is unlikely to repeat it. */
         RETRY
+    }
+
+    /** A key, prefix or tag that is valid in a purge, together with how and why it is purged. */
+    record Change(Purge.Target target, String name, Purge.Mode mode, Cause cause)
+            implements Comparable<Change> {
+        /** Lets a hash map search efficiently even if a client chooses colliding names. */
+        @Override
+        public int compareTo(Change other) {
+            return name.compareTo(other.name);
+        }
     }
 
     /** Identifies the queue for one client's purges with the same cause. */
@@ -111,11 +122,11 @@ public final class Invalidator {
     /**
      * An invalidation that has not reached the peers yet.
      *
-     * @param key the cache key or {@link VariantName} that was removed from this edge, or an empty
-     *     string if the cause is not {@link Cause#URL}
+     * @param key the cache key or {@link VariantName} that was invalidated on this edge, or an
+     *     empty string if the cause is not {@link Cause#URL}
      * @param name the key, prefix or tag to purge
      */
-    record Pending(Lane lane, String key, Purge.Target target, String name)
+    record Pending(Lane lane, String key, Purge.Target target, String name, Purge.Mode mode)
             implements Comparable<Pending> {
         /** Lets a hash map search efficiently even if a client chooses colliding names. */
         @Override
@@ -132,10 +143,10 @@ public final class Invalidator {
             String object = VariantName.object(key);
             String tag = LongUrls.tagOf(object);
             if (tag != null) {
-                return new Pending(lane, key, Purge.Target.TAGS, tag);
+                return new Pending(lane, key, Purge.Target.TAGS, tag, Purge.Mode.INVALIDATE);
             }
             return !LongUrls.isLong(object) && NAME.matcher(key).matches()
-                    ? new Pending(lane, key, Purge.Target.KEYS, key)
+                    ? new Pending(lane, key, Purge.Target.KEYS, key, Purge.Mode.INVALIDATE)
                     : null;
         }
     }
@@ -189,16 +200,18 @@ public final class Invalidator {
     /**
      * Queues the purge for an announced change. The purge takes effect on this edge when it is
      * committed, just as on the other edges.
-     *
-     * @param name a key, prefix or tag that is valid in a purge
      */
-    synchronized PurgeTicket purge(
-            EventLoop loop, Object client, Cause cause, Purge.Target target, String name) {
+    synchronized PurgeTicket purge(EventLoop loop, Object client, Change change) {
         isAwaited = true;
         return queue(
                 loop,
-                new Pending(new Lane(client, cause), "", target, name),
-                cause == Cause.EDITOR);
+                new Pending(
+                        new Lane(client, change.cause),
+                        "",
+                        change.target,
+                        change.name,
+                        change.mode),
+                change.cause == Cause.EDITOR);
     }
 
     /**
@@ -211,7 +224,7 @@ public final class Invalidator {
     public void retry(EventLoop loop, Object client, Purge purge) {
         Lane lane = new Lane(client, Cause.RETRY);
         for (String name : purge.names()) {
-            queue(loop, new Pending(lane, "", purge.target(), name), false);
+            queue(loop, new Pending(lane, "", purge.target(), name, Purge.Mode.HARD), false);
         }
     }
 
@@ -242,27 +255,22 @@ public final class Invalidator {
     }
 
     /**
-     * Removes an object from this edge immediately, and queues a cluster-wide purge on behalf of
-     * the exchange's client.
+     * Invalidates an object on this edge immediately, and queues the same for the cluster on behalf
+     * of the exchange's client.
      */
-    void remove(Exchange cause, String name) {
-        remove(cause.eventLoop(), cause.visitor().client(), name);
-    }
-
-    /** Works like {@link #remove(Exchange, String)}, for a client whose exchange has ended. */
-    void remove(EventLoop loop, Object client, String name) {
+    void invalidate(Exchange cause, String name) {
         unsettled.merge(VariantName.object(name), 1, Integer::sum);
         boolean isFound = false;
         for (String key : CacheKey.keysMatchedBy(name)) {
-            isFound |= variants.remove(key);
+            isFound |= variants.invalidate(key, Long.MAX_VALUE);
         }
         // Count drained peers as well, because they may still hold copies.
         boolean isNeeded = isFound || !upstreams.peerPorts().isEmpty();
-        Pending pending = isNeeded ? Pending.of(client, name) : null;
+        Pending pending = isNeeded ? Pending.of(cause.visitor().client(), name) : null;
         if (pending == null) {
             settle(name);
         } else {
-            queue(loop, pending, isFound);
+            queue(cause.eventLoop(), pending, isFound);
         }
     }
 
@@ -357,7 +365,9 @@ public final class Invalidator {
     private void submit(EventLoop loop, List<List<Queued>> round) {
         for (List<Queued> batch : round) {
             List<String> names = batch.stream().map(each -> each.pending.name).distinct().toList();
-            Purge purge = new Purge(batch.getFirst().pending.target, names, false);
+            Purge purge =
+                    new Purge(
+                            batch.getFirst().pending.target, names, batch.getFirst().pending.mode);
             if (batch.getFirst().pending.lane.cause == Cause.RETRY
                     && purge.needsSweep()
                     && cluster.activePurges().isNearlyFull()) {
@@ -404,7 +414,7 @@ public final class Invalidator {
             String batch = next.target == Purge.Target.PREFIX ? next.name : next.target.name();
             // Batch retries separately from other purges. The cluster may reject a retried purge,
             // which would make its whole batch fail.
-            batch += next.lane.cause == Cause.RETRY ? " retry" : "";
+            batch += next.lane.cause == Cause.RETRY ? " retry" : " " + next.mode;
             batches.computeIfAbsent(batch, _ -> new ArrayList<>()).add(dequeue(next));
             retriesInFlight += next.lane.cause == Cause.RETRY ? 1 : 0;
             creditBytes -= names.add(next.name) ? costOf(next.target, next.name) : 0;

@@ -290,10 +290,10 @@ final class Lookup {
     private Freshness freshnessFor(CacheRequest request, StoredHead head, Verdict verdict) {
         boolean isInAudience = head.isFor(request.unkeyedFields());
         Freshness freshness =
-                isInAudience ? head.freshness() : head.freshness().requiringValidation();
-        return verdict == Verdict.SOFT_PURGED
-                ? freshness.staleFrom(head.softPurgeMillis(cluster.activePurges(), request.key()))
-                : freshness;
+                verdict == Verdict.SOFT_PURGED
+                        ? head.softPurged(cluster.activePurges(), request.key())
+                        : head.freshness();
+        return isInAudience ? freshness : freshness.requiringValidation();
     }
 
     /** Returns how long a response may still be served after the lease expires, in nanoseconds. */

@@ -27,6 +27,7 @@ import io.neurocache.edge.http.rules.ResponseTimes;
 import io.neurocache.edge.http.rules.Storability;
 import io.neurocache.edge.http.rules.SurrogateControl;
 import io.neurocache.edge.model.coherence.TagHashes;
+import io.neurocache.edge.model.config.EditPattern;
 import io.neurocache.edge.model.config.Route;
 import io.neurocache.edge.model.environment.EdgeContext;
 import io.neurocache.edge.model.environment.SteadyClock;
@@ -35,6 +36,7 @@ import io.neurocache.edge.model.exchange.Outcome;
 import io.neurocache.edge.model.insight.EdgeCounters;
 import io.neurocache.edge.store.compression.GzipStream;
 import java.net.InetAddress;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -108,8 +110,11 @@ final class PassThrough implements OriginListener {
     private long bodyLength;
     private long receivedBytes;
 
-    /** The request body, if it is a form that {@code purge-after} needs to examine. */
-    private String form = "";
+    /** The request body, if {@code purge-after} may examine it and it is short enough. */
+    private @Nullable String requestBody;
+
+    /** The response whose body is being collected for {@code purge-after}, if any. */
+    private @Nullable Examined examined;
 
     /**
      * The origin callbacks to run once the purges have completed, or null if the response is not
@@ -194,6 +199,7 @@ final class PassThrough implements OriginListener {
      */
     void start(LongFunction<OriginCall> send) {
         if (exchange.requestBodyLength() == 0) {
+            requestBody = "";
             connect(send.apply(0));
             return;
         }
@@ -245,17 +251,50 @@ final class PassThrough implements OriginListener {
 
     @Override
     public void head(ResponseHead head, long bodyLength) {
-        List<PurgeTicket> tickets = purges.responded(exchange, request, form, head);
-        if (isAbandoned) {
+        if (bodyLength != 0 && WritePurges.needsBody(request, head)) {
+            examined = new Examined(head, bodyLength, new StringBuilder());
+            postponed = new ArrayList<>();
+        } else {
+            purgeAndRespond(head, bodyLength, null);
+        }
+    }
+
+    /** A response with the part of its body that has arrived, as one character for each byte. */
+    private record Examined(ResponseHead head, long bodyLength, StringBuilder body) {}
+
+    private void examine(ByteBuf data) {
+        if (examined != null) {
+            examined.body.append(data.toString(StandardCharsets.ISO_8859_1));
+            if (examined.body.length() > EditPattern.MAX_BODY_BYTES) {
+                stopExamining();
+            }
+        }
+    }
+
+    /** Continues with the part of the response's body that has been collected, if any. */
+    private void stopExamining() {
+        Examined response = examined;
+        examined = null;
+        if (response != null) {
+            purgeAndRespond(response.head, response.bodyLength, response.body.toString());
+        }
+    }
+
+    private void purgeAndRespond(ResponseHead head, long bodyLength, @Nullable String body) {
+        var write = new EditPattern.Write(exchange.request(), requestBody, head, body);
+        List<PurgeTicket> tickets = purges.responded(exchange, request, write);
+        if (ended) {
+            runPostponed();
             giveUp.run();
             return;
         }
         if (tickets.isEmpty()) {
             respond(head, bodyLength);
+            runPostponed();
             return;
         }
         OriginCall origin = Objects.requireNonNull(call);
-        postponed = new ArrayList<>();
+        postponed = Objects.requireNonNullElseGet(postponed, ArrayList::new);
         origin.pause();
         stopWaiting =
                 purges.await(
@@ -434,6 +473,7 @@ final class PassThrough implements OriginListener {
 
     @Override
     public void data(ByteBuf data) {
+        examine(data);
         if (ended) {
             data.release();
             return;
@@ -470,6 +510,7 @@ final class PassThrough implements OriginListener {
 
     @Override
     public void end(Fields trailers) {
+        stopExamining();
         if (postponed != null) {
             postponed.add(() -> end(trailers));
         } else if (!ended) {
@@ -487,6 +528,7 @@ final class PassThrough implements OriginListener {
 
     @Override
     public void failed(OriginFailure failure) {
+        stopExamining();
         if (postponed != null) {
             postponed.add(() -> failed(failure));
             return;
@@ -541,6 +583,7 @@ final class PassThrough implements OriginListener {
                 throttle.abandoned(exchange, receivedBytes, bodyLength);
             }
             ended = true;
+            stopExamining();
             stopWaiting.run();
             // Now that the response has ended, the callbacks only release their buffers.
             runPostponed();
@@ -597,8 +640,8 @@ final class PassThrough implements OriginListener {
 
         @Override
         public void end(Fields trailers) {
-            if (bodyStream == null && WritePurges.needsForm(request)) {
-                form = buffer.shortText();
+            if (bodyStream == null && WritePurges.needsBody(request)) {
+                requestBody = buffer.shortText();
             }
             if (bodyStream != null || !ended) {
                 bodyStream(buffer.declaredLength(trailers)).end(trailers);

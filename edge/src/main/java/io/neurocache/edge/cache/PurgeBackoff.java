@@ -26,7 +26,7 @@ final class PurgeBackoff {
     }
 
     /** Returns a backoff for purges that any visitor may be able to cause. */
-    static PurgeBackoff forGuests(long nowNanos) {
+    static PurgeBackoff forAnonymous(long nowNanos) {
         return new PurgeBackoff(Duration.ofSeconds(10), Duration.ofMinutes(5), nowNanos);
     }
 

@@ -99,12 +99,13 @@ final class RequestBodyBuffer {
         }
     }
 
-    /** Returns the buffered bytes as text, or an empty string if there are more than 128 KiB. */
-    String shortText() {
-        StringBuilder text = new StringBuilder();
-        if (length <= MIN_BYTES) {
-            blocks.forEach(block -> text.append(block.toString(StandardCharsets.ISO_8859_1)));
+    /** Returns the buffered bytes as text, or null if there are more than 128 KiB. */
+    @Nullable String shortText() {
+        if (length > MIN_BYTES) {
+            return null;
         }
+        StringBuilder text = new StringBuilder();
+        blocks.forEach(block -> text.append(block.toString(StandardCharsets.ISO_8859_1)));
         return text.toString();
     }
 

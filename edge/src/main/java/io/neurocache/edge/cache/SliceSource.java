@@ -90,12 +90,12 @@ final class SliceSource {
     }
 
     /**
-     * Purges the response's metadata from all edges, so that peers cannot supply it again. Other
+     * Invalidates the response's metadata on all edges, so that peers cannot supply it again. Other
      * variants are kept because they may still be current.
      */
     void invalidate(Exchange exchange, CacheRequest request, Slices slices) {
         if (isHeadStored(request, slices)) {
-            invalidator.remove(exchange, headName(request));
+            invalidator.invalidate(exchange, headName(request));
         }
     }
 

@@ -1,6 +1,7 @@
 package io.neurocache.edge.cache;
 
 import io.netty.channel.EventLoop;
+import io.neurocache.edge.cache.Invalidator.Change;
 import io.neurocache.edge.http.Credentials;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.RequestHead;
@@ -13,6 +14,7 @@ import io.neurocache.edge.http.rules.Invalidation;
 import io.neurocache.edge.model.coherence.LongUrls;
 import io.neurocache.edge.model.coherence.Purge;
 import io.neurocache.edge.model.config.EditPattern;
+import io.neurocache.edge.model.config.EditPattern.Effect;
 import io.neurocache.edge.model.config.Route;
 import io.neurocache.edge.model.config.RouteKey;
 import io.neurocache.edge.model.config.Routes;
@@ -20,6 +22,7 @@ import io.neurocache.edge.model.config.Site;
 import io.neurocache.edge.model.environment.SteadyClock;
 import io.neurocache.edge.model.exchange.Exchange;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -43,11 +46,12 @@ import org.slf4j.LoggerFactory;
  * response then waits for the cluster's confirmation, so that the editor's next request shows the
  * change on any node. An announcement affects only the site that received the request.
  *
- * <p>An origin may announce changes that anyone can make, such as comments. Repeated purges of the
- * same key, prefix or tag are therefore merged and delayed, but never skipped. Guests (clients
- * without credentials) have a separate {@link PurgeBackoff} that grows to minutes, so that they can
- * neither keep the cache empty nor delay an editor's purge. Anyone can make up a cookie, so a
- * client that makes changes too often counts as a guest too.
+ * <p>An origin may announce changes that anyone can make, such as comments, and anyone can make up
+ * a cookie. Copies are therefore kept for an outage, unless a signed-in visitor has sent a DELETE
+ * or made an edit that {@code purge-after} says to purge. Repeated purges of the same key, prefix
+ * or tag are merged and delayed, but never skipped. Anonymous visitors have a separate {@link
+ * PurgeBackoff} that grows to minutes, so that they can neither keep the pages expired nor delay an
+ * editor's purge. A client that makes changes too often gets that backoff too.
  *
  * <p>This class is thread-safe.
  */
@@ -69,7 +73,9 @@ final class WritePurges {
     private static final int MAX_PACED_NAMES = 4096;
     private static final int MAX_PACED_CLIENTS = 4096;
 
-    /** The number of rapid changes after which a client with credentials counts as a guest. */
+    /**
+     * The number of rapid changes after which a signed-in visitor is paced like an anonymous one.
+     */
     private static final int EDITOR_BURST = 100;
 
     private static final int ABANDONED_BURST = 8;
@@ -78,16 +84,6 @@ final class WritePurges {
      * The placeholder client for a delayed purge, which may combine the changes of many clients.
      */
     private static final Object SEVERAL_CLIENTS = "several clients";
-
-    /** A key, prefix or tag to purge, together with the kind of client that caused the purge. */
-    record Change(Purge.Target target, String name, Invalidator.Cause cause)
-            implements Comparable<Change> {
-        /** Lets a hash map search efficiently even if a client chooses colliding names. */
-        @Override
-        public int compareTo(Change other) {
-            return name.compareTo(other.name);
-        }
-    }
 
     /**
      * The rate limiter for repeated purges of the same content, together with any delayed purge
@@ -121,8 +117,14 @@ final class WritePurges {
     }
 
     /** Returns whether {@link #responded} needs the body of the given request. */
-    static boolean needsForm(CacheRequest request) {
-        return editPatterns(request).stream().anyMatch(edit -> edit.needsForm(request.head()));
+    static boolean needsBody(CacheRequest request) {
+        return editPatterns(request).stream().anyMatch(edit -> edit.matchesRequest(request.head()));
+    }
+
+    /** Returns whether {@link #responded} needs the body of the given response. */
+    static boolean needsBody(CacheRequest request, ResponseHead response) {
+        return editPatterns(request).stream()
+                .anyMatch(edit -> edit.needsBody(request.head(), response));
     }
 
     private static List<EditPattern> editPatterns(CacheRequest request) {
@@ -133,36 +135,53 @@ final class WritePurges {
     /**
      * Starts the purges that a response calls for.
      *
-     * @param form the request body if it is {@linkplain #needsForm needed} and available, or else
-     *     an empty string
      * @return the tickets to {@link #await} before sending the response, usually an empty list
      */
-    List<PurgeTicket> responded(
-            Exchange exchange, CacheRequest request, String form, ResponseHead response) {
+    List<PurgeTicket> responded(Exchange exchange, CacheRequest request, EditPattern.Write write) {
+        ResponseHead response = write.response();
         RequestHead head = exchange.request();
         for (String target : Invalidation.targets(head, response)) {
             for (String name : routes.get().keysOf("//" + head.authority() + target)) {
-                invalidator.remove(exchange, name);
+                invalidator.invalidate(exchange, name);
             }
         }
         if (!CacheKey.isPage(request.key()) || head.authority().isEmpty()) {
             return List.of();
         }
-        boolean isEdit =
-                editPatterns(request).stream().anyMatch(edit -> edit.matches(head, form, response))
-                        && !Invalidation.isCanonicalRedirect(
-                                head, exchange.visitor().scheme(), response);
-        List<String> paths = isEdit ? List.of("/*") : Invalidation.announcedPaths(head, response);
-        List<String> groups = Invalidation.announcedGroups(head, response);
+        Effect effect = effectOf(exchange, request, write);
+        List<String> paths =
+                switch (effect) {
+                    case NOTHING -> Invalidation.announcedPaths(head, response);
+                    case PURGE_SITE -> List.of("/*");
+                    case EXPIRE_SOON, EXPIRE, PURGE_PAGES -> List.of();
+                };
+        List<String> groups = new ArrayList<>(Invalidation.announcedGroups(head, response));
+        if (effect != Effect.NOTHING && effect != Effect.PURGE_SITE) {
+            groups.add(CacheGroups.PAGES);
+        }
         if (paths.isEmpty() && groups.isEmpty()) {
             return List.of();
         }
         long now = clock.nanoTime();
         // Take the host from the cache key. With share-hosts, a client could otherwise get a new
         // rate limit for the same pages by making up a port.
-        return changes(exchange, CacheKey.authority(request.key()), paths, groups).stream()
+        return changes(exchange, CacheKey.authority(request.key()), effect, paths, groups).stream()
                 .map(change -> purge(exchange, change, now))
                 .toList();
+    }
+
+    /** Returns the effect of the first entry of {@code purge-after} that matches. */
+    private static Effect effectOf(
+            Exchange exchange, CacheRequest request, EditPattern.Write write) {
+        for (EditPattern edit : editPatterns(request)) {
+            Effect effect = edit.effectOf(write);
+            if (effect != null
+                    && !Invalidation.isCanonicalRedirect(
+                            write.request(), exchange.visitor().scheme(), write.response())) {
+                return effect;
+            }
+        }
+        return Effect.NOTHING;
     }
 
     /**
@@ -192,7 +211,7 @@ final class WritePurges {
 
     /**
      * Records a change by a client, and returns whether the client is still treated as an editor. A
-     * client that exceeds the rate limit is treated as a guest until it pauses.
+     * client that exceeds the rate limit is paced like an anonymous visitor until it pauses.
      */
     private synchronized boolean admitEditor(Object client) {
         long now = clock.nanoTime();
@@ -211,17 +230,33 @@ final class WritePurges {
     }
 
     private Set<Change> changes(
-            Exchange exchange, String requested, List<String> paths, List<String> groups) {
-        boolean isEditor = hasCredentials(exchange) && admitEditor(exchange.visitor().client());
-        var cause = isEditor ? Invalidator.Cause.EDITOR : Invalidator.Cause.GUEST;
+            Exchange exchange,
+            String requested,
+            Effect effect,
+            List<String> paths,
+            List<String> groups) {
+        boolean isSignedIn = hasCredentials(exchange);
+        boolean removes =
+                switch (effect) {
+                    case NOTHING -> exchange.request().method().equals("DELETE");
+                    case EXPIRE_SOON, EXPIRE -> false;
+                    case PURGE_PAGES, PURGE_SITE -> true;
+                };
+        Purge.Mode mode = isSignedIn && removes ? Purge.Mode.HARD : Purge.Mode.INVALIDATE;
+        boolean isEditor =
+                isSignedIn
+                        && effect != Effect.EXPIRE_SOON
+                        && admitEditor(exchange.visitor().client());
+        var cause = isEditor ? Invalidator.Cause.EDITOR : Invalidator.Cause.ANONYMOUS;
         Set<Change> changes = new LinkedHashSet<>();
         for (String authority : authoritiesOfSite(requested)) {
             for (String group : groups) {
                 changes.add(
-                        new Change(Purge.Target.TAGS, CacheGroups.tag(authority, group), cause));
+                        new Change(
+                                Purge.Target.TAGS, CacheGroups.tag(authority, group), mode, cause));
             }
             for (String path : paths) {
-                changes.add(changeOf("//" + authority, path, cause));
+                changes.add(changeOf("//" + authority, path, mode, cause));
             }
         }
         return changes;
@@ -232,10 +267,11 @@ final class WritePurges {
      * long URL is also shortened to a prefix, because every node has to store the purge in its Raft
      * log.
      */
-    private static Change changeOf(String host, String path, Invalidator.Cause cause) {
+    private static Change changeOf(
+            String host, String path, Purge.Mode mode, Invalidator.Cause cause) {
         int end = Math.min(Tokens.indexOf(path, '*', 0, path.length()), LongUrls.MAX_CHARS);
         Purge.Target target = end < path.length() ? Purge.Target.PREFIX : Purge.Target.KEYS;
-        return new Change(target, host + path.substring(0, end), cause);
+        return new Change(target, host + path.substring(0, end), mode, cause);
     }
 
     /**
@@ -263,7 +299,7 @@ final class WritePurges {
         EventLoop loop = exchange.eventLoop();
         long delayNanos = repeats.backoff.reserve(nowNanos);
         if (delayNanos == 0) {
-            return submit(loop, exchange.visitor().client(), change);
+            return invalidator.purge(loop, exchange.visitor().client(), change);
         }
         repeats.delayed = new PurgeTicket();
         Runnable later = () -> submitDelayed(loop, change, repeats);
@@ -272,11 +308,11 @@ final class WritePurges {
     }
 
     /**
-     * Returns the ticket that a client gets for a delayed purge. Guests do not wait for such a
-     * purge, because every comment on a busy site would then take seconds.
+     * Returns the ticket that a client gets for a delayed purge. Anonymous visitors do not wait for
+     * such a purge, because every comment on a busy site would then take seconds.
      */
     private static PurgeTicket ticketForClient(Change change, PurgeTicket delayed) {
-        if (change.cause != Invalidator.Cause.GUEST) {
+        if (change.cause() != Invalidator.Cause.ANONYMOUS) {
             return delayed;
         }
         PurgeTicket ticket = new PurgeTicket();
@@ -289,8 +325,8 @@ final class WritePurges {
         if (repeats == null) {
             repeats =
                     new Repeats(
-                            change.cause == Invalidator.Cause.GUEST
-                                    ? PurgeBackoff.forGuests(nowNanos)
+                            change.cause() == Invalidator.Cause.ANONYMOUS
+                                    ? PurgeBackoff.forAnonymous(nowNanos)
                                     : new PurgeBackoff(EDITOR_INTERVAL, EDITOR_INTERVAL, nowNanos));
         }
         recent.putLast(change, repeats);
@@ -301,12 +337,9 @@ final class WritePurges {
     }
 
     private synchronized void submitDelayed(EventLoop loop, Change change, Repeats repeats) {
-        Objects.requireNonNull(repeats.delayed).mergeInto(submit(loop, SEVERAL_CLIENTS, change));
+        Objects.requireNonNull(repeats.delayed)
+                .mergeInto(invalidator.purge(loop, SEVERAL_CLIENTS, change));
         repeats.delayed = null;
-    }
-
-    private PurgeTicket submit(EventLoop loop, Object client, Change change) {
-        return invalidator.purge(loop, client, change.cause, change.target, change.name);
     }
 
     /**
@@ -362,8 +395,8 @@ final class WritePurges {
             } else if (tickets.stream().allMatch(it -> it.state() == PurgeTicket.State.CONFIRMED)) {
                 done.accept("purged");
             } else {
-                // Guests' purges are deferred on purpose, so the delay says nothing about the
-                // cluster's health.
+                // Anonymous visitors' purges are deferred on purpose, so the delay says nothing
+                // about the cluster's health.
                 if (has(PurgeTicket.State.FAILED) || !has(PurgeTicket.State.DEFERRED)) {
                     warn(exchange.request().authority(), clock.nanoTime());
                 }

@@ -4,9 +4,9 @@ import io.neurocache.base.Check;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Counts the PUTs and removals of keys that are currently being fetched. {@link PurgeGuard} uses
- * the counts to ensure that a response requested before such a change is not published after the
- * change.
+ * Counts the PUTs, removals and invalidations of keys that are currently being fetched. {@link
+ * PurgeGuard} uses the counts to ensure that a response requested before such a change is not
+ * published after the change.
  *
  * <p>The table holds one entry for each key that is being fetched. This class is thread-safe.
  */
@@ -17,6 +17,7 @@ final class KeyChanges {
     static final class Count {
         private int fetches;
         private volatile long changes;
+        private volatile long invalidations;
         private volatile long startIndex = Long.MAX_VALUE;
 
         /** Records the applied log index at the start of a fetch. */
@@ -26,6 +27,10 @@ final class KeyChanges {
 
         long changes() {
             return changes;
+        }
+
+        long invalidations() {
+            return invalidations;
         }
     }
 
@@ -64,16 +69,22 @@ final class KeyChanges {
     }
 
     /**
-     * Records that a key's object was uploaded or removed. Returns whether the key is currently
-     * being tracked.
+     * Records that a key's object was uploaded, removed or invalidated. Returns whether the key is
+     * currently being tracked.
+     *
+     * @param isHard false if the object was only invalidated
      */
     @SuppressWarnings("NonAtomicVolatileUpdate") // The map locks the entry.
-    boolean changed(String key) {
+    boolean changed(String key, boolean isHard) {
         return null
                 != counts.computeIfPresent(
                         key,
                         (_, count) -> {
-                            count.changes++;
+                            if (isHard) {
+                                count.changes++;
+                            } else {
+                                count.invalidations++;
+                            }
                             return count;
                         });
     }

@@ -13,8 +13,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks hard purges of individual keys until a disk thread has removed the affected objects.
- * Lookups consult this table so that a purge takes effect immediately. This class is thread-safe.
+ * Tracks hard purges and invalidations of individual keys until a disk thread has removed or marked
+ * the affected objects. Lookups consult this table so that a purge takes effect immediately. This
+ * class is thread-safe.
  */
 final class KeyPurges {
     private static final long MAX_BYTES = 16 << 20;
@@ -32,12 +33,13 @@ final class KeyPurges {
      * A purge of one key. It matches the responses that were requested before a given log index.
      *
      * @param name the purged name, which may select a single variant (see {@link VariantName})
+     * @param isHard whether the responses are removed, rather than marked as invalidated
      * @param identity distinguishes this purge from a later identical purge, which may match a
      *     newer response
      */
-    record KeyPurge(String key, String name, long index, Object identity) {
-        KeyPurge(String key, String name, long index) {
-            this(key, name, index, new Object());
+    record KeyPurge(String key, String name, long index, boolean isHard, Object identity) {
+        KeyPurge(String key, String name, long index, boolean isHard) {
+            this(key, name, index, isHard, new Object());
         }
 
         /**
@@ -56,11 +58,12 @@ final class KeyPurges {
             return isNamed
                     && (head == null
                             || (head.asOfIndex() < index
+                                    && (isHard || !head.freshness().isInvalidated())
                                     && !(head.isUpload() && VariantName.isOne(name))));
         }
 
         private boolean includes(KeyPurge other) {
-            return name.equals(other.name) && index >= other.index;
+            return name.equals(other.name) && index >= other.index && (isHard || !other.isHard);
         }
     }
 

@@ -17,6 +17,7 @@ public final class PurgeGuard implements AutoCloseable {
     private final KeyChanges keyChanges;
     private final KeyChanges.Count count;
     private final long initialChanges;
+    private final long initialInvalidations;
     private final AtomicBoolean closed = new AtomicBoolean();
     private final ActivePurges activePurges;
     private final String key;
@@ -41,6 +42,7 @@ public final class PurgeGuard implements AutoCloseable {
         this.keyChanges = variants.changes();
         this.count = keyChanges.begin(key);
         this.initialChanges = count.changes();
+        this.initialInvalidations = count.invalidations();
         this.activePurges = cluster.activePurges();
         this.index = cluster.appliedIndex();
         this.startIndex = Math.max(index, 0);
@@ -82,6 +84,9 @@ public final class PurgeGuard implements AutoCloseable {
      */
     public Verdict verdict() {
         Verdict verdict = activePurges.verdict(index, key, tags);
+        if (verdict == Verdict.CURRENT && count.invalidations() != initialInvalidations) {
+            verdict = Verdict.SOFT_PURGED;
+        }
         // Hard purges and PUTs of individual keys may not appear in the active purges, so detect
         // them through the change count.
         return count.changes() == initialChanges && startIndex >= activePurges.droppedIndex()

@@ -359,7 +359,7 @@ final class PurgeSweeper implements AutoCloseable {
                                         head,
                                         key,
                                         sweepIndex,
-                                        head.softPurgeMillis(activePurges, key)));
+                                        head.softPurged(activePurges, key)));
         if (!isKept && slab.remove(handle)) {
             store.removedKeys().purged(slab.keyHash(CacheKey.bytes(key)));
             counters.purged.increment();

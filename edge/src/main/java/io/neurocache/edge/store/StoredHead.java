@@ -481,15 +481,15 @@ public final class StoredHead {
                 : activePurges.verdict(asOfIndex, key, encodedTags());
     }
 
-    /** Returns the time when a soft-purged response became stale, in milliseconds. */
-    public long softPurgeMillis(ActivePurges activePurges, String key) {
-        return activePurges.softPurgeMillis(asOfIndex(), key, encodedTags());
+    /** Returns the freshness of a response whose verdict is that it has been soft-purged. */
+    public Freshness softPurged(ActivePurges activePurges, String key) {
+        return activePurges.applyTo(freshness(), asOfIndex(), key, encodedTags());
     }
 
     /** Returns the freshness, taking into account any soft purge that has not been swept yet. */
     public Freshness freshnessUnder(ActivePurges activePurges, String key) {
         return verdict(activePurges, key) == ActivePurges.Verdict.SOFT_PURGED
-                ? freshness().staleFrom(softPurgeMillis(activePurges, key))
+                ? softPurged(activePurges, key)
                 : freshness();
     }
 

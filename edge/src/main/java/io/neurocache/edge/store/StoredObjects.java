@@ -61,7 +61,7 @@ public final class StoredObjects implements AutoCloseable {
         this.environment = environment;
         this.counters = counters;
         this.scrubber = new Scrubber(store, environment.worker("edge-scrub"));
-        this.variants = new Variants(store, maxVariants, environment);
+        this.variants = new Variants(store, maxVariants, environment, clock);
         this.stagedPuts = new StagedPuts(store, variants);
         this.activePurges = activePurges;
         this.position = new SlabPosition(store.slab());
@@ -256,11 +256,13 @@ public final class StoredObjects implements AutoCloseable {
         for (String name : purge.names()) {
             for (String key : CacheKey.keysMatchedBy(name)) {
                 boolean wasStaged = !purge.isSoft() && stagedPuts.purged(key, index);
-                if (purge.isSoft()
-                        ? exists(key) || exists(CacheKey.conditional(key))
-                        : variants.purge(key, index) || wasStaged) {
-                    found++;
-                }
+                boolean isFound =
+                        switch (purge.mode()) {
+                            case HARD -> variants.purge(key, index) || wasStaged;
+                            case SOFT -> exists(key) || exists(CacheKey.conditional(key));
+                            case INVALIDATE -> variants.invalidate(key, index);
+                        };
+                found += isFound ? 1 : 0;
             }
         }
         if (!purge.isSoft()) {

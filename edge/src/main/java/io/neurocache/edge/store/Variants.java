@@ -12,6 +12,7 @@ import io.neurocache.edge.http.rules.VaryKey;
 import io.neurocache.edge.model.coherence.ActivePurges;
 import io.neurocache.edge.model.coherence.ActivePurges.Verdict;
 import io.neurocache.edge.model.environment.EdgeEnvironment;
+import io.neurocache.edge.model.environment.SteadyClock;
 import io.neurocache.edge.store.KeyPurges.KeyPurge;
 import io.neurocache.slab.Slab;
 import io.neurocache.slab.SlabWriter;
@@ -59,12 +60,14 @@ public final class Variants {
     private final Slab slab;
     private final int maxVariants;
     private final EdgeEnvironment environment;
+    private final SteadyClock clock;
     private final Map<Volume, Object[]> stripes = new LinkedHashMap<>();
     private final KeyPurges pending = new KeyPurges();
 
     private final KeyChanges changes = new KeyChanges();
 
-    Variants(ResponseStore store, int maxVariants, EdgeEnvironment environment) {
+    Variants(ResponseStore store, int maxVariants, EdgeEnvironment environment, SteadyClock clock) {
+        this.clock = clock;
         this.store = store;
         this.slab = store.slab();
         this.maxVariants = Math.min(maxVariants, VariantSet.MAX_VARIANTS);
@@ -122,7 +125,8 @@ public final class Variants {
     /** Like {@link #acquire}, but never blocks, so it is safe to call on an event loop. */
     public Acquired tryAcquire(String cacheKey, long route, Fields request) {
         long handle = find(cacheKey, route, request, Slab::tryAcquire);
-        if (handle == Slab.COLD) {
+        // A pending invalidation hides the response only until load() has marked it.
+        if (handle == Slab.COLD || (handle == Slab.NONE && isInvalidating(cacheKey))) {
             return Acquired.Nothing.ON_DISK;
         }
         ObjectRef object = store.adopt(handle);
@@ -134,7 +138,13 @@ public final class Variants {
      * so that the caller can repeat its lookup.
      */
     public void load(String cacheKey, long route, Fields request, EventLoop loop, Runnable again) {
-        Runnable read = () -> slab.releaseIfAny(find(cacheKey, route, request, Slab::load));
+        Runnable read =
+                () -> {
+                    if (isInvalidating(cacheKey)) {
+                        finishPurges(cacheKey);
+                    }
+                    slab.releaseIfAny(find(cacheKey, route, request, Slab::load));
+                };
         store.disks().read(slab.volumeFor(CacheKey.bytes(cacheKey)), read, loop, again);
     }
 
@@ -245,10 +255,15 @@ public final class Variants {
     }
 
     /**
-     * Returns whether the key has a pending purge whose responses may not have been removed yet.
+     * Returns whether the key has a pending hard purge whose responses may not have been removed
+     * yet.
      */
     public boolean isPurging(String cacheKey) {
-        return !pending.of(cacheKey).isEmpty();
+        return pending.of(cacheKey).stream().anyMatch(KeyPurge::isHard);
+    }
+
+    private boolean isInvalidating(String cacheKey) {
+        return !pending.of(cacheKey).isEmpty() && !isPurging(cacheKey);
     }
 
     /** Returns whether an object is a variant list rather than a response. */
@@ -384,8 +399,7 @@ public final class Variants {
      * Updates a response's metadata to record that a soft purge at or before the given log index
      * has made it stale. Returns false if the response has been removed or there is no space.
      */
-    boolean markStale(long handle, StoredHead head, String cacheKey, long index, long sinceMillis) {
-        Freshness stale = head.freshness().staleFrom(sinceMillis);
+    boolean markStale(long handle, StoredHead head, String cacheKey, long index, Freshness stale) {
         if (stale.equals(head.freshness())) {
             return true;
         }
@@ -436,7 +450,7 @@ public final class Variants {
                     if (handle == Slab.NONE) {
                         return StagedPuts.Result.STAGED;
                     }
-                    changes.changed(cacheKey);
+                    changes.changed(cacheKey, /* isHard= */ true);
                     slab.release(handle);
                     return StagedPuts.Result.PUBLISHED;
                 });
@@ -493,26 +507,36 @@ public final class Variants {
      * @return whether the purge matched any response
      */
     public boolean purge(String name, long index) {
+        return purge(name, index, /* isHard= */ true);
+    }
+
+    /** Works like {@link #purge(String, long)}, but keeps the responses for an outage. */
+    public boolean invalidate(String name, long index) {
+        return purge(name, index, /* isHard= */ false);
+    }
+
+    private boolean purge(String name, long index, boolean isHard) {
         String cacheKey = VariantName.object(name);
-        boolean hadConditional = purge(new KeyPurge(CacheKey.conditional(cacheKey), name, index));
-        return purge(new KeyPurge(cacheKey, name, index)) || hadConditional;
+        boolean hadConditional =
+                purge(new KeyPurge(CacheKey.conditional(cacheKey), name, index, isHard));
+        return purge(new KeyPurge(cacheKey, name, index, isHard)) || hadConditional;
     }
 
     private boolean purge(KeyPurge purge) {
         String cacheKey = purge.key();
         byte[] key = CacheKey.bytes(cacheKey);
         boolean isFound = slab.volumeFor(key).guard(() -> finds(purge, key, null));
-        if (isFound) {
+        if (isFound && purge.isHard()) {
             store.removedKeys().purged(slab.keyHash(key));
         }
         // Count the change both before and after adding the purge, because a thread that publishes
         // a response may complete the purge as soon as it is pending.
-        changes.changed(cacheKey);
+        changes.changed(cacheKey, purge.isHard());
         boolean isFirst = pending.add(purge);
         // The order matters. A fetch that starts after this call will not notice that the change
         // count went up, but it will find the pending purge. If the key is not being tracked, any
         // concurrent write has either finished or has yet to check for purges.
-        if (!changes.changed(cacheKey) && !exists(key)) {
+        if (!changes.changed(cacheKey, purge.isHard()) && !exists(key)) {
             pending.remove(purge);
         } else if (pending.isFull(cacheKey)) {
             finishPurges(cacheKey);
@@ -548,7 +572,7 @@ public final class Variants {
      * arrive while it is running.
      */
     private void finishPurgesSoon(String cacheKey) {
-        if (isPurging(cacheKey)) {
+        if (!pending.of(cacheKey).isEmpty()) {
             store.writers(CacheKey.bytes(cacheKey))
                     .execute(() -> {
                         finishPurges(cacheKey);
@@ -637,7 +661,27 @@ public final class Variants {
                 handle ->
                         isList(handle)
                                 ? removeMatching(key, read(handle), purges)
-                                : isMatchedByPurge(handle, null, purges) && slab.remove(handle));
+                                : !tryKeep(handle, null, purges) && slab.remove(handle));
+    }
+
+    /**
+     * Marks a response that only invalidations match. Returns false if the response has to be
+     * removed instead, because it is hard-purged or cannot be marked.
+     */
+    private boolean tryKeep(
+            long handle, VariantSet.@Nullable Variant variant, List<KeyPurge> purges) {
+        if (!isMatchedByPurge(handle, variant, purges)) {
+            return true;
+        }
+        StoredHead head = store.isIntact(handle) ? store.head(handle) : null;
+        if (head == null
+                || head.isUpload()
+                || purges.stream()
+                        .anyMatch(purge -> purge.isHard() && purge.covers(head, variant))) {
+            return false;
+        }
+        Freshness stale = head.freshness().invalidatedAt(clock.millis());
+        return slab.releaseIfAny(slab.replaceMeta(handle, head.withIndex(stale, head.asOfIndex())));
     }
 
     private boolean removeMatching(byte[] key, VariantSet set, List<KeyPurge> purges) {
@@ -646,7 +690,7 @@ public final class Variants {
         for (VariantSet.Variant variant : set.variants()) {
             long handle = slab.acquire(StoredKey.ofVariant(key, variant.variantId()));
             boolean lives = handle != Slab.NONE;
-            if (!lives || isMatchedByPurge(handle, variant, purges)) {
+            if (!lives || !tryKeep(handle, variant, purges)) {
                 kept = kept.without(variant.variantId());
                 removed |= lives && slab.remove(handle);
             }

@@ -17,8 +17,9 @@ class CollidingPurgesTest {
 
     @Test
     void announcedChangesAreFoundQuickly() {
-        assertFastAsHashKeys(
-                url -> new WritePurges.Change(Purge.Target.KEYS, url, Invalidator.Cause.GUEST));
+        assertFastAsHashKeys(url ->
+                new Invalidator.Change(
+                        Purge.Target.KEYS, url, Purge.Mode.HARD, Invalidator.Cause.EDITOR));
     }
 
     private static void assertFastAsHashKeys(Function<String, Object> keyOf) {

@@ -9,6 +9,7 @@ import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.rules.CacheKey;
 import io.neurocache.edge.model.coherence.Purge;
 import io.neurocache.edge.model.environment.EdgeEnvironment;
+import io.neurocache.edge.model.environment.SteadyClock;
 import io.neurocache.edge.model.insight.EdgeCounters;
 import io.neurocache.edge.store.KeyPurges.KeyPurge;
 import io.neurocache.edge.testing.Await;
@@ -61,7 +62,12 @@ class DiskRacesTest {
                         config, LruPolicy::new, Unobserved.EVICTIONS, new EdgeCounters());
         store.startDiskThreads(environment);
         slab = store.slab();
-        variants = new Variants(store, 8, environment);
+        variants =
+                new Variants(
+                        store,
+                        8,
+                        environment,
+                        new SteadyClock(environment.clock(), store.slab().volumes()));
     }
 
     @AfterEach
@@ -149,8 +155,8 @@ class DiskRacesTest {
     @Test
     void pendingPurgeStaysVisibleDuringOtherPurges() {
         KeyPurges pending = new KeyPurges();
-        pending.add(new KeyPurge("a", "a", 1));
-        KeyPurge other = new KeyPurge("b", "b", 2);
+        pending.add(new KeyPurge("a", "a", 1, /* isHard= */ true));
+        KeyPurge other = new KeyPurge("b", "b", 2, /* isHard= */ true);
         var changes =
                 CompletableFuture.runAsync(() -> {
                     for (int i = 0; i < 200_000; i++) {

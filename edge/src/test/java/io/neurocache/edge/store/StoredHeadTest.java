@@ -49,7 +49,8 @@ class StoredHeadTest {
                     List.of("x-token"));
     private static final String ENCODED_MEMBERS = "cpvaccept\nacookie:theme\nxx-token\n";
     private static final Freshness FRESH =
-            new Freshness(1, 2, 3, 4, 1L << 31, 5, false, true, false, Freshness.Source.EXPLICIT);
+            new Freshness(
+                    1, 2, 3, 4, 1L << 31, 5, false, true, false, false, Freshness.Source.EXPLICIT);
     private static final int FRESHNESS_BYTES = 42;
 
     private static byte[] encode(long asOfIndex, String... fields) {

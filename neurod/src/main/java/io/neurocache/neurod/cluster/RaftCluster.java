@@ -218,8 +218,8 @@ public final class RaftCluster implements Cluster {
                         && purge.names().stream().allMatch(CacheKey::isPage);
         long nonce = hasOnlyUrlKeys ? 0 : random.nextLong(1, MAX_NONCE);
         var target = EdgeRequest.Purge.Target.valueOf(purge.target().name());
-        LongFunction<Request> request =
-                id -> new EdgeRequest.Purge(id, target, names, purge.isSoft(), nonce);
+        var mode = EdgeRequest.Purge.Mode.valueOf(purge.mode().name());
+        LongFunction<Request> request = id -> new EdgeRequest.Purge(id, target, names, mode, nonce);
         send(access, request, callback);
     }
 
@@ -373,7 +373,7 @@ public final class RaftCluster implements Cluster {
 
         private static Purge purge(EdgeRequest.Purge purge) {
             Purge.Target target = Purge.Target.valueOf(purge.target().name());
-            return new Purge(target, texts(purge.names()), purge.isSoft());
+            return new Purge(target, texts(purge.names()), Purge.Mode.valueOf(purge.mode().name()));
         }
 
         private static List<String> texts(List<ByteString> names) {

@@ -83,7 +83,7 @@ class RaftClusterTest {
                         8,
                         EdgeRequest.Purge.Target.PREFIX,
                         List.of(ByteString.utf8("img/")),
-                        true,
+                        EdgeRequest.Purge.Mode.SOFT,
                         nonce);
         assertEquals(expected, requests.getFirst());
         assertEquals(new Outcome.Committed(17, false, List.of()), outcomes.removeFirst());

@@ -25,7 +25,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvFileSource;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
@@ -172,30 +171,6 @@ class ApplicationPurgesTest {
 
         reply = page("new");
         assertThat(rig.get(visited).body()).isEqualTo("new");
-    }
-
-    @ParameterizedTest
-    @CsvFileSource(resources = "preset-edits.csv", delimiter = '|')
-    void aPresetPurgesOnlyOnEvidenceFromTheOrigin(
-            String preset, String expected, String request, int status, String headers)
-            throws Exception {
-        start("preset: " + preset);
-        reply = response(status, headers, "");
-        String[] parts = (request + " ").split(" ", -1);
-
-        HttpResponse<String> response =
-                rig.send(
-                        parts[0],
-                        parts[1],
-                        parts[2],
-                        "Cookie",
-                        "wordpress_logged_in_1=x; sessionid=x; SESS1=x",
-                        "Content-Type",
-                        "application/x-www-form-urlencoded");
-
-        assertThat(response.statusCode()).isEqualTo(status);
-
-        assertThat(post()).isEqualTo(expected);
     }
 
     @ParameterizedTest

@@ -16,6 +16,7 @@ import io.neurocache.edge.http.rules.CacheKey;
 import io.neurocache.edge.http.rules.ImpliedVary;
 import io.neurocache.edge.http.rules.Slice;
 import io.neurocache.edge.http.rules.StaleIfError;
+import io.neurocache.edge.http.rules.StaticFiles;
 import io.neurocache.edge.http.rules.Storability;
 import io.neurocache.edge.http.rules.StorePolicy;
 import io.neurocache.edge.model.coherence.Cluster;
@@ -227,6 +228,14 @@ public record FillRequest(
         if (CacheKey.isPage(key())) {
             for (String group : CacheGroups.of(response)) {
                 tags.add(CacheGroups.tag(CacheKey.authority(key()), group));
+            }
+            // A 304 usually has no Content-Type, and must not turn a file into a page.
+            boolean isFile =
+                    response.contains("Content-Type")
+                            ? StaticFiles.isStatic(key(), response)
+                            : StaticFiles.hasExtension(key());
+            if (!isFile && !Slice.isKey(key())) {
+                tags.add(CacheGroups.tag(CacheKey.authority(key()), CacheGroups.PAGES));
             }
         }
         Route route = client.route();

@@ -65,6 +65,7 @@ final class Validation implements AutoCloseable {
     private final ObjectRef stale;
     private final StaleResponse.Fallback fallback;
     private final Refetch refetch;
+    private final boolean isInvalidated;
 
     /** The encoded metadata after a 304 has been applied to it. */
     private byte[] meta = {};
@@ -109,6 +110,7 @@ final class Validation implements AutoCloseable {
         this.stale = stale.object().share();
         this.fallback = stale.fallback();
         this.refetch = new Refetch(changes, request, this.stale, clock.millis());
+        this.isInvalidated = freshness().isInvalidated();
         purgeGuard.setTags(stale.head().tags());
     }
 
@@ -158,7 +160,8 @@ final class Validation implements AutoCloseable {
 
     /**
      * Makes a fetch conditional by adding the stored validators to the origin request and the
-     * stored body's version to the peer request.
+     * stored body's version to the peer request. The validators of an invalidated response are left
+     * out, because the write may not have changed them.
      */
     FetchRequest withValidators(FetchRequest fetch) {
         RequestHead toPeers = fetch.toPeers();
@@ -170,7 +173,9 @@ final class Validation implements AutoCloseable {
                         ? null
                         : CopyVersion.of(stored(), stale.bodyLength(), stale.checksum())
                                 .addTo(toPeers),
-                Conditional.validationRequest(fetch.toOrigin(), stored()),
+                isInvalidated
+                        ? fetch.toOrigin()
+                        : Conditional.validationRequest(fetch.toOrigin(), stored()),
                 fetch.origins(),
                 fetch.caller());
     }

@@ -19,6 +19,9 @@ import java.util.regex.Pattern;
  * silently leave outdated pages in the cache.
  */
 public final class CacheGroups {
+    /** The implicit group of every response that is not a {@linkplain StaticFiles static file}. */
+    public static final String PAGES = "neurocache-pages";
+
     private static final String TAG_PREFIX = "neurocache-group:";
 
     /** Matches a quoted or unquoted name up to the start of its parameters. */

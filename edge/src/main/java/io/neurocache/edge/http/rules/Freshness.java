@@ -31,7 +31,9 @@ import org.jspecify.annotations.Nullable;
  *     no-cache}
  * @param staleForbidden whether the origin forbids serving the response stale, even to clients that
  *     would accept it
- * @param isSoftPurged whether the response has been soft-purged
+ * @param isSoftPurged whether the response has been soft-purged or invalidated
+ * @param isInvalidated whether a write has outdated the response, so that it is only good for an
+ *     outage
  * @param source how the lifetime was determined
  */
 public record Freshness(
@@ -44,6 +46,7 @@ public record Freshness(
         boolean alwaysValidate,
         boolean staleForbidden,
         boolean isSoftPurged,
+        boolean isInvalidated,
         Source source) {
 
     /** The number of bytes that {@link #writeTo} writes. */
@@ -59,8 +62,9 @@ public record Freshness(
     private static final int ALWAYS_VALIDATE_BIT = 1;
     private static final int STALE_FORBIDDEN_BIT = 2;
     private static final int SOFT_PURGED_BIT = 4;
+    private static final int INVALIDATED_BIT = 8;
     private static final int KNOWN_BITS =
-            ALWAYS_VALIDATE_BIT | STALE_FORBIDDEN_BIT | SOFT_PURGED_BIT;
+            ALWAYS_VALIDATE_BIT | STALE_FORBIDDEN_BIT | SOFT_PURGED_BIT | INVALIDATED_BIT;
 
     /** Describes how the freshness lifetime of a response was determined. */
     public enum Source {
@@ -155,6 +159,7 @@ public record Freshness(
                     false,
                     false,
                     false,
+                    false,
                     Source.FIXED);
         }
         return stated.staleForbidden
@@ -168,6 +173,7 @@ public record Freshness(
                         stated.alwaysValidate,
                         true,
                         /* isSoftPurged= */ false,
+                        /* isInvalidated= */ false,
                         stated.source)
                 : stated;
     }
@@ -216,6 +222,7 @@ public record Freshness(
                 noCache,
                 explicitlyForbidden || shared,
                 /* isSoftPurged= */ false,
+                /* isInvalidated= */ false,
                 directives.allowsReuse(ignored) && !directives.allowsReuse(Set.of())
                         ? Source.OVERRIDDEN
                         : lifetime.source());
@@ -439,6 +446,26 @@ public record Freshness(
     }
 
     /**
+     * Returns a copy that expires no later than the given time, and is then served only during an
+     * outage.
+     */
+    public Freshness invalidatedAt(long millis) {
+        // Keep the lifetime positive, because a response without one does not replace errors.
+        return new Freshness(
+                responseTimeMillis,
+                Math.max(1, correctedInitialAgeMillis),
+                Math.min(freshnessLifetimeMillis, Math.max(1, currentAgeMillis(millis))),
+                /* shortenedSeconds= */ 0,
+                /* staleWhileRevalidateSeconds= */ 0,
+                staleIfErrorSeconds,
+                alwaysValidate,
+                staleForbidden,
+                /* isSoftPurged= */ true,
+                /* isInvalidated= */ true,
+                source);
+    }
+
+    /**
      * Returns a copy whose response time is shifted by the given offset, for conversion to another
      * clock.
      */
@@ -453,6 +480,7 @@ public record Freshness(
                 alwaysValidate,
                 staleForbidden,
                 isSoftPurged,
+                isInvalidated,
                 source);
     }
 
@@ -467,6 +495,7 @@ public record Freshness(
                 validates,
                 staleForbidden,
                 isPurged,
+                isInvalidated,
                 source);
     }
 
@@ -478,7 +507,8 @@ public record Freshness(
         int flags =
                 (alwaysValidate ? ALWAYS_VALIDATE_BIT : 0)
                         | (staleForbidden ? STALE_FORBIDDEN_BIT : 0)
-                        | (isSoftPurged ? SOFT_PURGED_BIT : 0);
+                        | (isSoftPurged ? SOFT_PURGED_BIT : 0)
+                        | (isInvalidated ? INVALIDATED_BIT : 0);
         buffer.putLong(responseTimeMillis)
                 .putLong(correctedInitialAgeMillis)
                 .putLong(freshnessLifetimeMillis)
@@ -513,6 +543,7 @@ public record Freshness(
                     (flags & ALWAYS_VALIDATE_BIT) != 0,
                     (flags & STALE_FORBIDDEN_BIT) != 0,
                     (flags & SOFT_PURGED_BIT) != 0,
+                    (flags & INVALIDATED_BIT) != 0,
                     source);
         } catch (IllegalArgumentException negative) {
             return null;

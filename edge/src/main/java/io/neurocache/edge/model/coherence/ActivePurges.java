@@ -3,6 +3,7 @@ package io.neurocache.edge.model.coherence;
 import io.neurocache.base.Check;
 import io.neurocache.base.Hashes;
 import io.neurocache.edge.http.rules.CacheKey;
+import io.neurocache.edge.http.rules.Freshness;
 import java.lang.foreign.MemorySegment;
 import java.util.BitSet;
 import java.util.Map;
@@ -17,9 +18,9 @@ import java.util.concurrent.atomic.AtomicReferenceArray;
  * index is lower than the purge's index.
  *
  * <p>The table has an entry for each purged tag, purged prefix and soft-purged key. A hard purge of
- * a key removes its objects immediately, so it needs an entry only to match {@linkplain DecodedUrls
- * other encodings} of a URL. Lookup time depends on the length of the key, not on the number of
- * entries.
+ * a key, like its invalidation, reaches its objects immediately, so it needs an entry only to match
+ * {@linkplain DecodedUrls other encodings} of a URL. Lookup time depends on the length of the key,
+ * not on the number of entries.
  *
  * <p>An entry can be dropped only after a <i>sweep</i>, a background pass that applies the purges
  * to every stored object. Verdicts are therefore always accurate for stored objects. For any other
@@ -70,17 +71,19 @@ public final class ActivePurges {
 
     /**
      * The log indexes of the latest hard and soft purges of a name, and the time of the soft purge.
-     * An index of 0 means that there was no such purge.
+     * An index of 0 means that there was no such purge. An invalidation also counts as a soft
+     * purge.
      */
-    private record Epoch(long hard, long soft, long softMillis) {
-        static final Epoch NONE = new Epoch(0, 0, 0);
+    private record Epoch(long hard, long soft, long invalidation, long softMillis) {
+        static final Epoch NONE = new Epoch(0, 0, 0, 0);
 
         Epoch or(Epoch other) {
-            return other.hard <= hard && other.soft <= soft
+            return other.hard <= hard && other.soft <= soft && other.invalidation <= invalidation
                     ? this
                     : new Epoch(
                             Math.max(hard, other.hard),
                             Math.max(soft, other.soft),
+                            Math.max(invalidation, other.invalidation),
                             other.soft > soft ? other.softMillis : softMillis);
         }
 
@@ -171,11 +174,14 @@ public final class ActivePurges {
     }
 
     /**
-     * Returns the time of the soft purge that made an object stale. The result is meaningful only
-     * if the verdict is {@link Verdict#SOFT_PURGED}.
+     * Returns an object's freshness after the soft purges and invalidations that match it. The
+     * result is meaningful only if the verdict is {@link Verdict#SOFT_PURGED}.
      */
-    public long softPurgeMillis(long asOfIndex, String key, MemorySegment tags) {
-        return ofObject(asOfIndex, key, tags).softMillis();
+    public Freshness applyTo(Freshness stored, long asOfIndex, String key, MemorySegment tags) {
+        Epoch epoch = ofObject(asOfIndex, key, tags);
+        return asOfIndex < epoch.invalidation
+                ? stored.invalidatedAt(epoch.softMillis)
+                : stored.staleFrom(epoch.softMillis);
     }
 
     private Epoch ofObject(long asOfIndex, String key, MemorySegment tags) {
@@ -267,11 +273,18 @@ public final class ActivePurges {
         if (!purge.needsSweep()) {
             return;
         }
-        Epoch epoch = purge.isSoft() ? new Epoch(0, index, nowMillis) : new Epoch(index, 0, 0);
+        Epoch epoch =
+                switch (purge.mode()) {
+                    case HARD -> new Epoch(index, 0, 0, 0);
+                    case SOFT -> new Epoch(0, index, 0, nowMillis);
+                    case INVALIDATE -> new Epoch(0, index, index, nowMillis);
+                };
         switch (purge.target()) {
             case KEYS -> {
                 purge.names().stream()
-                        .filter(key -> purge.isSoft() || DecodedUrls.hasOtherEncodings(key))
+                        .filter(key ->
+                                purge.mode() == Purge.Mode.SOFT
+                                        || DecodedUrls.hasOtherEncodings(key))
                         .forEach(key -> add(hashOfKey(key), epoch));
                 lastOfKey = index;
             }

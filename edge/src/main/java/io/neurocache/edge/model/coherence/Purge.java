@@ -8,10 +8,8 @@ import java.util.List;
  * whose fetch started before the purge.
  *
  * @param names the keys, key prefixes or tags to purge, or an empty list to purge everything
- * @param isSoft whether matching responses are marked as stale instead of being removed, so that
- *     they can still be served during or after revalidation
  */
-public record Purge(Target target, List<String> names, boolean isSoft) {
+public record Purge(Target target, List<String> names, Mode mode) {
     /**
      * The maximum number of keys or tags in a single log entry. An entry can contain only one
      * prefix.
@@ -33,6 +31,22 @@ public record Purge(Target target, List<String> names, boolean isSoft) {
         ALL
     }
 
+    /** Specifies what a purge does to the responses that it matches. */
+    public enum Mode {
+        /** Removes the responses. */
+        HARD,
+        /**
+         * Marks the responses as stale, so that they can still be served during or after
+         * revalidation.
+         */
+        SOFT,
+        /**
+         * Marks the responses as stale after a write. They are served again only during an outage,
+         * and their validators are not trusted, because many origins fail to change them.
+         */
+        INVALIDATE
+    }
+
     /**
      * Copies the names and {@linkplain CacheKey#withoutScheme removes the scheme} from keys and
      * prefixes.
@@ -49,16 +63,29 @@ public record Purge(Target target, List<String> names, boolean isSoft) {
         }
     }
 
+    /** Creates a hard or soft purge. */
+    public Purge(Target target, List<String> names, boolean isSoft) {
+        this(target, names, isSoft ? Mode.SOFT : Mode.HARD);
+    }
+
+    /** Returns whether the responses are marked as stale instead of being removed. */
+    public boolean isSoft() {
+        return mode != Mode.HARD;
+    }
+
     /** Returns whether this is a hard purge of individual keys. */
     public boolean removesKeys() {
-        return target == Target.KEYS && !isSoft;
+        return target == Target.KEYS && mode == Mode.HARD;
     }
 
     /**
      * Returns whether a background scan of the cache is needed to find all matching objects. A hard
-     * purge of keys needs one only if its URLs may also be cached in other percent-encodings.
+     * purge or an invalidation of keys needs one only if its URLs may also be cached in other
+     * percent-encodings.
      */
     public boolean needsSweep() {
-        return !removesKeys() || names.stream().anyMatch(DecodedUrls::hasOtherEncodings);
+        return target != Target.KEYS
+                || mode == Mode.SOFT
+                || names.stream().anyMatch(DecodedUrls::hasOtherEncodings);
     }
 }

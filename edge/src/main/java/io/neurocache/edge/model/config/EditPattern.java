@@ -8,7 +8,9 @@ import io.neurocache.edge.http.UrlPath;
 import io.neurocache.edge.http.glob.Glob;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,41 +18,98 @@ import org.jspecify.annotations.Nullable;
  * response. Every entry must include a condition on the response, because a client can forge
  * anything in the request.
  *
+ * <p>An entry must match for certain, so that a visitor cannot pass for an editor. Its exceptions
+ * and its cases, which choose another effect, apply if they may match. A body that cannot be read
+ * may contain anything.
+ *
  * <p>Instances are immutable and thread-safe.
  */
 public final class EditPattern {
+    /** The size of the largest body that is examined. */
+    public static final int MAX_BODY_BYTES = 128 << 10;
+
     private static final String METHOD = "method";
     private static final String PATH = "path";
     private static final String QUERY = "query";
     private static final String COOKIE = "cookie";
-    private static final String FORM = "form";
+    private static final String HEADER = "header";
+    private static final String BODY = "body";
     private static final String STATUS = "status";
     private static final String RESPONSE_HEADER = "response-header";
     private static final String UNLESS = "unless";
-    private static final List<String> EXCEPTION_KEYS = List.of(PATH, QUERY, RESPONSE_HEADER);
+    private static final String RESPONSE_BODY = "response-body";
+    private static final String THEN = "then";
+    private static final String CASES = "cases";
+    private static final List<String> EXCEPTION_KEYS =
+            List.of(PATH, QUERY, HEADER, BODY, RESPONSE_HEADER);
+    private static final List<String> CASE_KEYS =
+            List.of(METHOD, PATH, QUERY, HEADER, BODY, STATUS, RESPONSE_HEADER, UNLESS, THEN);
     private static final List<String> KEYS =
-            List.of(METHOD, PATH, QUERY, COOKIE, FORM, STATUS, RESPONSE_HEADER, UNLESS);
+            Stream.concat(CASE_KEYS.stream(), Stream.of(COOKIE, RESPONSE_BODY, CASES)).toList();
     private static final int MAX_ENTRIES = 64;
+
+    /** The ways in which a POST can ask to be treated as a DELETE. */
+    private static final List<NamedPattern> DELETE_OVERRIDES =
+            List.of(
+                    NamedPattern.parse(NamedPattern.Place.QUERY, "_method=DELETE"),
+                    NamedPattern.parse(NamedPattern.Place.HEADER, "X-HTTP-Method-Override=DELETE"));
+
+    /** Matches encoded slashes and brackets, which mean the same in a query as plain ones. */
+    private static final Pattern NEEDLESS_ESCAPE = Pattern.compile("(?i)%(2F|5B|5D)");
+
+    /** What an edit does to the site's cached responses. */
+    public enum Effect {
+        NOTHING,
+        /** Works like {@link #EXPIRE}, at the slower pace for changes that any visitor can make. */
+        EXPIRE_SOON,
+        /** Expires the pages, and keeps them for an outage. */
+        EXPIRE,
+        /** Removes the pages, and leaves the static files alone. */
+        PURGE_PAGES,
+        /** Removes the pages and the static files. */
+        PURGE_SITE
+    }
+
+    /**
+     * A request and its response. Each body has one character for each byte, or is null if it was
+     * not read.
+     */
+    public record Write(
+            RequestHead request,
+            @Nullable String requestBody,
+            ResponseHead response,
+            @Nullable String responseBody) {}
 
     private final List<String> methods;
     private final List<Glob> paths;
     private final List<NamedPattern> queries;
     private final List<NamedPattern> cookies;
-    private final List<NamedPattern> formFields;
+    private final List<NamedPattern> headers;
+    private final List<NamedPattern> bodyFields;
     private final List<Integer> statuses;
     private final List<NamedPattern> responseHeaders;
+    private final List<NamedPattern> responseFields;
     private final @Nullable EditPattern exceptions;
+    private final Effect effect;
+    private final List<EditPattern> cases;
 
     private EditPattern(Mapping from) {
         methods = from.list(METHOD, MAX_ENTRIES, Conditions::method);
         paths = from.list(PATH, MAX_ENTRIES, Glob::of);
         queries = patterns(from, QUERY, NamedPattern.Place.QUERY);
         cookies = patterns(from, COOKIE, NamedPattern.Place.COOKIE);
-        formFields = patterns(from, FORM, NamedPattern.Place.QUERY);
+        headers = patterns(from, HEADER, NamedPattern.Place.HEADER);
+        bodyFields = patterns(from, BODY, NamedPattern.Place.QUERY);
         statuses = from.list(STATUS, MAX_ENTRIES, EditPattern::status);
         responseHeaders = patterns(from, RESPONSE_HEADER, NamedPattern.Place.HEADER);
+        responseFields = patterns(from, RESPONSE_BODY, NamedPattern.Place.QUERY);
         Mapping unless = from.mapping(UNLESS, EXCEPTION_KEYS);
         exceptions = unless == null ? null : new EditPattern(unless);
+        effect = from.string(THEN, Units.choices(Effect.class), Effect.PURGE_PAGES);
+        cases =
+                from.atMost(CASES, MAX_ENTRIES, from.mappings(CASES, CASE_KEYS)).stream()
+                        .map(EditPattern::new)
+                        .toList();
     }
 
     static List<EditPattern> read(Mapping from, String key) {
@@ -76,29 +135,51 @@ public final class EditPattern {
         return Integer.valueOf(text);
     }
 
-    /** Returns whether {@link #matches} needs the body of the given request. */
-    public boolean needsForm(RequestHead request) {
-        String type = request.fields().first("Content-Type");
-        return !formFields.isEmpty()
-                && type != null
-                && Tokens.lower(type).startsWith("application/x-www-form-urlencoded")
-                && matchesRequest(request);
+    /** Returns whether {@link #effectOf} needs the body of the given response. */
+    public boolean needsBody(RequestHead request, ResponseHead response) {
+        return !responseFields.isEmpty() && matchesHeads(request, response, Match.CERTAIN);
     }
 
-    /**
-     * Returns whether a request and its response indicate that the site was edited.
-     *
-     * @param form the complete URL-encoded request body, or an empty string if it is not available
-     */
-    public boolean matches(RequestHead request, String form, ResponseHead response) {
-        if (!statuses.contains(response.status()) || !matchesRequest(request)) {
-            return false;
+    /** Returns the effect of a write, or null if this entry does not match it. */
+    public @Nullable Effect effectOf(Write write) {
+        if (!matchesHeads(write.request, write.response, Match.CERTAIN)) {
+            return null;
         }
-        // Parse the form as a query string. Require an unambiguous match, so that a client cannot
-        // repeat a field to make the edge and the origin see different values.
-        return allows(formFields, request.withTarget("/?" + form), Match.CERTAIN)
-                && hasAllHeaders(request.withFields(response.fields()))
-                && (exceptions == null || !exceptions.matchesAnyPart(request, response));
+        RequestHead body = fieldsOf(write.request, write.requestBody);
+        RequestHead answer =
+                fieldsOf(write.request.withFields(write.response.fields()), write.responseBody);
+        if (!matchesRest(write, body, Match.CERTAIN)
+                || !allows(responseFields, answer, Match.LITERAL)) {
+            return null;
+        }
+        for (EditPattern each : cases) {
+            if (each.matchesHeads(write.request, write.response, Match.POSSIBLE)
+                    && each.matchesRest(write, body, Match.POSSIBLE)) {
+                return each.effect;
+            }
+        }
+        return effect;
+    }
+
+    /** Returns a message whose query holds the body's fields, or null if they cannot be read. */
+    private static @Nullable RequestHead fieldsOf(RequestHead message, @Nullable String body) {
+        String query = BodyFields.asQuery(message.fields(), body);
+        return query == null ? null : message.withTarget("/?" + unescaped(query));
+    }
+
+    private static String unescaped(String text) {
+        return NEEDLESS_ESCAPE.matcher(text).replaceAll(escape -> UrlPath.decoded(escape.group()));
+    }
+
+    private boolean matchesHeads(RequestHead request, ResponseHead response, Match needed) {
+        return (statuses.isEmpty() || statuses.contains(response.status()))
+                && matchesRequest(request, needed)
+                && hasAllHeaders(request.withFields(response.fields()));
+    }
+
+    private boolean matchesRest(Write write, @Nullable RequestHead body, Match needed) {
+        return allows(bodyFields, body, needed)
+                && (exceptions == null || !exceptions.matchesAnyPart(write, body));
     }
 
     /** Returns whether each listed response header matches one of the patterns for its name. */
@@ -111,37 +192,62 @@ public final class EditPattern {
     }
 
     /**
-     * Returns whether a request meets this entry's conditions, ignoring those on the form and the
+     * Returns whether a request meets this entry's conditions, ignoring those on the body and the
      * response.
      */
     public boolean matchesRequest(RequestHead request) {
-        if (methods.isEmpty() ? request.isSafe() : !methods.contains(request.method())) {
-            return false;
-        }
-        UrlPath path = UrlPath.of(request.target());
-        return !path.isAmbiguous()
-                && (paths.isEmpty() || matchesPath(path))
-                && allows(queries, request, Match.POSSIBLE)
+        return matchesRequest(request, Match.CERTAIN);
+    }
+
+    private boolean matchesRequest(RequestHead request, Match needed) {
+        // A case without methods accepts those of its entry.
+        boolean hasMethod =
+                methods.isEmpty()
+                        ? needed == Match.POSSIBLE || !request.isSafe()
+                        : methods.contains(request.method()) || isListedOverride(request);
+        return hasMethod
+                && (paths.isEmpty() || matchesPath(request, needed))
+                && !UrlPath.of(request.target()).isAmbiguous()
+                && allows(queries, request.withTarget(unescaped(request.target())), needed)
+                && allows(headers, request, needed)
                 && allows(cookies, request, Match.LITERAL);
     }
 
-    private boolean matchesPath(UrlPath path) {
-        return paths.stream().anyMatch(glob -> glob.matches(path.literal()));
+    private boolean isListedOverride(RequestHead request) {
+        return request.method().equals("POST")
+                && methods.contains("DELETE")
+                && matchesAny(DELETE_OVERRIDES, request, Match.POSSIBLE);
     }
 
-    private boolean matchesAnyPart(RequestHead request, ResponseHead response) {
-        return matchesPath(UrlPath.of(request.target()))
+    private boolean matchesPath(RequestHead request, Match needed) {
+        UrlPath path = UrlPath.of(request.target());
+        return paths.stream()
+                .anyMatch(glob ->
+                        glob.matches(path.literal())
+                                || (needed == Match.POSSIBLE && glob.matchesAnyReading(path)));
+    }
+
+    private boolean matchesAnyPart(Write write, @Nullable RequestHead body) {
+        RequestHead request = write.request;
+        return matchesPath(request, Match.POSSIBLE)
                 || matchesAny(queries, request, Match.POSSIBLE)
+                || matchesAny(headers, request, Match.POSSIBLE)
+                || matchesAny(bodyFields, body, Match.POSSIBLE)
                 || matchesAny(
-                        responseHeaders, request.withFields(response.fields()), Match.LITERAL);
+                        responseHeaders,
+                        request.withFields(write.response.fields()),
+                        Match.LITERAL);
     }
 
-    private static boolean allows(List<NamedPattern> patterns, RequestHead message, Match needed) {
+    private static boolean allows(
+            List<NamedPattern> patterns, @Nullable RequestHead message, Match needed) {
         return patterns.isEmpty() || matchesAny(patterns, message, needed);
     }
 
     private static boolean matchesAny(
-            List<NamedPattern> patterns, RequestHead message, Match needed) {
-        return patterns.stream().anyMatch(pattern -> pattern.match(message).isAtLeast(needed));
+            List<NamedPattern> patterns, @Nullable RequestHead message, Match needed) {
+        return patterns.stream()
+                .map(pattern -> message == null ? Match.POSSIBLE : pattern.match(message))
+                .anyMatch(match -> match.isAtLeast(needed));
     }
 }

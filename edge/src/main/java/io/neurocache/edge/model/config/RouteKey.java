@@ -203,8 +203,8 @@ public final class RouteKey<T> {
                     .opensUnless(_ -> false);
 
     /**
-     * The patterns that identify an edit by its request and response. A match purges the whole
-     * site.
+     * The patterns that identify an edit by its request and response. A match expires or purges the
+     * site's pages.
      */
     public static final RouteKey<List<EditPattern>> PURGE_AFTER =
             of("purge-after", EditPattern::read)

@@ -69,16 +69,20 @@ final class ArchiveWriter {
     }
 
     /**
-     * Records a purge from the Raft log if this node is the leader. Hard purges of individual keys
-     * and of cache groups are skipped, because ordinary PUT and POST requests also cause them. If
-     * an operator requests such a purge, the node that receives the request records the purge.
+     * Records a purge from the Raft log if this node is the leader. Invalidations and hard purges
+     * of individual keys and of cache groups are skipped, because ordinary PUT and POST requests
+     * also cause them. If an operator requests such a purge, the node that receives the request
+     * records the purge.
      */
     void applied(Purge purge, long index, boolean isLeader) {
         boolean hasOnlyImplicitTags =
                 purge.target() == Purge.Target.TAGS
                         && purge.names().stream()
                                 .allMatch(tag -> LongUrls.isTag(tag) || CacheGroups.isTag(tag));
-        if (isLeader && !purge.removesKeys() && !hasOnlyImplicitTags) {
+        if (isLeader
+                && !purge.removesKeys()
+                && purge.mode() != Purge.Mode.INVALIDATE
+                && !hasOnlyImplicitTags) {
             record(purge, index);
         }
     }

@@ -26,13 +26,13 @@ public sealed interface EdgeRequest extends Request, Request.Write {
      * @param names the names to purge. Depending on the target, the list contains 1 to {@link
      *     Limits#MAX_PURGE_NAMES} keys or tags, contains a single prefix, or is empty to purge
      *     everything.
-     * @param isSoft whether the objects are marked as stale instead of being removed
+     * @param mode what happens to the objects
      * @param nonce a random number that lets the cluster recognize and ignore a retry, which could
      *     otherwise remove an object that was uploaded after the first attempt; 0 disables this
      *     check
      */
     @JsonTypeName("purge")
-    record Purge(long id, Target target, List<ByteString> names, boolean isSoft, long nonce)
+    record Purge(long id, Target target, List<ByteString> names, Mode mode, long nonce)
             implements EdgeRequest {
         public Purge {
             Limits.checkNotNegative("nonce", nonce);
@@ -45,7 +45,17 @@ public sealed interface EdgeRequest extends Request, Request.Write {
 
         /** Creates a purge that is applied each time it is sent. */
         public Purge(long id, Target target, List<ByteString> names, boolean isSoft) {
-            this(id, target, names, isSoft, 0);
+            this(id, target, names, isSoft ? Mode.SOFT : Mode.HARD, 0);
+        }
+
+        /** Specifies what a purge does to the objects that it selects. */
+        public enum Mode {
+            /** Removes the objects. */
+            HARD,
+            /** Marks the objects as stale. */
+            SOFT,
+            /** Marks the objects as stale, and keeps them only for an outage of the origin. */
+            INVALIDATE
         }
 
         /** Specifies how a purge selects the objects that it applies to. */
@@ -68,6 +78,7 @@ public sealed interface EdgeRequest extends Request, Request.Write {
                 @Default("null") @Nullable List<ByteString> tags,
                 @Default("null") @Nullable Boolean all,
                 @Default boolean soft,
+                @Default boolean invalidate,
                 @Default long nonce) {}
 
         /**
@@ -84,24 +95,28 @@ public sealed interface EdgeRequest extends Request, Request.Write {
                                     .count()
                             == 1,
                     "a purge requires exactly one of \"keys\", \"prefix\", \"tags\", \"all\"");
+            Mode mode = scope.invalidate ? Mode.INVALIDATE : scope.soft ? Mode.SOFT : Mode.HARD;
             if (scope.keys != null) {
-                return new Purge(id, Target.KEYS, scope.keys, scope.soft, scope.nonce);
+                return new Purge(id, Target.KEYS, scope.keys, mode, scope.nonce);
             } else if (scope.tags != null) {
-                return new Purge(id, Target.TAGS, scope.tags, scope.soft, scope.nonce);
+                return new Purge(id, Target.TAGS, scope.tags, mode, scope.nonce);
             } else if (scope.prefix != null) {
-                return new Purge(id, Target.PREFIX, List.of(scope.prefix), scope.soft, scope.nonce);
+                return new Purge(id, Target.PREFIX, List.of(scope.prefix), mode, scope.nonce);
             }
             Check.argument(Boolean.TRUE.equals(scope.all), "\"all\" must be true");
-            return new Purge(id, Target.ALL, List.of(), scope.soft, scope.nonce);
+            return new Purge(id, Target.ALL, List.of(), mode, scope.nonce);
         }
 
         @JsonValue
         public Scope scope() {
+            boolean isSoft = mode == Mode.SOFT;
+            boolean invalidates = mode == Mode.INVALIDATE;
             return switch (target) {
-                case KEYS -> new Scope(names, null, null, null, isSoft, nonce);
-                case PREFIX -> new Scope(null, names.getFirst(), null, null, isSoft, nonce);
-                case TAGS -> new Scope(null, null, names, null, isSoft, nonce);
-                case ALL -> new Scope(null, null, null, true, isSoft, nonce);
+                case KEYS -> new Scope(names, null, null, null, isSoft, invalidates, nonce);
+                case PREFIX ->
+                        new Scope(null, names.getFirst(), null, null, isSoft, invalidates, nonce);
+                case TAGS -> new Scope(null, null, names, null, isSoft, invalidates, nonce);
+                case ALL -> new Scope(null, null, null, true, isSoft, invalidates, nonce);
             };
         }
     }

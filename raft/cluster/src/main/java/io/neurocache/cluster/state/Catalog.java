@@ -167,7 +167,7 @@ final class Catalog {
      * or the entire cache.
      */
     void purge(long index, EdgeRequest.Purge purge) {
-        if (purge.isSoft()) {
+        if (purge.mode() != EdgeRequest.Purge.Mode.HARD) {
             return;
         }
         switch (purge.target()) {

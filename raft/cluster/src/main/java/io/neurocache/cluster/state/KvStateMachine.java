@@ -263,7 +263,7 @@ public final class KvStateMachine {
      * that a different purge is not ignored if a client reuses a nonce.
      */
     private static WriteId writeId(EdgeRequest.Purge purge) {
-        int hash = List.of(purge.target().text(), purge.names(), purge.isSoft()).hashCode();
+        int hash = List.of(purge.target().text(), purge.names(), purge.mode().name()).hashCode();
         return purge.nonce() == 0
                 ? WriteId.NONE
                 : new WriteId("purge " + purge.nonce() + " " + hash, 1);

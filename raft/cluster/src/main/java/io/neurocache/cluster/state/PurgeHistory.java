@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.neurocache.base.Check;
 import io.neurocache.cluster.protocol.EdgeRequest;
+import io.neurocache.cluster.protocol.EdgeRequest.Purge.Mode;
 import io.neurocache.cluster.protocol.EdgeRequest.Purge.Target;
 import io.neurocache.raft.ByteString;
 import java.nio.ByteBuffer;
@@ -19,7 +20,7 @@ import java.util.function.Consumer;
  *
  * <pre>
  * key     0x00, then the log index (8 bytes)
- * value   target (1 byte), soft flag (1 byte), then the names, each terminated by a line feed
+ * value   target (1 byte), mode (1 byte), then the names, each terminated by a line feed
  * </pre>
  */
 public final class PurgeHistory {
@@ -40,6 +41,9 @@ public final class PurgeHistory {
     /** The purge targets, indexed by the code that is stored in the table. */
     private static final List<Target> TARGETS =
             List.of(Target.KEYS, Target.PREFIX, Target.TAGS, Target.ALL);
+
+    /** The modes in the order of their codes, which are stored on disk. */
+    private static final List<Mode> MODES = List.of(Mode.HARD, Mode.SOFT, Mode.INVALIDATE);
 
     private final KvTable table;
     private final long maxBytes;
@@ -144,7 +148,7 @@ public final class PurgeHistory {
             length += name.length() + 1;
         }
         ByteBuffer value = ByteBuffer.allocate(length);
-        value.put((byte) TARGETS.indexOf(purge.target())).put((byte) (purge.isSoft() ? 1 : 0));
+        value.put((byte) TARGETS.indexOf(purge.target())).put((byte) MODES.indexOf(purge.mode()));
         purge.names().forEach(name -> value.put(name.buffer()).put((byte) '\n'));
         return new KvEntry(key(entry.index()), ByteString.wrap(value.array()), entry.index());
     }
@@ -158,6 +162,7 @@ public final class PurgeHistory {
                         0,
                         TARGETS.get(value[0]),
                         names.lines().map(ByteString::utf8).toList(),
-                        value[1] == 1));
+                        MODES.get(value[1]),
+                        0));
     }
 }

@@ -1,0 +1,227 @@
+package io.neurocache.neurod.purging;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.neurocache.edge.model.coherence.Cluster;
+import io.neurocache.edge.model.coherence.Purge;
+import io.neurocache.edge.model.config.Routes;
+import io.neurocache.edge.testing.Call;
+import io.neurocache.edge.testing.FakeCluster;
+import io.neurocache.edge.testing.FakeOrigin;
+import io.neurocache.edge.testing.VirtualEdge;
+import io.neurocache.neurod.common.config.OriginsFile;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import java.util.zip.GZIPOutputStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvFileSource;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Tests which writes expire a site's copies, and which remove them. */
+@Tag("long")
+class EditsTest {
+    private static final String LOGIN =
+            "wordpress_logged_in_1=x; sessionid=x; SESS1=x; ghost-admin-api-session=x";
+    private static final String REST =
+            "Expires: Wed, 11 Jan 1984 05:00:00 GMT ++ Content-Type: application/json ++"
+                    + " X-Robots-Tag: noindex";
+    private static final String LONG = "x".repeat(200_000);
+
+    @TempDir Path folder;
+
+    private volatile String reply = response(200, "Server: test", "");
+    private volatile String content = "old";
+    private volatile boolean isDown;
+
+    /**
+     * Allows stale responses and never changes its validator, neither of which may hide a write.
+     */
+    private final FakeOrigin origin =
+            FakeOrigin.inMemory(
+                    FakeOrigin.each((request, with) -> {
+                        String target = request.target();
+                        String headers =
+                                "Cache-Control: max-age=3600, stale-while-revalidate=3600 ++ ETag:"
+                                        + " \"1\" ++ Content-Type: "
+                                        + (target.endsWith(".css") ? "text/css" : "text/html")
+                                        + (target.endsWith("varied") ? " ++ Vary: X-Theme" : "");
+                        String body = content;
+                        if (!request.method().equals("GET") || target.contains("wp-admin")) {
+                            with.send(reply);
+                        } else if (isDown) {
+                            with.send(response(503, "Cache-Control: no-store", "down"));
+                        } else if (request.field("If-None-Match") != null) {
+                            with.send(response(304, headers, ""));
+                        } else {
+                            with.pause(Duration.ofMillis(target.equals("/slow") ? 500 : 0));
+                            with.send(response(200, headers, body));
+                        }
+                    }));
+
+    @SuppressWarnings("NullAway.Init") // Each test starts it with its own preset.
+    private VirtualEdge rig;
+
+    @AfterEach
+    void stop() throws IOException {
+        try (origin) {
+            rig.close();
+        }
+    }
+
+    private void start(String preset, String... cached) throws Exception {
+        String text =
+                "sites: [{ hosts: 127.0.0.1, origin: '%s', preset: %s }]"
+                        .formatted(origin.address(), preset);
+        Routes routes =
+                OriginsFile.read(Files.writeString(folder.resolve("origins.yaml"), text)).routes();
+        rig = VirtualEdge.start(folder, routes, edge -> new FakeCluster(edge::apply));
+        for (String target : cached) {
+            rig.get(target);
+        }
+        content = "new";
+    }
+
+    private static String response(int status, String headers, String body) {
+        return FakeOrigin.lines(
+                "HTTP/1.1 " + status + " X",
+                headers.replace(" ++ ", "\r\n"),
+                "Content-Length: " + body.length(),
+                "",
+                body);
+    }
+
+    private static String gzip(String text) throws IOException {
+        var bytes = new ByteArrayOutputStream();
+        try (var out = new GZIPOutputStream(bytes)) {
+            out.write(text.getBytes(StandardCharsets.UTF_8));
+        }
+        return bytes.toString(StandardCharsets.ISO_8859_1);
+    }
+
+    @ParameterizedTest
+    @CsvFileSource(resources = "preset-edits.csv", delimiter = '|')
+    void aWriteHasTheEffectThatItsEvidenceJustifies(
+            String preset, String effect, String request, int status, String answer)
+            throws Exception {
+        start(preset, "/page-1", "/page-2", "/a.css");
+        String[] sent =
+                (answer.replace("REST", REST).replace("LONG", LONG) + " => ").split(" => ", -1);
+        boolean isCompressed = answer.contains("gzip");
+        reply = response(status, sent[0], isCompressed ? gzip(sent[1]) : sent[1]);
+        String[] parts = (request.replace("LONG", LONG) + "  ").split(" ", -1);
+
+        HttpResponse<String> response =
+                rig.send(parts[0], parts[1], parts[2], headers(parts[2], parts[3]));
+
+        assertThat(response.statusCode()).isEqualTo(status);
+        if (!isCompressed) {
+            assertThat(response.body()).isEqualTo(sent[1]);
+        }
+        assertThat(observedEffect()).as(request).isEqualTo(effect);
+    }
+
+    private static String[] headers(String body, String extra) {
+        String type =
+                body.startsWith("{") ? "application/json" : "application/x-www-form-urlencoded";
+        var headers = new TreeMap<>(Map.of("Cookie", LOGIN, "Content-Type", type));
+        if (!extra.isEmpty()) {
+            String[] header = extra.split(":", 2);
+            headers.put(header[0], header[1]);
+        }
+        return headers.entrySet().stream()
+                .flatMap(each -> Stream.of(each.getKey(), each.getValue()))
+                .toArray(String[]::new);
+    }
+
+    private String observedEffect() throws IOException {
+        String seen = rig.get("/page-1").body() + " page, " + rig.get("/a.css").body() + " file, ";
+        isDown = true;
+        seen += rig.get("/page-2").body();
+        return switch (seen) {
+            case "old page, old file, old" -> "nothing";
+            case "new page, old file, old" -> "expire";
+            case "new page, old file, down" -> "purge-pages";
+            case "new page, new file, down" -> "purge-site";
+            default -> seen;
+        };
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "/page, false, new",
+        "/page, true, old",
+        "/varied, false, new",
+        "/varied, true, old"
+    })
+    void aWrittenPageIsServedOnlyDuringAnOutageEvenWithoutALeader(
+            String target, boolean isOutage, String expected) throws Exception {
+        start("none", target);
+        rig.cluster().rejectPurges(new Cluster.Outcome.Unknown(Cluster.Reason.NO_LEADER, "none"));
+
+        rig.send("POST", target, "");
+        isDown = isOutage;
+
+        assertThat(rig.get(target).body()).isEqualTo(expected);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"KEYS, 0", "KEYS, 60", "PREFIX, 0", "PREFIX, 60"})
+    void anotherNodesWriteExpiresPagesBeforeAndAfterTheSweep(Purge.Target target, int seconds)
+            throws Exception {
+        start("none", "/page-1", "/page-2", "/a.css");
+        // Use up the first sweep, which starts immediately.
+        rig.cluster().purge(new Purge(Purge.Target.TAGS, List.of("other"), false), _ -> {});
+        rig.pass(Duration.ofSeconds(1));
+
+        var names = List.of("//127.0.0.1:8080/page-1", "//127.0.0.1:8080/page-2");
+        rig.cluster().purge(new Purge(target, names, Purge.Mode.INVALIDATE), _ -> {});
+        rig.cluster().purge(new Purge(target, names, Purge.Mode.SOFT), _ -> {});
+        rig.pass(Duration.ofSeconds(seconds));
+
+        assertThat(observedEffect()).isEqualTo("expire");
+    }
+
+    @Test
+    void aFillFromBeforeAWriteIsNotStored() throws Exception {
+        start("none");
+        Call early = rig.begin("GET", "/slow", "");
+        rig.pass(Duration.ofMillis(100));
+        content = "newer";
+
+        rig.send("POST", "/slow", "");
+
+        assertThat(early.get().body()).isEqualTo("new");
+        assertThat(rig.get("/slow").body()).isEqualTo("newer");
+    }
+
+    @Test
+    void ordersExpireThePagesAtABoundedRateAndDoNotDelayBuyers() throws Exception {
+        start("wordpress");
+        Instant start = rig.now();
+        for (int i = 0; i < 60; i++) {
+            content = "stock " + i;
+            rig.send("POST", "/?wc-ajax=checkout", "", "Cookie", LOGIN);
+            rig.get("/page");
+            rig.pass(Duration.ofSeconds(1));
+        }
+
+        assertThat(Duration.between(start, rig.now())).isLessThan(Duration.ofSeconds(62));
+        assertThat(rig.cluster().submitted()).hasSizeBetween(10, 13);
+        rig.pass(Duration.ofMinutes(1));
+        assertThat(rig.get("/page").body()).isEqualTo(content);
+    }
+}
