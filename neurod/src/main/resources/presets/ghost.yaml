@@ -7,6 +7,9 @@ recognize:
 
 # By default, Ghost sends "public, max-age=0" with its public pages.
 default-ttl: 2m
+# Requesting a cacheable page has no side effects.
+prefetch: on
+check-hits: on
 ignore-cache-control: zero-max-age
 login-cookies: "ghost-*"
 routes:

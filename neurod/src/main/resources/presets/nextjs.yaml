@@ -9,10 +9,9 @@ recognize:
   - headers: { Vary: '(?i)\bnext-router-state-tree\b' }
   - tag: '^<script src="/_next/static/'
 
-# Next.js gives a static page a lifetime of a year even if middleware requires a login for it, and
-# each application chooses its own login cookies and headers. Every unknown cookie or header
-# therefore counts as a credential.
-sharing: strict
+# Requesting a static page has no side effects.
+prefetch: on
+check-hits: on
 # Attackers have used these internal headers to skip middleware and to poison caches.
 request-headers:
   { X-Middleware-Subrequest: "", X-Now-Route-Matches: "", X-Matched-Path: "",

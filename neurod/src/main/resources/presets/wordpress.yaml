@@ -10,6 +10,9 @@ recognize:
 
 # WordPress does not specify a lifetime. Two minutes is also the default in Varnish.
 default-ttl: 2m
+# Requesting a cacheable page has no side effects.
+prefetch: on
+check-hits: on
 # These visitors have signed in, entered a page's password, left a comment or filled a cart.
 login-cookies:
   - "{wordpress_{[0-9a-f],logged_in,sec,rec}*,wp-{post,reset}pass*,comment_author*}"

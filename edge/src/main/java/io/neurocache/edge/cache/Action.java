@@ -14,8 +14,8 @@ enum Action {
     /** Validate the response first. The stale response may still be served if the origin fails. */
     VALIDATE,
     /**
-     * Fetch the response again. The stored response may have been purged or may be intended for
-     * other clients. It must therefore never be served, even after a 304 or in place of an error.
+     * Fetch the response again. The stored response may have been purged. It must therefore never
+     * be served, even after a 304 or in place of an error.
      */
     REFETCH,
     /** Remove the response, and treat the request as a miss. */

@@ -171,7 +171,7 @@ public final class Cache {
                         context,
                         upstreams,
                         new WritePurges(clock, invalidator, routes),
-                        hints.privateKeys(),
+                        hints,
                         throttle,
                         originLog,
                         errors,

@@ -1,8 +1,11 @@
 package io.neurocache.edge.cache;
 
 import io.neurocache.edge.cache.fill.FillRequest;
+import io.neurocache.edge.cache.fill.Outlook;
 import io.neurocache.edge.cache.upstream.ClientRequest;
 import io.neurocache.edge.cache.upstream.FetchPath.Hop;
+import io.neurocache.edge.cache.upstream.OwnRequest;
+import io.neurocache.edge.cache.upstream.Purpose;
 import io.neurocache.edge.http.AcceptEncoding;
 import io.neurocache.edge.http.Credentials;
 import io.neurocache.edge.http.Fields;
@@ -11,9 +14,10 @@ import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.Tokens;
 import io.neurocache.edge.http.UpstreamFields;
 import io.neurocache.edge.http.UrlPath;
-import io.neurocache.edge.http.rules.Audience;
 import io.neurocache.edge.http.rules.CacheControl;
 import io.neurocache.edge.http.rules.CacheKey;
+import io.neurocache.edge.http.rules.Sender;
+import io.neurocache.edge.http.rules.SharingTerms;
 import io.neurocache.edge.http.rules.Slice;
 import io.neurocache.edge.http.rules.StaleIfError;
 import io.neurocache.edge.http.rules.StorePolicy;
@@ -43,6 +47,7 @@ import org.jspecify.annotations.Nullable;
  * @param fillsAtArrival the number of fills (shared upstream fetches) that had been started when
  *     the request arrived. The count is used to recognize fills that started later.
  * @param peer information about the edge that sent the request, or null if it came from a client
+ * @param own describes the node's own request, or is null if this is a visitor's request
  */
 public record CacheRequest(
         RequestHead head,
@@ -50,8 +55,8 @@ public record CacheRequest(
         String target,
         @Nullable Route route,
         long fillsAtArrival,
-        @Nullable PeerRequestInfo peer) {
-
+        @Nullable PeerRequestInfo peer,
+        @Nullable OwnRequest own) {
     private static final FieldChanges PASSWORD =
             new FieldChanges(List.of("Authorization"), Fields.EMPTY);
 
@@ -104,7 +109,8 @@ public record CacheRequest(
                 target,
                 route,
                 fillsAtArrival,
-                peer);
+                peer,
+                null);
     }
 
     /** Creates a synthetic GET request for an absolute URL, with the given headers. */
@@ -130,7 +136,8 @@ public record CacheRequest(
                 "/" + key,
                 route,
                 fillsAtArrival,
-                PeerRequestInfo.of(request.fields()));
+                PeerRequestInfo.of(request.fields()),
+                null);
     }
 
     private static RequestHead shared(RequestHead request, @Nullable Route route) {
@@ -170,7 +177,7 @@ public record CacheRequest(
     }
 
     private CacheRequest with(RequestHead other) {
-        return new CacheRequest(other, key, target, route, fillsAtArrival, peer);
+        return new CacheRequest(other, key, target, route, fillsAtArrival, peer, own);
     }
 
     private static RequestHead changed(
@@ -221,7 +228,7 @@ public record CacheRequest(
      * propagates through the cluster.
      */
     CacheRequest forPeer(PeerRequestInfo peer) {
-        return hasRouteOf(peer) ? this : withoutRoute();
+        return hasRouteOf(peer) ? as(head, OwnRequest.ofPeer(head.fields())) : withoutRoute();
     }
 
     /**
@@ -229,23 +236,85 @@ public record CacheRequest(
      * it.
      */
     public CacheRequest withoutRoute() {
-        return new CacheRequest(head, key, target, null, fillsAtArrival, peer);
+        return new CacheRequest(head, key, target, null, fillsAtArrival, peer, own);
     }
 
     /** Returns the request for a slice of the response, without preconditions or ranges. */
     CacheRequest ofSlice(Slice slice) {
         RequestHead whole = head.withFields(UpstreamFields.forSharedResponse(head.fields()));
-        return new CacheRequest(whole, slice.key(key), target, route, fillsAtArrival, peer);
+        return new CacheRequest(whole, slice.key(key), target, route, fillsAtArrival, peer, own);
     }
 
     /**
-     * Returns a copy of this request that keeps only the credentials used to fetch the stored
-     * response. The slices of a large response must be fetched in this way because they are shared
-     * by every client that may receive the response.
+     * Returns whether the request has credentials that count. A bucket never sees them, so they do
+     * not count there.
      */
-    CacheRequest asGuestOf(StoredHead stored) {
-        Audience audience = stored.audience();
-        return with(head.withFields(audience.asGuest(head.fields(), stored.fields())));
+    boolean isSignedIn() {
+        return Credentials.find(head.fields()) != null
+                && Credentials.find(unkeyedFields()) != null
+                && !isForBucket();
+    }
+
+    /** Returns the kind of visitor who sent this request. */
+    Sender sender() {
+        return isSignedIn() ? Sender.SIGNED_IN : Sender.ANONYMOUS;
+    }
+
+    boolean isForBucket() {
+        return route != null && route.find(RouteKey.S3) != null;
+    }
+
+    /**
+     * Returns whether a stored response whose key and variant match this request may be served to
+     * it.
+     */
+    boolean mayGet(StoredHead stored) {
+        SharingTerms terms = stored.terms();
+        if (terms.includesSignedIn() || isForBucket()) {
+            return true;
+        }
+        Fields fields = head.fields();
+        return !isSignedIn()
+                && (!terms.isGuessedPage()
+                        || !Outlook.asksForSpecialForm(fields)
+                        || Outlook.of(terms, head, stored.fields()).fits(fields));
+    }
+
+    /**
+     * Returns the node's own request for the variant that this request selects. The request must
+     * have a route.
+     *
+     * @param varied the request headers on which the response is expected to vary, in lower case
+     */
+    CacheRequest asOwn(Purpose purpose, List<String> varied) {
+        var request = new OwnRequest(purpose, varied);
+        return as(request.replacing(head, Objects.requireNonNull(route)), request);
+    }
+
+    /** Returns the node's own request for a response that is stored for this request. */
+    CacheRequest asOwn(Purpose purpose, StoredHead stored) {
+        return asOwn(purpose, Outlook.of(stored.terms(), head, stored.fields()).varied());
+    }
+
+    /** Marks a request that the node has made up as a prefetch. */
+    CacheRequest asPrefetch() {
+        return as(head, new OwnRequest(Purpose.PREFETCH, List.of()));
+    }
+
+    private CacheRequest as(RequestHead other, @Nullable OwnRequest request) {
+        return new CacheRequest(other, key, target, route, fillsAtArrival, peer, request);
+    }
+
+    /**
+     * Returns the request with which to fetch the slices of a stored response. They are shared like
+     * the response itself, so a visitor may fetch them only if that visitor could have stored the
+     * response.
+     */
+    CacheRequest forSlicesOf(StoredHead stored) {
+        boolean isAllowed = stored.terms().allowStoringFrom(sender()) && !isForBucket();
+        return route == null || isAllowed || isOnlyIfCached()
+                ? this
+                : asOwn(Purpose.REPLACEMENT, stored);
     }
 
     /**
@@ -311,23 +380,14 @@ public record CacheRequest(
 
     /** Returns a copy of this request without any header that could be a credential. */
     CacheRequest withoutCredentials() {
-        return with(
-                head.withFields(
-                        head.fields()
-                                .without(line ->
-                                        Credentials.isCredential(
-                                                line, Credentials.Scope.POSSIBLE))));
+        return with(head.withFields(head.fields().without(line -> Credentials.isCredential(line))));
     }
 
     /**
      * Returns a copy of this request whose credentials are replaced by those of another request.
      */
     CacheRequest withCredentialsOf(CacheRequest other) {
-        Fields credentials =
-                other.head
-                        .fields()
-                        .without(line ->
-                                !Credentials.isCredential(line, Credentials.Scope.POSSIBLE));
+        Fields credentials = other.head.fields().without(line -> !Credentials.isCredential(line));
         return with(
                 head.withFields(
                         withoutCredentials().head.fields().toBuilder()
@@ -347,6 +407,7 @@ public record CacheRequest(
     FillRequest toFetch(Visitor visitor, Invalidator invalidator) {
         return new FillRequest(
                 client(visitor),
+                own,
                 route == null ? null : group(),
                 routeIdentity(),
                 invalidator.isUnsettled(key) ? Hop.ORIGIN : firstHop(),

@@ -1,6 +1,6 @@
 package io.neurocache.edge.cache;
 
-import io.neurocache.edge.cache.fill.PrivateKeys;
+import io.neurocache.edge.cache.fill.KeyHints;
 import io.neurocache.edge.cache.upstream.ClientRequest;
 import io.neurocache.edge.cache.upstream.UpstreamSelector;
 import io.neurocache.edge.client.Caller;
@@ -26,7 +26,7 @@ final class Forwarder {
     private final EdgeContext context;
     private final UpstreamSelector upstreams;
     private final WritePurges purges;
-    private final PrivateKeys privateKeys;
+    private final KeyHints hints;
     private final Throttle throttle;
     private final OriginLog originLog;
     private final CacheErrors errors;
@@ -36,7 +36,7 @@ final class Forwarder {
             EdgeContext context,
             UpstreamSelector upstreams,
             WritePurges purges,
-            PrivateKeys privateKeys,
+            KeyHints hints,
             Throttle throttle,
             OriginLog originLog,
             CacheErrors errors,
@@ -44,7 +44,7 @@ final class Forwarder {
         this.context = context;
         this.upstreams = upstreams;
         this.purges = purges;
-        this.privateKeys = privateKeys;
+        this.hints = hints;
         this.throttle = throttle;
         this.originLog = originLog;
         this.errors = errors;
@@ -159,7 +159,7 @@ final class Forwarder {
                 context,
                 upstreams,
                 purges,
-                privateKeys,
+                hints,
                 throttle,
                 originLog,
                 errors,

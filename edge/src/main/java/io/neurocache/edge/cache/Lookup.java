@@ -7,8 +7,10 @@ import io.neurocache.edge.cache.RequestRules.Requester;
 import io.neurocache.edge.cache.RequestRules.Source;
 import io.neurocache.edge.cache.fill.ActiveFills;
 import io.neurocache.edge.cache.fill.KeyHints;
+import io.neurocache.edge.cache.fill.KeyHints.Hint;
 import io.neurocache.edge.cache.fill.StaleResponse;
 import io.neurocache.edge.cache.fill.StaleResponse.Fallback;
+import io.neurocache.edge.cache.upstream.Purpose;
 import io.neurocache.edge.client.OriginClient;
 import io.neurocache.edge.http.rules.CacheControl;
 import io.neurocache.edge.http.rules.CacheStatus;
@@ -31,6 +33,7 @@ import io.neurocache.edge.store.SelectedResponse;
 import io.neurocache.edge.store.StoredHead;
 import io.neurocache.edge.store.compression.Compressor;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 
 /**
  * Looks up GET and HEAD requests in the cache and serves the hits.
@@ -113,18 +116,29 @@ final class Lookup {
         // The index must be read before the response is acquired.
         long seenIndex = cluster.appliedIndex();
         Acquired acquired = stored.tryAcquire(request);
-        if (acquired instanceof ObjectRef object) {
+        if (acquired instanceof ObjectRef object && request.mayGet(object.head())) {
             found(exchange, request, attempt, object, seenIndex);
         } else if (acquired == Acquired.Nothing.ON_DISK) {
             startWhenLoaded(exchange, request, attempt);
-        } else if (request.isObserved()) {
-            observations.absent(exchange, request);
+        } else if (acquired instanceof ObjectRef forOthers) {
+            forOthers.close();
+            absent(exchange, request, attempt, Miss::startUnreplaced);
         } else {
-            if (attempt.isFirst()) {
-                countMiss(exchange, request, attempt, whyAbsent(request.key()));
-            }
-            miss(exchange, request, attempt).start();
+            absent(exchange, request, attempt, Miss::start);
         }
+    }
+
+    /** Handles a request for which nothing is stored that its sender may get. */
+    private void absent(
+            Exchange exchange, CacheRequest request, Attempt attempt, Consumer<Miss> start) {
+        if (request.isObserved()) {
+            observations.absent(exchange, request);
+            return;
+        }
+        if (attempt.isFirst()) {
+            countMiss(exchange, request, attempt, whyAbsent(request.key()));
+        }
+        start.accept(miss(exchange, request, attempt));
     }
 
     /**
@@ -189,8 +203,7 @@ final class Lookup {
                 RequestRules.forResponse(
                         verdict, reuse, leaseRule, source, directives.onlyIfCached());
         if (action != Action.SERVE || request.isRefresh(exchange.visitor())) {
-            Requester requester =
-                    requester(exchange, request, attempt, object, freshness, reuse, now);
+            Requester requester = requester(exchange, request, attempt, object, freshness, now);
             action = adjust(action, requester, request);
         }
 
@@ -284,16 +297,13 @@ final class Lookup {
     }
 
     /**
-     * Returns the effective freshness of a response for this request, taking into account the
-     * request's credentials and any soft purge.
+     * Returns the effective freshness of a response for this request, taking into account any soft
+     * purge.
      */
     private Freshness freshnessFor(CacheRequest request, StoredHead head, Verdict verdict) {
-        boolean isInAudience = head.isFor(request.unkeyedFields());
-        Freshness freshness =
-                verdict == Verdict.SOFT_PURGED
-                        ? head.softPurged(cluster.activePurges(), request.key())
-                        : head.freshness();
-        return isInAudience ? freshness : freshness.requiringValidation();
+        return verdict == Verdict.SOFT_PURGED
+                ? head.softPurged(cluster.activePurges(), request.key())
+                : head.freshness();
     }
 
     /** Returns how long a response may still be served after the lease expires, in nanoseconds. */
@@ -331,31 +341,22 @@ final class Lookup {
             Attempt attempt,
             ObjectRef object,
             Freshness freshness,
-            Reuse reuse,
             long nowMillis) {
         StoredHead head = object.head();
-        boolean isExcluded =
-                !head.isFor(request.unkeyedFields())
-                        && !RequestRules.mayReplaceErrors(head.audience(), request);
+
         boolean acceptsStale =
                 request.staleIfError().covers(freshness, nowMillis)
                         && stalePolicy.takesStale(exchange, request, object);
         if (request.peer() == null) {
-            boolean isCrawler =
-                    reuse == Reuse.STALE
-                            && stalePolicy.isGoodForCrawler(request, object, nowMillis);
-            return new RequestRules.Client(isExcluded, isCrawler, acceptsStale);
+
+            return new RequestRules.Client(acceptsStale);
         }
         boolean isDueRefresh =
                 request.isRefresh(exchange.visitor())
                         && attempt.isFirst()
                         && !Refresher.isYoung(freshness, nowMillis);
         return new RequestRules.Peer(
-                isExcluded,
-                sourceOf(request, head),
-                request.isOnlyIfCached(),
-                isDueRefresh,
-                acceptsStale);
+                sourceOf(request, head), request.isOnlyIfCached(), isDueRefresh, acceptsStale);
     }
 
     /**
@@ -389,7 +390,8 @@ final class Lookup {
         StoredHead head = object.head();
         if (action == Action.SERVE_AND_REVALIDATE) {
             fills.refresh(
-                    request.toFetch(exchange.visitor(), invalidator),
+                    request.asOwn(Purpose.REVALIDATION, head)
+                            .toFetch(exchange.visitor(), invalidator),
                     exchange.eventLoop(),
                     new StaleResponse(object, Fallback.ALLOWED),
                     (_, _) -> {});
@@ -413,7 +415,8 @@ final class Lookup {
         // fetched.
         Outcome source = attempt.isFirst() ? fromCache : Outcome.MISS;
         exchange.describe(source, "");
-        responder.announce(exchange, head, length, () -> stored.storedVariant(request));
+        responder.announce(
+                exchange, request.route(), head, length, () -> stored.storedVariant(request));
         CacheStatus status = new CacheStatus.Hit(ttl, detail);
         if (head.isSliced() && request.peer() == null) {
             // The slices of a large response may be missing even though its metadata is stored, so
@@ -484,6 +487,8 @@ final class Lookup {
     }
 
     private MissReason whyAbsent(String key) {
-        return hints.isUncacheable(key) ? MissReason.UNCACHEABLE : stored.whyAbsent(key);
+        return hints.has(key, Hint.NOT_STORED) || hints.has(key, Hint.PRIVATE)
+                ? MissReason.UNCACHEABLE
+                : stored.whyAbsent(key);
     }
 }

@@ -6,18 +6,16 @@ import io.neurocache.edge.cache.fill.ActiveFills;
 import io.neurocache.edge.cache.fill.FillRequest;
 import io.neurocache.edge.cache.fill.FillResult;
 import io.neurocache.edge.cache.fill.KeyHints;
+import io.neurocache.edge.cache.fill.KeyHints.Hint;
 import io.neurocache.edge.cache.fill.StaleResponse;
 import io.neurocache.edge.cache.fill.StaleResponse.Fallback;
 import io.neurocache.edge.cache.fill.WaitingRequest;
+import io.neurocache.edge.cache.upstream.Purpose;
 import io.neurocache.edge.client.OriginCall;
 import io.neurocache.edge.client.OriginFailure;
 import io.neurocache.edge.client.OriginListener;
-import io.neurocache.edge.http.Credentials;
-import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.ResponseHead;
-import io.neurocache.edge.http.Signatures;
-import io.neurocache.edge.http.UpstreamFields;
 import io.neurocache.edge.http.UrlText;
 import io.neurocache.edge.http.rules.CacheKey;
 import io.neurocache.edge.http.rules.CacheStatus;
@@ -25,8 +23,6 @@ import io.neurocache.edge.http.rules.Conditional;
 import io.neurocache.edge.http.rules.StaleIfError;
 import io.neurocache.edge.http.rules.Storability;
 import io.neurocache.edge.http.rules.VaryKey;
-import io.neurocache.edge.model.config.Route;
-import io.neurocache.edge.model.config.RouteKey;
 import io.neurocache.edge.model.environment.SteadyClock;
 import io.neurocache.edge.model.exchange.Exchange;
 import io.neurocache.edge.model.exchange.MissReason;
@@ -56,6 +52,7 @@ import org.jspecify.annotations.Nullable;
  * a fill       the response arrives                      serve it or pass it through
  *              the response is purged or not shareable   repeat the lookup
  *              the response is a different variant       wait for another fill
+ *              the node's own request is refused         send the visitor's request
  *              the upstream fails                        serve the stale response or an error
  * </pre>
  *
@@ -76,6 +73,7 @@ final class Miss implements WaitingRequest, SlicedBody.Owner {
     private final StoredResponses stored;
     private final ActiveFills fills;
     private final KeyHints hints;
+    private final FetchPlanner planner;
     private final Invalidator invalidator;
     private final Uploads uploads;
     private final UploadBackoff backoff;
@@ -97,6 +95,9 @@ final class Miss implements WaitingRequest, SlicedBody.Owner {
     private boolean hasWaitedForPrefetch;
 
     private @Nullable StaleResponse stale;
+
+    /** The node's own request if it is sent in place of the visitor's, or else null. */
+    private @Nullable CacheRequest replacement;
 
     /**
      * The request headers that determine which variant the fill fetched. They are kept here because
@@ -136,6 +137,7 @@ final class Miss implements WaitingRequest, SlicedBody.Owner {
         this.stored = stored;
         this.fills = fills;
         this.hints = hints;
+        this.planner = new FetchPlanner(hints);
         this.invalidator = invalidator;
         this.uploads = uploads;
         this.backoff = backoff;
@@ -155,6 +157,15 @@ final class Miss implements WaitingRequest, SlicedBody.Owner {
 
     /** Starts obtaining a response after the lookup found nothing in the cache. */
     void start() {
+        replacement = planner.replacement(request, null);
+        startUnreplaced();
+    }
+
+    /**
+     * Works like {@link #start}, but does not consider the node's own request, because its answer
+     * is already stored for others.
+     */
+    void startUnreplaced() {
         // A fill can find uploaded objects on other edges, but it cannot find an unpublished
         // version on this edge.
         if (CacheKey.isPage(key())
@@ -199,12 +210,12 @@ final class Miss implements WaitingRequest, SlicedBody.Owner {
 
         return (!isHead() || mayFillForHead())
                 && !Storability.asksForEvents(head)
-                && !hints.isTooLarge(key())
+                && !hints.has(key(), Hint.TOO_LARGE)
                 && !isOverAllowance()
+                && (replacement != null || !planner.forwards(request, /* hasCopy= */ false))
                 && !(Conditional.mayGetPartialResponse(head.fields())
-                        && (!Storability.mayCollapse(head)
-                                || hints.isUncacheable(key())
-                                || hints.isPersonal(toFetch())));
+                        && (!Storability.mayCollapse(toSend().head())
+                                || hints.has(key(), Hint.NOT_STORED)));
     }
 
     private boolean isHead() {
@@ -217,19 +228,16 @@ final class Miss implements WaitingRequest, SlicedBody.Owner {
      * excluded because a GET could use up a single-use link that a mail scanner is only checking.
      */
     private boolean mayFillForHead() {
-        Fields fields = unkeyedFields();
         if (!Storability.mayCollapse(head())
-                || Credentials.find(fields, Credentials.Scope.LIKELY) != null
+                || request.isSignedIn()
                 || !UrlText.of(key()).equals(key())
-                || hints.isUncacheable(key())
-                || hints.wasUnread(key())) {
+                || hints.has(key(), Hint.NOT_STORED)
+                || hints.has(key(), Hint.UNREAD)) {
             return false;
         }
-        // An unknown header or a random-looking path might also be a secret. In that case, send a
-        // GET only if an earlier response for this URL was cacheable.
-        boolean isDoubtful =
-                Credentials.find(fields) != null || UrlText.looksRandom(request.target());
-        return !isDoubtful || hints.privateKeys().wasCacheable(key(), clock.nanoTime());
+        // A random-looking path might also be a secret. In that case, send a GET only if an earlier
+        // response for this URL was cacheable.
+        return !UrlText.looksRandom(request.target()) || hints.outlook(key()) != null;
     }
 
     /**
@@ -249,7 +257,7 @@ final class Miss implements WaitingRequest, SlicedBody.Owner {
         if (request.isOnlyIfCached()) {
             errors.onlyIfCached(exchange);
         } else if (byFill) {
-            fetch(null);
+            fetch();
         } else if (request.route() == null) {
             errors.noOrigin(exchange);
         } else {
@@ -257,38 +265,32 @@ final class Miss implements WaitingRequest, SlicedBody.Owner {
         }
     }
 
-    /**
-     * Starts or joins a fill, unless the request must be forwarded unchanged.
-     *
-     * @param found a stored response to validate or replace, or null. This miss takes ownership of
-     *     it.
-     */
-    void fetch(@Nullable StaleResponse found) {
+    /** Starts validating or replacing a stored response, and takes ownership of it. */
+    void fetch(StaleResponse found) {
         stale = found;
+        replacement = planner.replacement(request, found.head());
+        fetch();
+    }
+
+    /** Starts or joins a fill, unless the request must be forwarded unchanged. */
+    private void fetch() {
         waitingSinceNanos = clock.nanoTime();
-        if (request.route() != null && (PassThrough.hasLogin(exchange, request) || isPrivate())) {
-            forward();
-        } else if (found != null
-                && request.route() != null
-                && (isOverAllowance()
-                        || (isHead() && hints.wasUnread(key()))
-                        || isPartOfPersonalPage(found.head()))) {
+        if (request.route() != null
+                && (PassThrough.hasLogin(exchange, request) || (stale != null && !mayValidate()))) {
             forward();
         } else {
             afterDelay(() -> fills.fetch(this));
         }
     }
 
-    /**
-     * Returns whether this is a range or conditional request for a personalized response. A fill
-     * would needlessly fetch such a response in full.
-     */
-    private boolean isPartOfPersonalPage(StoredHead found) {
-        return Conditional.mayGetPartialResponse(head().fields())
-                && !found.isFor(unkeyedFields())
-                && (hints.isPersonal(toFetch())
-                        || (found.audience().isClosedTo(unkeyedFields())
-                                && hints.isUncacheable(key())));
+    private boolean mayValidate() {
+        return (replacement != null || !planner.forwards(request, /* hasCopy= */ true))
+                && !isOverAllowance()
+                && !(isHead() && hints.has(key(), Hint.UNREAD));
+    }
+
+    private CacheRequest toSend() {
+        return replacement == null ? request : replacement;
     }
 
     /**
@@ -315,27 +317,6 @@ final class Miss implements WaitingRequest, SlicedBody.Owner {
         }
     }
 
-    /**
-     * Returns whether the request must be forwarded unchanged. This is the case if the
-     * modifications that a fill makes would invalidate the request, or if the response could not be
-     * shared. Forwarding sends all cookies to the origin, so on a route that filters cookies, only
-     * signed requests are forwarded unchanged.
-     */
-    private boolean isPrivate() {
-        Route route = request.route();
-        if (route == null || request.peer() != null || !CacheKey.isPage(key())) {
-            return false;
-        }
-        Fields fields = head().fields();
-        if (Signatures.isSigned(head())) {
-            return true;
-        }
-        return stale == null
-                && route.find(RouteKey.PASS_COOKIES) == null
-                && ((fields.contains("Authorization") && UpstreamFields.hasUnsharedField(fields))
-                        || hints.privateKeys().contains(key(), fields, waitingSinceNanos));
-    }
-
     @Override
     public String key() {
         return request.key();
@@ -352,8 +333,8 @@ final class Miss implements WaitingRequest, SlicedBody.Owner {
     }
 
     @Override
-    public Fields unkeyedFields() {
-        return request.unkeyedFields();
+    public boolean mayGet(StoredHead response) {
+        return request.mayGet(response);
     }
 
     @Override
@@ -388,7 +369,27 @@ final class Miss implements WaitingRequest, SlicedBody.Owner {
 
     @Override
     public FillRequest toFetch() {
-        return request.toFetch(exchange.visitor(), invalidator);
+        return toSend().toFetch(exchange.visitor(), invalidator);
+    }
+
+    @Override
+    public boolean isReplaced() {
+        return replacement != null;
+    }
+
+    @Override
+    public void fallBack() {
+        exchange.onLoop(() -> {
+            replacement = null;
+            attempts++;
+            if (isGone) {
+                cancel();
+            } else if (stale != null && stale.object().isCurrent()) {
+                fetch();
+            } else {
+                finish(this::startUnreplaced);
+            }
+        });
     }
 
     @Override
@@ -468,7 +469,8 @@ final class Miss implements WaitingRequest, SlicedBody.Owner {
             SelectedResponse response, CacheStatus status, Outcome source, String upstream) {
 
         exchange.describe(source, upstream);
-        responder.announce(exchange, response.head(), response.length(), this::variant);
+        responder.announce(
+                exchange, request.route(), response.head(), response.length(), this::variant);
 
         // When refreshes from several peers share a fill, only the first causes an origin request.
         // Report the rest as hits.
@@ -494,7 +496,9 @@ final class Miss implements WaitingRequest, SlicedBody.Owner {
     @Override
     public OriginListener pass(
             ResponseHead head, OriginCall call, Runnable unwanted, Storability.Reason reason) {
-        exchange.missed(MissReason.UNCACHEABLE);
+        if (reason != Storability.Reason.FIRST_VISIT) {
+            exchange.missed(MissReason.UNCACHEABLE);
+        }
         boolean hasCopy = stale != null && stale.fallback() == Fallback.ALLOWED;
         PassThrough relay =
                 forwarder.create(
@@ -522,6 +526,13 @@ final class Miss implements WaitingRequest, SlicedBody.Owner {
     public void retry(VaryKey vary) {
         exchange.onLoop(() -> {
             attempts++;
+            if (replacement != null) {
+                replacement = request.asOwn(Purpose.REPLACEMENT, vary.names());
+                if (replacement.isSignedIn()) {
+                    forward();
+                    return;
+                }
+            }
             fills.fetch(this, vary);
         });
     }

@@ -6,6 +6,7 @@ import io.neurocache.base.staleness.ContentKind;
 import io.neurocache.edge.cache.fill.ActiveFills;
 import io.neurocache.edge.cache.fill.FillRequest;
 import io.neurocache.edge.cache.fill.KeyHints;
+import io.neurocache.edge.cache.fill.KeyHints.Hint;
 import io.neurocache.edge.cache.fill.StaleResponse;
 import io.neurocache.edge.cache.upstream.RecordedResponse;
 import io.neurocache.edge.client.OriginFailure;
@@ -373,7 +374,6 @@ final class Observer {
                     exchange.eventLoop(),
                     mayValidate ? stale : null,
                     (outcome, _) -> {
-                        hints.fetchedAsGuest(request.key());
                         exchange.onLoop(() -> filled(outcome, own));
                     });
         }
@@ -383,7 +383,7 @@ final class Observer {
             return cached.verdict(context.cluster().activePurges(), request.key())
                             == ActivePurges.Verdict.CURRENT
                     && cached.freshness().isServable(context.clock().millis())
-                    && cached.isFor(request.unkeyedFields());
+                    && request.mayGet(cached);
         }
 
         private boolean hasCredentials() {
@@ -412,8 +412,8 @@ final class Observer {
                     isPartial(received) ? new ResponseHead(200, received.fields()) : received;
             long now = context.clock().millis();
             var times = new ResponseTimes(now, now, context.clock().wallMillis());
-            return !hints.isUncacheableForGuests(request.key())
-                    && !hints.isTooLarge(request.key())
+            return !hints.has(request.key(), Hint.NOT_STORED)
+                    && !hints.has(request.key(), Hint.TOO_LARGE)
                     && Storability.decide(
                                     request.withoutCredentials().head(),
                                     whole,

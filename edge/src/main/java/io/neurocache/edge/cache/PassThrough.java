@@ -4,7 +4,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.util.Attribute;
 import io.netty.util.AttributeKey;
-import io.neurocache.edge.cache.fill.PrivateKeys;
+import io.neurocache.edge.cache.fill.KeyHints;
 import io.neurocache.edge.cache.upstream.UpstreamCall;
 import io.neurocache.edge.cache.upstream.UpstreamSelector;
 import io.neurocache.edge.client.Caller;
@@ -24,6 +24,7 @@ import io.neurocache.edge.http.UpstreamFields;
 import io.neurocache.edge.http.rules.CacheStatus;
 import io.neurocache.edge.http.rules.CompressionRules;
 import io.neurocache.edge.http.rules.ResponseTimes;
+import io.neurocache.edge.http.rules.SharingRules;
 import io.neurocache.edge.http.rules.Storability;
 import io.neurocache.edge.http.rules.SurrogateControl;
 import io.neurocache.edge.model.coherence.TagHashes;
@@ -83,7 +84,7 @@ final class PassThrough implements OriginListener {
     private final EdgeCounters counters;
     private final UpstreamSelector upstreams;
     private final WritePurges purges;
-    private final PrivateKeys privateKeys;
+    private final KeyHints hints;
     private final Throttle throttle;
     private final OriginLog originLog;
     private final CacheErrors errors;
@@ -142,7 +143,7 @@ final class PassThrough implements OriginListener {
             EdgeContext context,
             UpstreamSelector upstreams,
             WritePurges purges,
-            PrivateKeys privateKeys,
+            KeyHints hints,
             Throttle throttle,
             OriginLog originLog,
             CacheErrors errors,
@@ -155,7 +156,7 @@ final class PassThrough implements OriginListener {
         this.counters = context.counters();
         this.upstreams = upstreams;
         this.purges = purges;
-        this.privateKeys = privateKeys;
+        this.hints = hints;
         this.throttle = throttle;
         this.originLog = originLog;
         this.errors = errors;
@@ -396,10 +397,14 @@ final class PassThrough implements OriginListener {
             originLog.recordPass(
                     request, startNanos, fromOrigin, upstream, obstacle == null ? why : obstacle);
         }
-        if (isMiss() && (why == null || request.head().method().equals("GET"))) {
-            Fields fields = request.head().fields();
-            long now = clock.nanoTime();
-            privateKeys.passed(request.key(), fields, fromOrigin.status(), why, now);
+        if (isMiss() && notStored == null) {
+            // A part of a response says as much about it as the whole.
+            ResponseHead whole =
+                    fromOrigin.status() == 206
+                            ? new ResponseHead(200, fromOrigin.fields())
+                            : fromOrigin;
+            hints.responded(
+                    request.client(exchange.visitor()), request.sender(), whole, judge(whole));
         }
         return PeerRequestInfo.of(exchange.request().fields()) == null
                 ? forClient(fromOrigin, why)
@@ -414,21 +419,26 @@ final class PassThrough implements OriginListener {
     /** Returns the reason the response is not cacheable, or null if it could have been stored. */
     private Storability.@Nullable Reason whyNotStored(ResponseHead response) {
         RequestHead head = request.head();
-        RequestHead asGet = head.method().equals("HEAD") ? head.withMethod("GET") : head;
-        long now = clock.millis();
-        if (Storability.decide(
-                        asGet,
-                        response,
-                        new ResponseTimes(now, now, clock.wallMillis()),
-                        request.storePolicy())
-                instanceof Storability.DoNotStore(Storability.Reason why)) {
+        Storability.Reason why = judge(response).notStored();
+        if (why != null && why != Storability.Reason.FIRST_VISIT) {
             boolean isAsked = why == Storability.Reason.PARTIAL && head.fields().contains("Range");
             return isAsked ? Storability.Reason.ONE_REQUEST : why;
         }
         if (exchange.requestBodyLength() != 0) {
             return Storability.Reason.REQUEST_BODY;
         }
-        return reason == CacheStatus.Reason.REQUEST ? Storability.Reason.BYPASSED : null;
+        return reason == CacheStatus.Reason.REQUEST ? Storability.Reason.BYPASSED : why;
+    }
+
+    private SharingRules.Decision judge(ResponseHead response) {
+        RequestHead head = request.head();
+        long now = clock.millis();
+        return SharingRules.decide(
+                request.sender(),
+                head.method().equals("HEAD") ? head.withMethod("GET") : head,
+                response,
+                new ResponseTimes(now, now, clock.wallMillis()),
+                request.storePolicy());
     }
 
     private ResponseHead forClient(ResponseHead fromOrigin, Storability.@Nullable Reason why) {

@@ -422,7 +422,7 @@ public final class Refresher implements CacheRefresher {
     }
 
     private FillRequest toFetch(CacheRequest request) {
-        return request.toFetch(Visitor.none(request.head().scheme()), invalidator);
+        return request.asPrefetch().toFetch(Visitor.none(request.head().scheme()), invalidator);
     }
 
     private void execute(Consumer<EventLoop> task) {

@@ -10,7 +10,6 @@ import static io.neurocache.edge.cache.Action.SERVE_AND_REVALIDATE;
 import static io.neurocache.edge.cache.Action.SERVE_STALE;
 import static io.neurocache.edge.cache.Action.VALIDATE;
 
-import io.neurocache.edge.http.rules.Audience;
 import io.neurocache.edge.http.rules.Reuse;
 import io.neurocache.edge.model.coherence.ActivePurges.Verdict;
 
@@ -64,24 +63,15 @@ final class RequestRules {
     }
 
     /** The properties of a request's sender that affect the decision. */
-    sealed interface Requester {
-        /**
-         * Returns whether the stored response is intended for other clients and must not be served
-         * to this requester, even in place of an error.
-         */
-        boolean isExcluded();
-    }
+    sealed interface Requester {}
 
     /**
      * A requester that is an ordinary client.
      *
-     * @param isCrawlerAllowedStale whether the client is a crawler and the route lets crawlers
-     *     receive the stale response
      * @param acceptsStale whether the client may receive the stale response while the origins are
      *     down
      */
-    record Client(boolean isExcluded, boolean isCrawlerAllowedStale, boolean acceptsStale)
-            implements Requester {}
+    record Client(boolean acceptsStale) implements Requester {}
 
     /**
      * A requester that is another edge in the cluster.
@@ -91,12 +81,7 @@ final class RequestRules {
      * @param acceptsStale whether the peer may receive the stale response while the origins are
      *     down
      */
-    record Peer(
-            boolean isExcluded,
-            Source source,
-            boolean onlyIfCached,
-            boolean isDueRefresh,
-            boolean acceptsStale)
+    record Peer(Source source, boolean onlyIfCached, boolean isDueRefresh, boolean acceptsStale)
             implements Requester {}
 
     /**
@@ -154,9 +139,7 @@ final class RequestRules {
 
     /** Adjusts the result of {@link #forResponse} to the requester and the state of the origins. */
     static Action forRequester(Action base, Requester requester, OriginState origin) {
-        if (base == VALIDATE && requester.isExcluded()) {
-            return REFETCH;
-        }
+
         return switch (requester) {
             case Client client -> forClient(base, client, origin);
             case Peer peer -> forPeer(base, peer, origin);
@@ -167,9 +150,7 @@ final class RequestRules {
         if (base != VALIDATE) {
             return base;
         }
-        if (client.isCrawlerAllowedStale()) {
-            return SERVE_STALE;
-        }
+
         if (!client.acceptsStale()) {
             return VALIDATE;
         }
@@ -215,23 +196,5 @@ final class RequestRules {
             return REJECT;
         }
         return peer.onlyIfCached() ? GATEWAY_TIMEOUT : VALIDATE;
-    }
-
-    /**
-     * Returns whether a response that was fetched without credentials may be served to a request
-     * with credentials while the origin is failing. Until the origin's responses with and without
-     * credentials have been compared, the stored response is never sent to a peer, because the peer
-     * would mistake it for the origin's response to those credentials.
-     */
-    static boolean mayReplaceErrors(Audience audience, CacheRequest request) {
-        if (audience.isClosedTo(request.unkeyedFields())) {
-            return false;
-        }
-        return switch (audience.kind()) {
-            case EVERYONE, VALIDATED -> true;
-            case COMPARED -> request.peer() == null;
-            case MEMBERS_ONLY -> request.peer() == null && audience.admits(request.unkeyedFields());
-            case CLOSED -> false;
-        };
     }
 }

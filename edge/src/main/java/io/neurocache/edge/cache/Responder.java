@@ -20,6 +20,8 @@ import io.neurocache.edge.http.rules.Conditional;
 import io.neurocache.edge.http.rules.Slice;
 import io.neurocache.edge.http.rules.SurrogateControl;
 import io.neurocache.edge.model.coherence.TagHashes;
+import io.neurocache.edge.model.config.Route;
+import io.neurocache.edge.model.config.RouteKey;
 import io.neurocache.edge.model.environment.SteadyClock;
 import io.neurocache.edge.model.exchange.Exchange;
 import io.neurocache.edge.model.exchange.SelectedVariant;
@@ -85,10 +87,17 @@ final class Responder {
      *     rarely needed.
      */
     void announce(
-            Exchange exchange, StoredHead head, long length, Supplier<SelectedVariant> variant) {
+            Exchange exchange,
+            @Nullable Route route,
+            StoredHead head,
+            long length,
+            Supplier<SelectedVariant> variant) {
+        boolean mayRefresh =
+                route != null && route.allowsExtraRequest(RouteKey.PREFETCH, head.terms());
+        long lifetimeMillis = mayRefresh ? Refresher.lifetimeMillis(head, length) : 0;
         exchange.selected(
                 Refresher.freshMillis(head.freshness(), clock.millis()),
-                head.freshness().isSoftPurged() ? -1 : Refresher.lifetimeMillis(head, length),
+                head.freshness().isSoftPurged() ? -1 : lifetimeMillis,
                 Refresher.staleMillis(head.freshness()),
                 variant);
     }

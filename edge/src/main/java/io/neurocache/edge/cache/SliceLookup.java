@@ -22,6 +22,7 @@ import io.neurocache.edge.store.ObjectRef;
 import io.neurocache.edge.store.Pins;
 import io.neurocache.edge.store.Scrubber;
 import io.neurocache.edge.store.SelectedResponse;
+import io.neurocache.edge.store.StoredHead;
 import io.neurocache.edge.store.Variants;
 import org.jspecify.annotations.Nullable;
 
@@ -202,9 +203,12 @@ final class SliceLookup implements WaitingRequest {
         return request.head();
     }
 
+    /**
+     * Returns true, because a slice is reached only through a response that the request may get.
+     */
     @Override
-    public Fields unkeyedFields() {
-        return head().fields();
+    public boolean mayGet(StoredHead stored) {
+        return true;
     }
 
     @Override
@@ -283,6 +287,16 @@ final class SliceLookup implements WaitingRequest {
     @Override
     public void serveStale(int originStatus) {
         retry();
+    }
+
+    @Override
+    public boolean isReplaced() {
+        return false;
+    }
+
+    @Override
+    public void fallBack() {
+        forward();
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.neurocache.edge.cache;
 
 import io.neurocache.edge.cache.fill.ActiveFills;
 import io.neurocache.edge.cache.fill.KeyHints;
+import io.neurocache.edge.cache.fill.KeyHints.Hint;
 import io.neurocache.edge.cache.upstream.SliceTranslator;
 import io.neurocache.edge.cache.upstream.UpstreamSelector;
 import io.neurocache.edge.client.Caller;
@@ -104,7 +105,7 @@ final class SliceSource {
      * object.
      */
     void stopSlicing(CacheRequest request, Slices slices) {
-        hints.keepWhole(request.key());
+        hints.add(request.key(), Hint.UNSLICED);
         if (isHeadStored(request, slices)) {
             CacheKey.keysMatchedBy(headName(request)).forEach(variants::remove);
         }

@@ -183,7 +183,7 @@ final class SlicedBody implements BodyReader {
         byte[] meta = stored.head().withoutSlices();
         stored.release();
         StoredHead head = StoredHead.of(meta);
-        this.toOrigin = request.asGuestOf(head).inCodingOf(head.fields());
+        this.toOrigin = request.forSlicesOf(head).inCodingOf(head.fields());
         this.request = request;
         this.whole = new SelectedResponse(head, this, slices.length());
     }
@@ -202,7 +202,7 @@ final class SlicedBody implements BodyReader {
             return;
         }
         firstPart = part;
-        if (Signatures.isSigned(request.head())) {
+        if (Signatures.isSigned(toOrigin.head())) {
             // Forward signed requests, because the origin would reject the modified request for a
             // missing slice and the body would be cut short.
             owner.forward();
@@ -501,7 +501,15 @@ final class SlicedBody implements BodyReader {
         void start(@Nullable ResponseHead after) {
             suspect = after;
             attempts++;
-            call = sliceSource.askOrigin(exchange, toOrigin, range, exchange.visitor(), this);
+            call =
+                    sliceSource.askOrigin(
+                            exchange,
+                            toOrigin,
+                            range,
+                            toOrigin.own() == null
+                                    ? exchange.visitor()
+                                    : exchange.visitor().asStranger(),
+                            this);
             call.waitForClient();
         }
 

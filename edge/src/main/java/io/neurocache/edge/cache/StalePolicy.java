@@ -1,25 +1,22 @@
 package io.neurocache.edge.cache;
 
-import io.neurocache.base.Crawlers;
 import io.neurocache.base.staleness.ContentKind;
 import io.neurocache.edge.cache.fill.ActiveFills;
 import io.neurocache.edge.cache.fill.ChangeTracker;
 import io.neurocache.edge.client.OriginClient;
 import io.neurocache.edge.http.CopyVersion;
 import io.neurocache.edge.http.rules.CacheControl;
-import io.neurocache.edge.http.rules.Freshness;
 import io.neurocache.edge.model.coherence.Cluster;
 import io.neurocache.edge.model.config.Route;
-import io.neurocache.edge.model.config.RouteKey;
 import io.neurocache.edge.model.exchange.Exchange;
 import io.neurocache.edge.store.ObjectRef;
 import io.neurocache.edge.store.StoredHead;
 import java.util.Objects;
 
 /**
- * Supplements the HTTP caching rules by deciding when crawlers, peers and the clients of routes
- * with {@code stale-while-revalidate: auto} may receive a stale response. None of these exceptions
- * applies to a response that may have been soft-purged. This class is thread-safe.
+ * Supplements the HTTP caching rules by deciding when peers and the clients of routes with {@code
+ * stale-while-revalidate: auto} may receive a stale response. None of these exceptions applies to a
+ * response that may have been soft-purged. This class is thread-safe.
  */
 final class StalePolicy {
     /**
@@ -66,7 +63,6 @@ final class StalePolicy {
                 && directives.maxAge() == CacheControl.ABSENT
                 && directives.minFresh() == CacheControl.ABSENT
                 && !origins.isFailing(request.group())
-                && !needsComparison(request, object.head())
                 && !hasTooManyFills(exchange, object.head())
                 && changes.mayServe(route, request.key(), object, exchange.visitor());
     }
@@ -90,37 +86,6 @@ final class StalePolicy {
                 ContentKind.ofMediaType(head.fields().first("Content-Type")) == ContentKind.FILE;
         return fills.unattendedOf(exchange.visitor().client())
                 >= (isFile ? MAX_FILLS_FOR_FILES : MAX_FILLS);
-    }
-
-    /**
-     * Returns whether, after a refetch, the edge would have to verify again that the request's
-     * credentials do not affect the page. That comparison requires a client to read the origin's
-     * response, so a background fetch would be wasted.
-     */
-    private static boolean needsComparison(CacheRequest request, StoredHead head) {
-        return !head.audience().withoutAdmissions().admits(request.unkeyedFields())
-                && !head.fields().contains("ETag")
-                && !head.fields().contains("Last-Modified");
-    }
-
-    /**
-     * Returns whether the client is a crawler and the route allows crawlers to receive this stale
-     * response.
-     */
-    boolean isGoodForCrawler(CacheRequest request, ObjectRef object, long nowMillis) {
-        StoredHead head = object.head();
-        Route route = request.route();
-        long limitMillis = route == null ? 0 : route.get(RouteKey.STALE_FOR_CRAWLERS).toMillis();
-        Freshness freshness = head.freshness();
-        return limitMillis > 0
-                && freshness.currentAgeMillis(nowMillis)
-                        < freshness.freshnessLifetimeMillis() + limitMillis
-                && freshness.yieldsToStaleRule()
-                && head.status() == 200
-                && !mayBeSoftPurged(request, object)
-                && Crawlers.matches(
-                        Objects.requireNonNullElse(
-                                request.head().fields().first("User-Agent"), ""));
     }
 
     /** Returns whether a response may be served while its origin is not responding. */

@@ -205,8 +205,7 @@ final class WritePurges {
 
     private static boolean hasCredentials(Exchange exchange) {
         Fields fields = Credentials.withoutHarmlessCookies(exchange.request().fields());
-        return Credentials.find(fields, Credentials.Scope.LIKELY) != null
-                || exchange.identity().count() > 0;
+        return Credentials.find(fields) != null || exchange.identity().count() > 0;
     }
 
     /**

@@ -1,9 +1,9 @@
 package io.neurocache.edge.http;
 
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -51,7 +51,7 @@ public final class UpstreamFields {
      * @param vary the header names listed in Vary, in lower case
      * @return the name of the header, or null if the request has no such header
      */
-    public static @Nullable String unlistedSelector(Fields request, Set<String> vary) {
+    public static @Nullable String unlistedSelector(Fields request, Collection<String> vary) {
         return request.findName(line ->
                 line.is(FieldKind.SELECTOR)
                         && isShared(line)

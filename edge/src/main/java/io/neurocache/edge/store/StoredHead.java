@@ -4,15 +4,14 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.neurocache.base.Check;
 import io.neurocache.edge.http.ChangeRecord;
-import io.neurocache.edge.http.Credentials;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.ResponseHead;
-import io.neurocache.edge.http.rules.Audience;
 import io.neurocache.edge.http.rules.CacheTag;
 import io.neurocache.edge.http.rules.CompressionRules;
 import io.neurocache.edge.http.rules.ContentCoding;
 import io.neurocache.edge.http.rules.DictionaryRules;
 import io.neurocache.edge.http.rules.Freshness;
+import io.neurocache.edge.http.rules.SharingTerms;
 import io.neurocache.edge.http.rules.Slices;
 import io.neurocache.edge.http.rules.SurrogateControl;
 import io.neurocache.edge.model.coherence.ActivePurges;
@@ -35,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <pre>
  * byte  0      layout version: {@value #LAYOUT}
- * byte  1      1 for an uploaded object, 2 for an origin response;
+ * byte  1      bit 0: the object was uploaded; bits 1-3: see SharingTerms.code;
  *              bit 7: the headers include Cache-Status; bit 6: the body is stored in slices;
  *              bit 5: the response has a change record; bit 4: some clients need it decoded
  * bytes 2-3    status code
@@ -46,7 +45,6 @@ import org.jspecify.annotations.Nullable;
  * bytes 63-66  CRC-32C of the original body, if there are compressed copies
  * bytes 67-68  size of the tags, in 8-byte words
  * from  69     the tags (see TagHashes)
- * then         origin responses only: a 2-byte length and the audience (see Audience.encode)
  * then         the change record, if there is one (see ChangeRecord.encode)
  * then         17 bytes per copy: coding, body length, header length and dictionary ID
  * then         the original's header lines, each ending in CRLF, followed by each copy's lines
@@ -68,7 +66,7 @@ public final class StoredHead {
      * The layout version, which must change whenever the format does. The value 2 is reserved for
      * {@linkplain Variants variant lists}.
      */
-    private static final byte LAYOUT = 9;
+    private static final byte LAYOUT = 10;
 
     /**
      * The start of the Surrogate-Control line. Revalidation and peers need this header, but
@@ -89,15 +87,9 @@ public final class StoredHead {
     private static final int SLICED_BIT = 0x40;
     private static final int CHANGES_BIT = 0x20;
     private static final int GZIP_BIT = 0x10;
-    private static final int PROVENANCE_BITS = 0x0F;
-    private static final int UPLOAD_CODE = 1;
-
-    /**
-     * The code for an origin response. Earlier builds wrote 0 and did not record an audience.
-     * {@link #read} rejects the responses that those builds stored, because the responses may be
-     * private.
-     */
-    private static final int ORIGIN_CODE = 2;
+    private static final int TERMS_BITS = 0x0E;
+    private static final int TERMS_SHIFT = 1;
+    private static final int UPLOAD_BIT = 0x01;
 
     private static final int STATUS_AT = 2;
     private static final int FRESHNESS_AT = 4;
@@ -148,7 +140,7 @@ public final class StoredHead {
                 0,
                 200,
                 freshness,
-                Audience.EVERYONE,
+                SharingTerms.UNRESTRICTED,
                 index,
                 fields,
                 CompressedCopies.NONE,
@@ -170,7 +162,7 @@ public final class StoredHead {
             long routeIdentity,
             int status,
             Freshness freshness,
-            Audience audience,
+            SharingTerms terms,
             long asOfIndex,
             Fields fields,
             CompressedCopies copies,
@@ -182,8 +174,8 @@ public final class StoredHead {
         byte[] tags = TagHashes.encode(tagHashes);
         int count = copies.list().size();
         boolean isUpload = provenance == Provenance.UPLOAD;
-        byte[] encodedAudience = isUpload ? new byte[0] : withLength(audience.encode());
-        int length = TAGS_AT + tags.length + encodedAudience.length + count * COPY_BYTES;
+
+        int length = TAGS_AT + tags.length + count * COPY_BYTES;
         for (byte[] block : blocks) {
             length += block.length;
         }
@@ -191,13 +183,13 @@ public final class StoredHead {
         int cacheStatus = fields.contains("Cache-Status") ? CACHE_STATUS_BIT : 0;
         int sliced = Slices.of(fields) == null ? 0 : SLICED_BIT;
         int gzip = !isUpload && CompressionRules.needsDecoding(fields) ? GZIP_BIT : 0;
-        int code = isUpload ? UPLOAD_CODE : ORIGIN_CODE;
+        int code = (isUpload ? UPLOAD_BIT : 0) | (terms.code() << TERMS_SHIFT);
         meta.put(LAYOUT).put((byte) (code | cacheStatus | sliced | gzip)).putShort((short) status);
         freshness.writeTo(meta);
         meta.putLong(asOfIndex).putLong(routeIdentity);
         meta.put((byte) (copies.isPending() ? PENDING : count)).putInt(copies.checksum());
         meta.putShort((short) (tags.length / Long.BYTES));
-        meta.put(tags).put(encodedAudience);
+        meta.put(tags);
         for (int i = 0; i < count; i++) {
             CompressedCopies.Copy each = copies.list().get(i);
             meta.put((byte) each.coding().code()).putInt(each.length());
@@ -212,7 +204,7 @@ public final class StoredHead {
         if (changes.equals(ChangeRecord.NONE)) {
             return meta;
         }
-        int at = changesAt(MemorySegment.ofArray(meta));
+        int at = tagsEnd(MemorySegment.ofArray(meta));
         return ByteBuffer.allocate(meta.length + ChangeRecord.ENCODED_BYTES)
                 .put(meta, 0, at)
                 .put(changes.encode())
@@ -221,26 +213,14 @@ public final class StoredHead {
                 .array();
     }
 
-    private static byte[] withLength(byte[] bytes) {
-        return ByteBuffer.allocate(Short.BYTES + bytes.length)
-                .putShort((short) bytes.length)
-                .put(bytes)
-                .array();
-    }
-
     /** Returns this metadata re-encoded with a different freshness and log index. */
     public byte[] withIndex(Freshness other, long asOfIndex) {
-        return with(other, audience(), asOfIndex, fields(), copies());
+        return with(other, asOfIndex, fields(), copies());
     }
 
     /** Returns this metadata re-encoded with a different set of compressed copies. */
     public byte[] withCopies(CompressedCopies other) {
-        return with(freshness, audience(), asOfIndex(), fields(), other);
-    }
-
-    /** Returns this metadata re-encoded with a different audience. */
-    public byte[] withAudience(Audience other) {
-        return with(freshness, other, asOfIndex(), fields(), copies());
+        return with(freshness, asOfIndex(), fields(), other);
     }
 
     /**
@@ -249,7 +229,7 @@ public final class StoredHead {
      */
     public byte[] withoutSlices() {
         Fields shown = fields().toBuilder().remove(Slices.FIELD).build();
-        return with(freshness, audience(), asOfIndex(), shown, copies());
+        return with(freshness, asOfIndex(), shown, copies());
     }
 
     /**
@@ -283,15 +263,14 @@ public final class StoredHead {
         return fields.build();
     }
 
-    private byte[] with(
-            Freshness fresh, Audience audience, long index, Fields lines, CompressedCopies copies) {
+    private byte[] with(Freshness fresh, long index, Fields lines, CompressedCopies copies) {
         byte[] encoded =
                 encode(
                         provenance(),
                         routeIdentity(),
                         status,
                         fresh,
-                        audience,
+                        terms(),
                         index,
                         lines,
                         copies,
@@ -309,9 +288,7 @@ public final class StoredHead {
         }
         int flags = meta.get(ValueLayout.JAVA_BYTE, 1);
         int copies = copyCount(meta);
-        if (!(isUpload(meta) || hasAudience(meta))
-                || copies > CompressedCopies.MAX_COPIES
-                || meta.byteSize() < copyAt(meta, copies)) {
+        if (copies > CompressedCopies.MAX_COPIES || meta.byteSize() < copyAt(meta, copies)) {
             return null;
         }
         Freshness freshness = Freshness.readFrom(meta, FRESHNESS_AT);
@@ -328,18 +305,8 @@ public final class StoredHead {
         return meta.byteSize() >= TAGS_AT && (meta.get(LONG, ROUTE_AT) == route || isUpload(meta));
     }
 
-    private static int provenanceCode(MemorySegment meta) {
-        return meta.get(ValueLayout.JAVA_BYTE, 1) & PROVENANCE_BITS;
-    }
-
     private static boolean isUpload(MemorySegment meta) {
-        return provenanceCode(meta) == UPLOAD_CODE;
-    }
-
-    private static boolean hasAudience(MemorySegment meta) {
-        return provenanceCode(meta) == ORIGIN_CODE
-                && meta.byteSize() >= audienceAt(meta)
-                && audienceLength(meta) >= Audience.MIN_ENCODED_BYTES;
+        return (meta.get(ValueLayout.JAVA_BYTE, 1) & UPLOAD_BIT) != 0;
     }
 
     private static int tagCount(MemorySegment meta) {
@@ -363,7 +330,7 @@ public final class StoredHead {
     }
 
     public boolean isUpload() {
-        return (flags & UPLOAD_CODE) != 0;
+        return (flags & UPLOAD_BIT) != 0;
     }
 
     /**
@@ -416,35 +383,13 @@ public final class StoredHead {
         if (!hasChanges(meta)) {
             return ChangeRecord.NONE;
         }
-        MemorySegment encoded = meta.asSlice(changesAt(meta), ChangeRecord.ENCODED_BYTES);
+        MemorySegment encoded = meta.asSlice(tagsEnd(meta), ChangeRecord.ENCODED_BYTES);
         return ChangeRecord.decode(encoded.toArray(ValueLayout.JAVA_BYTE));
     }
 
-    /**
-     * Returns the audience, which determines the clients that may receive the response. The
-     * audience is decoded on every call.
-     */
-    public Audience audience() {
-        return isUpload()
-                ? Audience.EVERYONE
-                : Audience.decode(meta.asSlice(audienceAt(meta), audienceLength(meta)));
-    }
-
-    /**
-     * Returns whether the response's {@link #audience} includes a request. This method does not
-     * allocate if the request has no credentials.
-     *
-     * @param request the request headers, excluding any that the route has made part of the cache
-     *     key
-     */
-    public boolean isFor(Fields request) {
-        if (isUpload()) {
-            return true;
-        }
-        return Credentials.find(request) == null
-                ? Audience.Kind.of(meta.get(ValueLayout.JAVA_BYTE, audienceAt(meta)))
-                        != Audience.Kind.MEMBERS_ONLY
-                : audience().includes(request);
+    /** Returns the terms on which the response is shared. */
+    public SharingTerms terms() {
+        return SharingTerms.ofCode((flags & TERMS_BITS) >> TERMS_SHIFT);
     }
 
     /**
@@ -580,13 +525,7 @@ public final class StoredHead {
     }
 
     private static int copyAt(MemorySegment meta, int i) {
-        return changesAt(meta)
-                + (hasChanges(meta) ? ChangeRecord.ENCODED_BYTES : 0)
-                + i * COPY_BYTES;
-    }
-
-    private static int changesAt(MemorySegment meta) {
-        return isUpload(meta) ? tagsEnd(meta) : audienceAt(meta) + audienceLength(meta);
+        return tagsEnd(meta) + (hasChanges(meta) ? ChangeRecord.ENCODED_BYTES : 0) + i * COPY_BYTES;
     }
 
     private static boolean hasChanges(MemorySegment meta) {
@@ -595,14 +534,6 @@ public final class StoredHead {
 
     private static int tagsEnd(MemorySegment meta) {
         return TAGS_AT + tagCount(meta) * Long.BYTES;
-    }
-
-    private static int audienceAt(MemorySegment meta) {
-        return tagsEnd(meta) + Short.BYTES;
-    }
-
-    private static int audienceLength(MemorySegment meta) {
-        return meta.get(SHORT, tagsEnd(meta)) & 0xFFFF;
     }
 
     private int copyLength(int i) {

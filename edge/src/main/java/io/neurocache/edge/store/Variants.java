@@ -3,7 +3,6 @@ package io.neurocache.edge.store;
 import io.netty.channel.EventLoop;
 import io.neurocache.base.Check;
 import io.neurocache.edge.http.Fields;
-import io.neurocache.edge.http.rules.Audience;
 import io.neurocache.edge.http.rules.CacheKey;
 import io.neurocache.edge.http.rules.Freshness;
 import io.neurocache.edge.http.rules.VariantName;
@@ -337,16 +336,6 @@ public final class Variants {
                                 purgeGuard.mayPublish()
                                         ? slab.replaceMeta(handle, meta)
                                         : Slab.NONE));
-    }
-
-    /**
-     * Changes which clients may receive a stored response. This method blocks.
-     *
-     * @return false if the response has been replaced, removed or purged, or if there is no space
-     */
-    public boolean replaceAudience(
-            ObjectRef object, Audience audience, String cacheKey, ActivePurges activePurges) {
-        return replaceHead(object, object.head().withAudience(audience), cacheKey, activePurges);
     }
 
     /**

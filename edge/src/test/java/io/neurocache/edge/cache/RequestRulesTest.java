@@ -93,18 +93,10 @@ class RequestRulesTest {
                     SERVE,    stale-ok,          SERVE,       SERVE,       SERVE
                     VALIDATE, none,              VALIDATE,    VALIDATE,    VALIDATE
                     VALIDATE, stale-ok,          VALIDATE,    SERVE_STALE, SERVE_AND_REVALIDATE
-                    VALIDATE, crawler,           SERVE_STALE, SERVE_STALE, SERVE_STALE
-                    VALIDATE, crawler stale-ok,  SERVE_STALE, SERVE_STALE, SERVE_STALE
-                    VALIDATE, excluded crawler,  REFETCH,     REFETCH,     REFETCH
-                    VALIDATE, excluded stale-ok, REFETCH,     REFETCH,     REFETCH
                     """)
     void choosesTheActionForAClient(
             Action base, String facts, Action up, Action down, Action probe) {
-        var client =
-                new RequestRules.Client(
-                        facts.contains("excluded"),
-                        facts.contains("crawler"),
-                        facts.contains("stale-ok"));
+        var client = new RequestRules.Client(facts.contains("stale-ok"));
 
         assertThat(byOriginState(base, client)).containsExactly(up, down, probe);
     }
@@ -121,7 +113,6 @@ class RequestRulesTest {
                     SERVE_AND_REVALIDATE, none,              VALIDATE,  BAD_GATEWAY, VALIDATE
                     VALIDATE,             none,              VALIDATE,  BAD_GATEWAY, VALIDATE
                     VALIDATE,             stale-ok,          VALIDATE,  SERVE_STALE, VALIDATE
-                    VALIDATE,             excluded stale-ok, REFETCH,   REFETCH,     REFETCH
                     """)
     void choosesTheActionForAPeer(Action base, String facts, Action up, Action down, Action probe) {
         assertThat(byOriginState(base, peer(facts))).containsExactly(up, down, probe);
@@ -139,14 +130,12 @@ class RequestRulesTest {
     @ParameterizedTest
     @EnumSource(names = {"REFETCH", "REMOVE", "REJECT", "GATEWAY_TIMEOUT"})
     void neverServesAPossiblyPurgedResponse(Action base) {
-        assertThat(byOriginState(base, new RequestRules.Client(false, true, true)))
-                .containsOnly(base);
+        assertThat(byOriginState(base, new RequestRules.Client(true))).containsOnly(base);
         assertThat(byOriginState(base, peer("refresh stale-ok"))).containsOnly(base);
     }
 
     private static Requester peer(String facts) {
         return new RequestRules.Peer(
-                facts.contains("excluded"),
                 facts.contains("upload") ? Source.NONE : Source.ORIGIN,
                 facts.contains("only-if-cached"),
                 facts.contains("refresh"),

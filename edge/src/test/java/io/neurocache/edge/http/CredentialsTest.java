@@ -3,7 +3,6 @@ package io.neurocache.edge.http;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
-import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -37,7 +36,7 @@ class CredentialsTest {
     @ParameterizedTest
     @ValueSource(
             strings = {"Authorization", "X-Plex-Token", "PRIVATE-TOKEN", "Accept-Key", "Sec-Pass"})
-    void anyOtherHeaderCouldBeACredential(String name) {
+    void aHeaderThatNamesASecretIsACredential(String name) {
         assertEquals(name, Credentials.find(Fields.of("Accept", "*/*", name, "1")));
     }
 
@@ -67,22 +66,14 @@ class CredentialsTest {
         "X-Acme, Bearer x, true",
         "X-Acme, 4f9a1c27be6d83a05c1e, true",
         "X-Acme, tablet, false",
+        "api_key, 1, true",
+        "Next-Router-State-Tree, %5B%22a%22%2C%7B%22children%22%3A, false",
         "X-Request-ID, 4f9a1c27be6d83a05c1e, false",
         "User-Agent, curl, false"
     })
     void aHeaderIsALikelyCredentialByItsNameOrItsValue(
             String name, String value, boolean isLikely) {
-        assertEquals(
-                isLikely ? name : null,
-                Credentials.find(Fields.of(name, value), Credentials.Scope.LIKELY));
-    }
-
-    @Test
-    void eachCookieIsASeparateCredential() {
-        Fields request = Fields.of("Cookie", "a=1; b=2; c", "Accept", "*/*", "X-Token", "3");
-        assertEquals(
-                List.of("cookie:a", "cookie:b", "cookie:", "x-token"),
-                Credentials.names(request, Credentials.Scope.LIKELY));
+        assertEquals(isLikely ? name : null, Credentials.find(Fields.of(name, value)));
     }
 
     @ParameterizedTest

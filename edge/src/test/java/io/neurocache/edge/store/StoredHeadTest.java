@@ -11,11 +11,11 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.netty.buffer.UnpooledByteBufAllocator;
-import io.neurocache.edge.http.Credentials;
 import io.neurocache.edge.http.Fields;
-import io.neurocache.edge.http.rules.Audience;
 import io.neurocache.edge.http.rules.ContentCoding;
 import io.neurocache.edge.http.rules.Freshness;
+import io.neurocache.edge.http.rules.Sender;
+import io.neurocache.edge.http.rules.SharingTerms;
 import io.neurocache.edge.model.coherence.ActivePurges;
 import io.neurocache.edge.model.coherence.ActivePurges.Verdict;
 import io.neurocache.edge.model.coherence.NameHashes;
@@ -40,14 +40,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class StoredHeadTest {
-    private static final Audience MEMBERS =
-            new Audience(
-                    Audience.Kind.COMPARED,
-                    Credentials.Scope.POSSIBLE,
-                    List.of("accept"),
-                    List.of("cookie:theme"),
-                    List.of("x-token"));
-    private static final String ENCODED_MEMBERS = "cpvaccept\nacookie:theme\nxx-token\n";
+
+    private static final SharingTerms TERMS = new SharingTerms(Sender.ANONYMOUS, true);
     private static final Freshness FRESH =
             new Freshness(
                     1, 2, 3, 4, 1L << 31, 5, false, true, false, false, Freshness.Source.EXPLICIT);
@@ -60,7 +54,7 @@ class StoredHeadTest {
                 7,
                 203,
                 FRESH,
-                MEMBERS,
+                TERMS,
                 asOfIndex,
                 all,
                 CompressedCopies.NONE,
@@ -76,8 +70,8 @@ class StoredHeadTest {
         byte[] meta = encode(0x0102030405060708L, "Cache-Tag", "a, b", "X", "y");
         ByteBuffer bytes = ByteBuffer.wrap(meta);
 
-        assertEquals(9, bytes.get());
-        assertEquals(2, bytes.get());
+        assertEquals(10, bytes.get());
+        assertEquals(3 << 1, bytes.get());
         assertEquals(203, bytes.getShort());
         bytes.position(bytes.position() + FRESHNESS_BYTES);
         assertEquals(0x0102030405060708L, bytes.getLong());
@@ -87,10 +81,10 @@ class StoredHeadTest {
         assertEquals(2, bytes.getShort());
         assertEquals(Math.min(NameHashes.tag("a"), NameHashes.tag("b")), bytes.getLong());
         assertEquals(Math.max(NameHashes.tag("a"), NameHashes.tag("b")), bytes.getLong());
-        assertEquals(ENCODED_MEMBERS.length(), bytes.getShort());
+
         String lines =
                 new String(meta, bytes.position(), bytes.remaining(), StandardCharsets.US_ASCII);
-        assertEquals(ENCODED_MEMBERS + "Cache-Tag: a, b\r\nX: y\r\n", lines);
+        assertEquals("Cache-Tag: a, b\r\nX: y\r\n", lines);
     }
 
     @Test
@@ -166,14 +160,14 @@ class StoredHeadTest {
                         7,
                         200,
                         FRESH,
-                        MEMBERS,
+                        TERMS,
                         7,
                         fields,
                         copies,
                         TagHashes.of(fields));
         StoredHead original = StoredHead.of(StoredHead.of(meta).withIndex(FRESH, 8));
         assertEquals(copies, original.copies());
-        assertEquals(MEMBERS, original.audience());
+        assertEquals(TERMS, original.terms());
         assertEquals(fields, original.fields());
         assertEquals(0, original.bodyOffset(150));
         assertEquals(100, original.bodyLength(150));
@@ -185,21 +179,14 @@ class StoredHeadTest {
     }
 
     @Test
-    void aResponseThatWasStoredWithoutAnAudienceIsInvalid() {
-        byte[] meta = encode(7, "X", "y");
-        meta[1] = 0;
-        assertNull(read(meta));
-    }
-
-    @Test
     void rejectsUnknownLayoutsAndTruncatedMetadata() {
         byte[] meta = encode(7, "Cache-Tag", "a,b");
         for (int layout = 0; layout < 256; layout++) {
             byte[] other = meta.clone();
             other[0] = (byte) layout;
-            assertEquals(layout == 9, read(other) != null, "layout " + layout);
+            assertEquals(layout == 10, read(other) != null, "layout " + layout);
         }
-        int linesStart = 71 + 2 * 8 + ENCODED_MEMBERS.length();
+        int linesStart = 69 + 2 * 8;
         for (int length = 0; length < linesStart; length++) {
             assertNull(read(java.util.Arrays.copyOf(meta, length)), "cut to " + length);
         }

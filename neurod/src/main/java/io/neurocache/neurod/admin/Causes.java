@@ -35,7 +35,7 @@ final class Causes {
     static final String HARMLESS_COOKIE = "harmless-cookie";
 
     /** A static file was not cached because the request carried a cookie. */
-    static final String COOKIE = "credential";
+    static final String COOKIE = "signed-in";
 
     /**
      * The response had to be revalidated because its lifetime is short, even though its content had
@@ -115,11 +115,10 @@ final class Causes {
         Storability.Reason obstacle =
                 response == null || page.copy() != null ? null : response.reason();
         return route != null
-                && (route.isObserved() || route.storePolicy().checksAddresses())
                 && (obstacle == null
                         || obstacle == Storability.Reason.OBSERVED
-                        || obstacle == Storability.Reason.ADDRESS
-                        || obstacle == Storability.Reason.CREDENTIAL);
+                        || obstacle == Storability.Reason.FIRST_VISIT
+                        || obstacle == Storability.Reason.SIGNED_IN);
     }
 
     /**

@@ -119,9 +119,9 @@ final class NotStored {
                     CHECKED,
                     REQUEST_NO_STORE,
                     AUTHORIZATION,
-                    CREDENTIAL,
-                    NOT_PUBLIC,
-                    ADDRESS,
+                    SIGNED_IN,
+                    FIRST_VISIT,
+                    TOKEN,
                     SELECTOR ->
                     Decider.REQUEST;
             case TOO_LARGE, NO_ROOM, NOT_READ, OVER_ALLOWANCE, NOT_ADMITTED -> Decider.CACHE;
@@ -163,21 +163,15 @@ final class NotStored {
                     "The origin's Cache-Control header marks the response, or one of its headers,"
                             + " as private to one visitor.";
             case AUTHORIZATION -> "The request had a password or token (Authorization).";
-            case CREDENTIAL ->
-                    "The request had "
-                            + (isCookie(field) ? "an unknown cookie" : "the header " + field)
-                            + ", which could be a credential. Because the origin does not specify"
-                            + " a lifetime, the edge assumes that the page may be personalized.";
-            case NOT_PUBLIC ->
+            case SIGNED_IN ->
                     "The request had "
                             + (isCookie(field) ? "a cookie" : "the header " + field)
-                            + ", which could be a credential, and the response is not marked"
-                            + " public. The edge only shares such a page after a request without"
-                            + " credentials has received an identical response.";
-            case ADDRESS ->
-                    "The origin does not specify a lifetime, so the page may be restricted to"
-                            + " certain addresses. The edge only shares such a page after a request"
-                            + " from an unknown address has received it too.";
+                            + ", so the visitor counts as signed in.";
+            case FIRST_VISIT ->
+                    "The origin does not specify a lifetime, so the node stores the response only"
+                            + " from its own request.";
+            case TOKEN ->
+                    "The origin does not specify a lifetime, and the URL seems to contain a token.";
             case SELECTOR ->
                     "The request had "
                             + field
@@ -250,9 +244,9 @@ final class NotStored {
                     Change.of(
                             "Have the origin omit must-understand or use a standard status"
                                     + " code.");
-            case CREDENTIAL -> despiteCredential(report, field);
-            case NOT_PUBLIC, AUTHORIZATION -> Diagnosis.markPublic(report);
-            case ADDRESS ->
+            case SIGNED_IN -> despiteCredential(report, field);
+            case AUTHORIZATION -> Diagnosis.markPublic(report);
+            case FIRST_VISIT, TOKEN ->
                     Diagnosis.lifetime(
                             report,
                             "This is correct if the origin has an allow list. If all visitors may"

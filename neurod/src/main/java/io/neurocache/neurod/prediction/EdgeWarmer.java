@@ -155,7 +155,7 @@ final class EdgeWarmer implements WarmedCache {
                 if (event.kind == EventRing.Kind.SERVED) {
                     warmer.requested(request, now);
                 }
-                warmer.served(request, response(event, request.isCrawler()), now);
+                warmer.served(request, response(event), now);
             }
             case FORWARDED ->
                     warmer.forwarded(
@@ -249,18 +249,10 @@ final class EdgeWarmer implements WarmedCache {
         return known.isCrawler;
     }
 
-    private static Response response(Event event, boolean isCrawler) {
-        // Report a crawler's hit as stale if the route serves stale responses to crawlers. The
-        // crawler would not have waited anyway, so a refresh should get no credit for the hit.
-        boolean acceptsStale =
-                isCrawler
-                        && event.route != null
-                        && event.route.get(RouteKey.STALE_FOR_CRAWLERS).isPositive();
-        Source source =
-                acceptsStale && event.outcome == Outcome.HIT ? Source.STALE : source(event.outcome);
+    private static Response response(Event event) {
         boolean mayPrefetch = event.route != null && event.route.mayPrefetch();
         return new Response(
-                source,
+                source(event.outcome),
                 event.freshMillis / MILLIS,
                 mayPrefetch ? event.lifetimeMillis / MILLIS : 0,
                 event.staleMillis / MILLIS,

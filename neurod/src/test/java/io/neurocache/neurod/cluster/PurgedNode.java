@@ -10,9 +10,9 @@ import io.neurocache.cluster.state.KvResult;
 import io.neurocache.cluster.state.KvStateMachine;
 import io.neurocache.edge.cache.upstream.PeerSet;
 import io.neurocache.edge.http.Fields;
-import io.neurocache.edge.http.rules.Audience;
 import io.neurocache.edge.http.rules.CacheKey;
 import io.neurocache.edge.http.rules.Freshness;
+import io.neurocache.edge.http.rules.SharingTerms;
 import io.neurocache.edge.model.coherence.ActivePurges.Verdict;
 import io.neurocache.edge.model.coherence.LocalCache;
 import io.neurocache.edge.model.coherence.Purge;
@@ -114,7 +114,7 @@ final class PurgedNode implements LocalCache, AutoCloseable {
                         0,
                         200,
                         FRESH,
-                        Audience.EVERYONE,
+                        SharingTerms.UNRESTRICTED,
                         cluster.appliedIndex(),
                         fields,
                         CompressedCopies.NONE,

@@ -470,19 +470,6 @@ class EdgeWarmerTest implements PredictionListener {
     }
 
     @Test
-    void staleEligibleCrawlersDoNotTriggerWarming() throws IOException {
-        fields = "Cache-Control: max-age=2";
-        rig.edge().activate(routes(rule().with(RouteKey.STALE_FOR_CRAWLERS, Duration.ofHours(1))));
-        makePopular("/");
-        for (int i = 0; i < 120; i++) {
-            assertTrue(isHit(get("/", "User-Agent", "Googlebot")));
-            pass(.5);
-        }
-        assertEquals(21, warmer.stats().getFirst().without().originRequests());
-        assertTrue(prefetches().size() <= 21 / 4, prefetches().size() + " prefetches");
-    }
-
-    @Test
     void onlyIfCachedRequestsEarnNoBudget() throws IOException {
         fields = "Cache-Control: max-age=2";
         makePopular("/");

@@ -9,7 +9,6 @@ import io.neurocache.edge.http.address.AddressRange;
 import io.neurocache.edge.http.address.HostMap;
 import io.neurocache.edge.http.glob.Glob;
 import io.neurocache.edge.model.coherence.Purge;
-import io.neurocache.edge.model.config.RouteKey;
 import io.neurocache.edge.model.config.Routes;
 import io.neurocache.edge.model.config.Rule;
 import io.neurocache.edge.testing.Call;
@@ -159,9 +158,7 @@ class PrefetchBudgetTest {
             this.plan = plan;
             this.budget = budget;
             random = new SplittableRandom(plan.seed);
-            Rule rule =
-                    Rules.of(Glob.of("**"), List.of(origin.address()))
-                            .with(RouteKey.STALE_FOR_CRAWLERS, Duration.ofHours(1));
+            Rule rule = Rules.of(Glob.of("**"), List.of(origin.address()));
             rig =
                     VirtualEdge.startObserved(
                             folder,

@@ -2,6 +2,7 @@ package io.neurocache.edge.cache.fill;
 
 import io.netty.channel.EventLoop;
 import io.neurocache.base.Check;
+import io.neurocache.edge.cache.fill.KeyHints.Hint;
 import io.neurocache.edge.cache.upstream.RecordedResponse;
 import io.neurocache.edge.cache.upstream.UpstreamSelector;
 import io.neurocache.edge.http.Fields;
@@ -13,7 +14,6 @@ import io.neurocache.edge.model.config.Limit;
 import io.neurocache.edge.model.config.Route;
 import io.neurocache.edge.model.environment.EdgeContext;
 import io.neurocache.edge.model.exchange.Outcome;
-import io.neurocache.edge.model.insight.AuditLog;
 import io.neurocache.edge.model.insight.EdgeCounters;
 import io.neurocache.edge.model.insight.RequestHistory;
 import io.neurocache.edge.store.ObjectRef;
@@ -24,7 +24,6 @@ import io.neurocache.edge.store.compression.Compressor;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.ObjLongConsumer;
 import java.util.function.Predicate;
@@ -45,10 +44,6 @@ import org.jspecify.annotations.Nullable;
  * the headers have arrived. In all these cases, only one request at a time is waiting for the
  * origin to respond.
  *
- * <p>Guests (clients without credentials) never share a fill with members (clients with
- * credentials), because the origin may respond differently to the two groups. Members also wait for
- * any running {@link GuestCheck}.
- *
  * <p>A fill is charged to the exchange that started it, and waits for an origin connection like any
  * other request. Background fills share a {@link FillBudget}, whose size is set by {@code
  * max-fills}.
@@ -68,15 +63,13 @@ public final class ActiveFills {
     /**
      * The result reported for a refresh that relied on another fill instead of sending a request.
      */
-    private static final FillState.Closed NOTHING_SENT =
-            new FillState.Closed(Outcome.HIT, /* isRefused= */ false, 0);
+    private static final FillState.Closed NOTHING_SENT = new FillState.Closed(Outcome.HIT, 0);
 
     private final Cluster cluster;
     private final EdgeCounters counters;
     private final Variants variants;
     private final KeyHints hints;
     private final FillBudget budget;
-    private final GuestChecks guestChecks;
     private final FillFactory factory;
 
     private final RecentFills recent = new RecentFills();
@@ -87,7 +80,12 @@ public final class ActiveFills {
 
     /** Creates a fill, given the key under which other requests can find it. */
     private interface FillFactory {
-        Fill create(String key, FillRequest request, EventLoop loop, @Nullable StaleResponse stale);
+        Fill create(
+                String key,
+                FillRequest request,
+                EventLoop loop,
+                @Nullable StaleResponse stale,
+                @Nullable RecordedResponse recorded);
     }
 
     /**
@@ -114,18 +112,15 @@ public final class ActiveFills {
         var fillStore = new FillStore(context, store, variants, compressor, recent);
         var slicing = new Slicing(context, store, hints);
         var reports = new FillReports(context, history);
-        this.guestChecks =
-                new GuestChecks(
-                        context, store, variants, hints, allowance, waiting, this::refreshAsGuest);
+
         this.factory =
-                (key, request, loop, stale) ->
+                (key, request, loop, stale, recorded) ->
                         new Fill(
                                 context,
                                 upstreams,
                                 store,
                                 fillStore,
                                 slicing,
-                                guestChecks,
                                 changes,
                                 hints,
                                 budget,
@@ -137,7 +132,8 @@ public final class ActiveFills {
                                 request,
                                 loop,
                                 lastNumber.incrementAndGet(),
-                                stale);
+                                stale,
+                                recorded);
     }
 
     /** Lets a request join a running fill, or starts one. Call this on the request's event loop. */
@@ -153,14 +149,12 @@ public final class ActiveFills {
         FillRequest toFetch = request.toFetch();
         String key = request.attempts() >= MAX_ATTEMPTS ? EXCLUSIVE : sharedKey(toFetch, vary);
         if (key.equals(EXCLUSIVE)) {
-            Fill own = factory.create(key, toFetch, request.eventLoop(), request.stale());
+            Fill own = factory.create(key, toFetch, request.eventLoop(), request.stale(), null);
             request.whenGone(() -> own.leave(request));
             own.start(request);
             return;
         }
-        if (guestChecks.defer(request, toFetch)) {
-            return;
-        }
+
         // Read the index before looking for a fill, so that we notice if any purge up to that index
         // has superseded the fill.
         long seenIndex = cluster.appliedIndex();
@@ -182,7 +176,8 @@ public final class ActiveFills {
                                                 key,
                                                 toFetch,
                                                 request.eventLoop(),
-                                                request.stale()));
+                                                request.stale(),
+                                                null));
         Fill fill = joined.fill();
         if (fill == null) {
             counters.collapsed.increment();
@@ -257,8 +252,7 @@ public final class ActiveFills {
                 request,
                 loop,
                 stale,
-                () -> !isStoredMeanwhile(request, stale),
-                _ -> {},
+                null,
                 end -> whenClosed.accept(end.outcome(), end.bodyBytes()));
     }
 
@@ -278,54 +272,23 @@ public final class ActiveFills {
         Check.argument(
                 route != null && route.isObserved(),
                 "only an observed route may store a recorded response");
-        runUnattended(
-                request,
-                loop,
-                stale,
-                () -> !isStoredMeanwhile(request, stale),
-                fill -> fill.replay(response),
-                end -> whenClosed.accept(end.outcome()));
-    }
-
-    /** Runs the fill of a {@link GuestCheck}; see {@link GuestCheck.Fetcher}. */
-    private void refreshAsGuest(
-            FillRequest request,
-            boolean asStranger,
-            EventLoop loop,
-            @Nullable StaleResponse stale,
-            Consumer<Boolean> whenClosed) {
-        runUnattended(
-                request,
-                loop,
-                stale,
-                /* isNeeded= */ () -> true,
-                fill -> fill.markAsGuestCheck(asStranger),
-                end -> {
-                    Route route = request.client().route();
-                    if (route != null && route.isObserved() && end.outcome() == Outcome.MISS) {
-                        // The edge would send this extra request even with caching on, so it is
-                        // subtracted from the predicted savings.
-                        counters.audit.observed(
-                                route.site(),
-                                AuditLog.Load.NONE,
-                                new AuditLog.Load(-1, -end.bodyBytes(), 0));
-                    }
-                    whenClosed.accept(end.isRefused());
-                });
+        runUnattended(request, loop, stale, response, end -> whenClosed.accept(end.outcome()));
     }
 
     private void runUnattended(
             FillRequest request,
             EventLoop loop,
             @Nullable StaleResponse stale,
-            BooleanSupplier isNeeded,
-            Consumer<Fill> beforeStart,
+            @Nullable RecordedResponse recorded,
             Consumer<FillState.Closed> whenClosed) {
         String key = sharedKey(request, variants.vary(request.key()));
         Predicate<Fill> isSuitable =
                 running -> running.isJoinable(!request.isPrefetch(), request.firstHop());
         Supplier<@Nullable Fill> newFill =
-                () -> isNeeded.getAsBoolean() ? factory.create(key, request, loop, stale) : null;
+                () ->
+                        isStoredMeanwhile(request, stale)
+                                ? null
+                                : factory.create(key, request, loop, stale, recorded);
         Joined joined =
                 key.equals(EXCLUSIVE)
                         ? new Joined(newFill.get(), true)
@@ -337,7 +300,7 @@ public final class ActiveFills {
         }
         fill.whenClosed(end -> whenClosed.accept(joined.isNew() ? end : NOTHING_SENT));
         if (joined.isNew()) {
-            beforeStart.accept(fill);
+
             fill.start(null);
         }
     }
@@ -346,14 +309,11 @@ public final class ActiveFills {
      * Returns the key under which requests share a fill, or {@link #EXCLUSIVE} if they must not.
      */
     private String sharedKey(FillRequest request, VaryKey vary) {
-        if (hints.isUncacheable(request.key())
-                || hints.isPersonal(request)
-                || !Storability.mayCollapse(request.head())) {
+        if (hints.has(request.key(), Hint.NOT_STORED) || !Storability.mayCollapse(request.head())) {
             return EXCLUSIVE;
         }
         Fields fields = request.head().fields();
-        String key = CacheKey.ofFetch(request.key(), request.routeIdentity(), vary, fields);
-        return request.isForMember() ? KeyHints.ofMembers(key) : key;
+        return CacheKey.ofFetch(request.key(), request.routeIdentity(), vary, fields);
     }
 
     /**
@@ -431,7 +391,7 @@ public final class ActiveFills {
         return budget.heldBy(client);
     }
 
-    /** Returns the number of requests that are waiting for a fill or a guest check. */
+    /** Returns the number of requests that are waiting for a fill . */
     public int waiting() {
         return waiting.get();
     }

@@ -4,10 +4,11 @@ import io.neurocache.base.staleness.ContentKind;
 import io.neurocache.base.staleness.ExpiredCopy;
 import io.neurocache.base.staleness.Revalidation;
 import io.neurocache.base.staleness.StaleRule;
-import io.neurocache.edge.cache.fill.Fingerprint.Comparison;
+import io.neurocache.edge.cache.fill.Refetch.Comparison;
 import io.neurocache.edge.http.UrlText;
 import io.neurocache.edge.http.rules.CacheControl;
 import io.neurocache.edge.http.rules.Freshness;
+import io.neurocache.edge.http.rules.Sender;
 import io.neurocache.edge.http.rules.Slice;
 import io.neurocache.edge.model.coherence.ActivePurges.Verdict;
 import io.neurocache.edge.model.coherence.Cluster;
@@ -191,7 +192,7 @@ public final class ChangeTracker {
         // The response to a request with credentials says nothing about the shared copy.
         boolean isInDoubt =
                 result != Comparison.SAME
-                        && !request.isForMember()
+                        && request.sender() != Sender.SIGNED_IN
                         && !freshness.isFresh(startMillis);
         unchecked.close(old, isInDoubt);
         if (result == Comparison.UNKNOWN || route == null) {

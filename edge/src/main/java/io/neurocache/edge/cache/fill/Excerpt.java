@@ -6,25 +6,28 @@ import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.ResponseHead;
 import io.neurocache.edge.http.rules.ByteRanges;
 import io.neurocache.edge.http.rules.Conditional;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Answers a range or conditional request by extracting the relevant part of a full response while
  * that response is passed through.
  *
- * <p>A {@link Fill} always requests the whole object. If the response turns out to be specific to
- * the client's credentials, it cannot be stored. Resending the client's original request would then
- * cost another round trip and would fail for single-use links, so the requested part is extracted
- * instead.
+ * <p>A {@link Fill} always requests the whole object. If the response cannot be stored, resending
+ * the client's original request would cost another round trip and would fail for single-use links,
+ * so the requested part is extracted instead.
  *
  * <p>Instances are confined to the fill's event loop.
  */
-final class Excerpt {
+public final class Excerpt {
     /**
      * The maximum number of bytes to discard before the range begins. Beyond this offset, a second
      * request is cheaper.
      */
     private static final long MAX_SKIPPED_BYTES = 1 << 20;
+
+    /** Matches a single range that begins within the first million bytes. */
+    private static final Pattern NEAR_START = Pattern.compile("bytes=\\d{1,6}-\\d*");
 
     private final ResponseHead head;
     private final long length;
@@ -49,7 +52,7 @@ final class Excerpt {
     static @Nullable Excerpt of(
             RequestHead request, ResponseHead whole, long bodyLength, long nowMillis) {
         return switch (Conditional.evaluate(request, whole, Conditional.Role.ORIGIN, nowMillis)) {
-            case PRECONDITION_FAILED -> null;
+            case PRECONDITION_FAILED -> error(412, Fields.EMPTY);
             case NOT_MODIFIED ->
                     new Excerpt(
                             new ResponseHead(304, Conditional.notModifiedFields(whole.fields())),
@@ -66,7 +69,7 @@ final class Excerpt {
         }
         return switch (ByteRanges.select(request, whole, bodyLength, nowMillis)) {
             case ByteRanges.Whole _, ByteRanges.Multi _ ->
-                    bodyLength > MAX_SKIPPED_BYTES && request.fields().contains("Range")
+                    bodyLength > MAX_SKIPPED_BYTES && !isAlwaysPossible(request.fields())
                             ? null
                             : new Excerpt(whole, 0, bodyLength);
             case ByteRanges.Single part when part.first() <= MAX_SKIPPED_BYTES -> {
@@ -77,8 +80,27 @@ final class Excerpt {
                                 .build();
                 yield new Excerpt(new ResponseHead(206, fields), part.first(), part.length());
             }
-            case ByteRanges.Single _, ByteRanges.Unsatisfiable _ -> null;
+            case ByteRanges.Single _ -> null;
+            case ByteRanges.Unsatisfiable _ ->
+                    error(
+                            416,
+                            Fields.of(
+                                    "Content-Range",
+                                    ByteRanges.unsatisfiedContentRange(bodyLength)));
         };
+    }
+
+    private static Excerpt error(int status, Fields fields) {
+        return new Excerpt(
+                new ResponseHead(status, fields.toBuilder().add("Content-Length", "0").build()),
+                0,
+                0);
+    }
+
+    /** Returns whether a request can be answered from a full response of any length. */
+    public static boolean isAlwaysPossible(Fields request) {
+        String range = request.combined("Range");
+        return range == null || NEAR_START.matcher(range).matches();
     }
 
     /** Returns the status and headers to send to the client. */

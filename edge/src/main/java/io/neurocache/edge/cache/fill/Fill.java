@@ -15,6 +15,7 @@ import io.neurocache.edge.cache.fill.FillState.Passing;
 import io.neurocache.edge.cache.fill.FillState.Starting;
 import io.neurocache.edge.cache.fill.FillState.Storing;
 import io.neurocache.edge.cache.fill.FillState.Streaming;
+import io.neurocache.edge.cache.fill.KeyHints.Hint;
 import io.neurocache.edge.cache.fill.ResponsePlan.Freshen;
 import io.neurocache.edge.cache.fill.ResponsePlan.Pass;
 import io.neurocache.edge.cache.fill.ResponsePlan.ServeStale;
@@ -35,12 +36,15 @@ import io.neurocache.edge.http.ChangeRecord;
 import io.neurocache.edge.http.Credentials;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.PeerResponseInfo;
+import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.ResponseHead;
-import io.neurocache.edge.http.rules.Audience;
 import io.neurocache.edge.http.rules.CacheStatus;
 import io.neurocache.edge.http.rules.Conditional;
 import io.neurocache.edge.http.rules.Freshness;
 import io.neurocache.edge.http.rules.ResponseTimes;
+import io.neurocache.edge.http.rules.Sender;
+import io.neurocache.edge.http.rules.SharingRules;
+import io.neurocache.edge.http.rules.SharingTerms;
 import io.neurocache.edge.http.rules.Slice;
 import io.neurocache.edge.http.rules.Slices;
 import io.neurocache.edge.http.rules.StaleIfError;
@@ -55,7 +59,6 @@ import io.neurocache.edge.model.environment.SteadyClock;
 import io.neurocache.edge.model.exchange.Outcome;
 import io.neurocache.edge.model.insight.EdgeCounters;
 import io.neurocache.edge.store.BodyWriter;
-import io.neurocache.edge.store.ObjectRef;
 import io.neurocache.edge.store.PurgeGuard;
 import io.neurocache.edge.store.ResponseStore;
 import io.neurocache.edge.store.StoredHead.Provenance;
@@ -100,8 +103,8 @@ import org.jspecify.annotations.Nullable;
  * Flushing      a complete body is written             Closed: the response is published
  *               an incomplete body is written          Closed: client responses are aborted
  * Passing       there is no initiator                  Closed: the response is dropped
- *               200 to a conditional or range request  Closed: the request is forwarded
- *               as above, but tied to credentials      continues with an {@link Excerpt}
+ *               it cannot stand in for a visitor's     Closed: the visitor's request follows
+ *               200 to a conditional or range request  continues with an {@link Excerpt}
  *               the body ends, or the upstream fails   Closed: the response ends or is aborted
  *               the client disconnects or is done      Closed: the upstream call is canceled
  * </pre>
@@ -113,9 +116,8 @@ import org.jspecify.annotations.Nullable;
  * sharing the response. Such a purge also prevents the response from being published (see {@link
  * PurgeGuard}).
  *
- * <p>If the request's credentials are the only reason why the response cannot be stored, the fill
- * starts a {@link GuestCheck} and feeds the response body to that check. The same happens if the
- * response may depend on the client's address.
+ * <p>A fill sends either a visitor's request or the node's {@linkplain OwnRequest own request}.
+ * This {@linkplain FillRequest#purpose purpose} never changes.
  *
  * <p>Client requests never join a prefetch. They are deferred until the prefetch ends or one second
  * has passed, after which the prefetch continues only for peers.
@@ -157,7 +159,6 @@ final class Fill implements OriginListener {
     private final ResponseStore store;
     private final FillStore fillStore;
     private final Slicing slicing;
-    private final GuestChecks guestChecks;
     private final KeyHints hints;
     private final FillBudget budget;
     private final FillReports reports;
@@ -175,17 +176,6 @@ final class Fill implements OriginListener {
 
     /** The validation of the stale response, or null if no stored response can be validated. */
     private final @Nullable Validation validation;
-
-    /**
-     * Whether the request is sent as a <i>stranger</i>, with a placeholder instead of the client's
-     * address; see {@link GuestCheck}.
-     */
-    private boolean asksAsStranger;
-
-    /**
-     * Whether the client's referrer has been removed; see {@link FillRequest#shouldOmitReferer}.
-     */
-    private final boolean omitsReferer;
 
     private final FetchPath path;
     private final FetchCharge charge;
@@ -208,20 +198,8 @@ final class Fill implements OriginListener {
      */
     private boolean isDetached;
 
-    /**
-     * Whether this fill repeats a request without its credentials on behalf of a {@link
-     * GuestCheck}.
-     */
-    private boolean isGuestCheck;
-
-    /**
-     * Whether the {@linkplain GuestCheck address check} is deferred until the next request for the
-     * same URL.
-     */
-    private boolean isCheckPostponed;
-
     /** The response to use instead of sending a request, or null for an ordinary fill. */
-    private @Nullable RecordedResponse recorded;
+    private final @Nullable RecordedResponse recorded;
 
     /** Whether the origin request has already been reported to the cache observer. */
     private boolean isReported;
@@ -249,7 +227,6 @@ final class Fill implements OriginListener {
             ResponseStore store,
             FillStore fillStore,
             Slicing slicing,
-            GuestChecks guestChecks,
             ChangeTracker changes,
             KeyHints hints,
             FillBudget budget,
@@ -258,10 +235,11 @@ final class Fill implements OriginListener {
             WaitingRequests waiting,
             FetchCharge charge,
             boolean isShared,
-            FillRequest original,
+            FillRequest request,
             EventLoop loop,
             long number,
-            @Nullable StaleResponse stale) {
+            @Nullable StaleResponse stale,
+            @Nullable RecordedResponse recorded) {
         this.clock = context.clock();
         this.cluster = context.cluster();
         this.counters = context.counters();
@@ -269,14 +247,14 @@ final class Fill implements OriginListener {
         this.store = store;
         this.fillStore = fillStore;
         this.slicing = slicing;
-        this.guestChecks = guestChecks;
+
         this.hints = hints;
         this.budget = budget;
         this.reports = reports;
         this.onDetached = onDetached;
         this.isShared = isShared;
-        this.omitsReferer = stale != null && original.shouldOmitReferer(stale.head());
-        this.request = omitsReferer ? original.with(original.head().without("Referer")) : original;
+        this.request = request;
+        this.recorded = recorded;
         this.loop = loop;
         this.client = request.caller().client();
         this.charge = charge;
@@ -288,6 +266,7 @@ final class Fill implements OriginListener {
                 new FillDelivery(
                         waiting,
                         purgeGuard,
+                        request.own() != null,
                         stale == null ? CacheStatus.Reason.URI_MISS : CacheStatus.Reason.STALE,
                         clock,
                         number,
@@ -299,18 +278,13 @@ final class Fill implements OriginListener {
                                 context,
                                 store,
                                 fillStore,
-                                guestChecks,
                                 changes,
                                 request,
                                 purgeGuard,
                                 number,
                                 stale)
                         : null;
-        this.asksAsStranger =
-                isSubjectToAddressCheck()
-                        && Storability.mayCollapse(request.head())
-                        && (guestChecks.isOpenToStrangers(request)
-                                || (request.isPrefetch() && !guestChecks.isPaused(request)));
+
         boolean usesPeers = isShared && mayUsePeers();
         this.path =
                 upstreams.path(
@@ -327,27 +301,11 @@ final class Fill implements OriginListener {
      */
     private boolean mayUsePeers() {
         OriginGroup origins = request.origins();
-        return !hints.isKeptWhole(request.key())
+        return !hints.has(request.key(), Hint.UNSLICED)
                 && cluster.isLeased(cluster.appliedIndex())
                 && (validation == null
                         || origins == null
                         || !upstreams.origins().isFailing(origins));
-    }
-
-    /** Returns whether this is a guest's request on a route that checks addresses. */
-    private boolean isSubjectToAddressCheck() {
-        return request.storePolicy().checksAddresses()
-                && !Slice.isKey(request.key())
-                && Credentials.find(request.unkeyedFields()) == null;
-    }
-
-    /** Returns whether the request carries the validators of the stale response. */
-    private boolean sendsValidators() {
-        return validation != null
-                && validation.isConditional()
-                && (asksAsStranger
-                        || !isSubjectToAddressCheck()
-                        || !validation.needsAddressCheck());
     }
 
     /** Returns the fill's sequence number. Any thread may call this. */
@@ -374,24 +332,6 @@ final class Fill implements OriginListener {
     }
 
     /**
-     * Marks this fill as part of a {@link GuestCheck}. Must be called before {@link #start}.
-     *
-     * @param asStranger whether to hide the client's address from the origin
-     */
-    void markAsGuestCheck(boolean asStranger) {
-        asksAsStranger |= asStranger;
-        isGuestCheck = true;
-    }
-
-    /**
-     * Makes this fill use a response that the origin has already sent. Must be called before {@link
-     * #start}.
-     */
-    void replay(RecordedResponse response) {
-        recorded = response;
-    }
-
-    /**
      * Sends the upstream request. Must be called exactly once, before the fill handles any other
      * event.
      */
@@ -404,7 +344,7 @@ final class Fill implements OriginListener {
                         || (request.wantsBody()
                                 && (validation != null
                                         || Slice.isKey(request.key())
-                                        || hints.wasUnread(request.key())));
+                                        || hints.has(request.key(), Hint.UNREAD)));
         if (initiator == null) {
             continueUnattended();
         } else if (initiator.isGone()) {
@@ -428,10 +368,8 @@ final class Fill implements OriginListener {
                             mayWaitLonger && origins != null
                                     ? origins.responseTimeout()
                                     : request.timeout());
-            FetchRequest fetch =
-                    request.toFetch(
-                            upstreams.requests(), path, mayWaitForRestart(), asksAsStranger);
-            if (validation != null && sendsValidators()) {
+            FetchRequest fetch = request.toFetch(upstreams.requests(), path, mayWaitForRestart());
+            if (validation != null) {
                 fetch = validation.withValidators(fetch);
             }
             charge.started();
@@ -586,7 +524,6 @@ final class Fill implements OriginListener {
                 && purgeGuard.isCurrent()
                 && stale.object().isCurrent()
                 && !StaleIfError.isOutage(stale.head().status())
-                && stale.head().isFor(joined.unkeyedFields())
                 && own.staleIfError()
                         .mayReplace(Kind.TIMEOUT.status(), stale.head().freshness(), clock.millis())
                 && !stale.head().freshnessUnder(cluster.activePurges(), own.key()).isSoftPurged();
@@ -715,37 +652,46 @@ final class Fill implements OriginListener {
         Received received = receive(sent, bodyLength);
         ResponseHead head = received.head();
         switch (ResponseRules.decide(request, received, new CurrentFacts())) {
-            case Store(var response, var audience, var fallback) -> {
+            case Store(var response, var decision) -> {
                 reportForwarded(true);
-                store(fallback, response, Provenance.ORIGIN, audience, bodyLength);
+                learn(head, decision);
+                store(
+                        head,
+                        response,
+                        Provenance.ORIGIN,
+                        Objects.requireNonNull(decision.terms()),
+                        bodyLength);
             }
-            case StoreSliced(var response, var audience) -> {
+            case StoreSliced(var response, var decision) -> {
                 reportForwarded(true);
+                learn(head, decision);
                 Storability.Store sliced = slicing.headOf(response, bodyLength);
-                store(sliced.head(), sliced, Provenance.ORIGIN, audience, 0);
+                store(
+                        sliced.head(),
+                        sliced,
+                        Provenance.ORIGIN,
+                        Objects.requireNonNull(decision.terms()),
+                        0);
             }
             case StoreUpload(var response) ->
-                    store(head, response, Provenance.UPLOAD, Audience.EVERYONE, bodyLength);
+                    store(head, response, Provenance.UPLOAD, SharingTerms.UNRESTRICTED, bodyLength);
             case Freshen() -> freshen(received);
             case ServeStale() -> {
-                stopAskingAsStranger();
+                if (head.status() == 429
+                        && request.sender() == Sender.NODE
+                        && !request.isPrefetch()) {
+                    // The origin may be limiting only the node's address.
+                    hints.refused(request, head.status());
+                }
                 if (waiting.initiator() != null) {
                     reports.replacedError(request.key(), call().upstream(), head.status());
                 }
                 close(() -> delivery.serveStale(head.status()));
             }
-            case Pass(var reason) -> pass(received, reason);
-        }
-    }
-
-    /**
-     * Withholds the response from the initiator, and forwards its original request once the fill
-     * ends.
-     */
-    private void forwardInitiator() {
-        WaitingRequest initiator = waiting.takeInitiator();
-        if (initiator != null) {
-            whenClosed.add(_ -> initiator.forward());
+            case Pass(var reason, var decision) -> {
+                learn(head, decision);
+                pass(received, reason);
+            }
         }
     }
 
@@ -780,65 +726,51 @@ final class Fill implements OriginListener {
         UpstreamCall call = call();
         transitionTo(new Freshening(call));
         reportForwarded(true);
-        PeerResponseInfo peer = received.peer();
-        boolean isValid =
-                (peer != null && peer.checksum().isPresent())
-                        ? stale.sameAsPeer(received.head(), received.times(), peer.changes())
-                        : stale.notModified(received.head(), received.times());
+        var updated = stale.notModified(received);
         stopFetching(state);
-        stale.renewAsGuest(received.times(), loop);
+        if (updated != null) {
+            learn(updated.head(), updated.decision());
+        }
         Runnable outcome =
-                isValid ? () -> delivery.serve(stale, sourceOf(call)) : Fill::deliverNothing;
+                updated != null
+                        ? () -> delivery.serve(stale, sourceOf(call))
+                        : Fill::deliverNothing;
         stale.store(loop, () -> close(outcome));
     }
 
     /**
-     * Makes the next fill use its client's address, because the origin may have banned the reserved
-     * address.
+     * Updates the hints and the stale copy after the sharing rules have judged a response. A
+     * prefetch that gets nothing changes neither, because the origin may have declined it for being
+     * a prefetch.
      */
-    private void stopAskingAsStranger() {
-        if (asksAsStranger) {
-            guestChecks.unmarkOpenToStrangers(request);
+    private void learn(ResponseHead head, SharingRules.Decision decision) {
+        boolean isStored = decision.notStored() == null;
+        if (request.isPrefetch() && !isStored) {
+            return;
+        }
+        hints.responded(request.client(), request.sender(), head, decision);
+        if (request.sender() == Sender.NODE && decision.terms() == null) {
+            hints.refused(request, head.status());
+        }
+        if (validation == null || isStored || StaleIfError.isOutage(head.status())) {
+            return;
+        }
+        if (decision.removesCopy()) {
+            validation.withdraw();
+        } else if (request.sender() == Sender.ANONYMOUS) {
+            hints.expect(request.key(), validation.inDoubt());
         }
     }
 
     /** Passes through a response that {@link ResponseRules} has decided not to store. */
     private void pass(Received received, Reason reason) {
-        stopAskingAsStranger();
-        if (asksAsStranger && call().peerInfo() == null) {
-            // The origin may have a different response for the client's real address.
-            forwardInitiator();
-        } else if (omitsReferer && ResponseRules.mayDependOnReferer(received.head())) {
-            forwardInitiator();
-        }
-        GuestCheck guestCheck = null;
-        boolean needsAddressCheck = reason == Reason.ADDRESS && !asksAsStranger;
-        isCheckPostponed =
-                needsAddressCheck
-                        && guestChecks.recordFirstVisit(request)
-                        && validation == null
-                        && !waiting.hasJoined();
-        if (isCheckPostponed) {
-            reportForwarded(true);
-        } else if (reason == Reason.NOT_PUBLIC || needsAddressCheck) {
-            guestCheck =
-                    guestChecks.start(
-                            request,
-                            received.head(),
-                            received.bodyLength(),
-                            received.times(),
-                            loop);
-            reportForwarded(guestCheck != null);
-            if (guestCheck != null && recorded != null) {
-                // No client reads this response, so its body would never reach the check.
-                guestCheck.received(recorded.body());
-                guestCheck.bodyEnded(true);
-            }
-        } else if (reason == Reason.OVER_ALLOWANCE) {
-            reportForwarded(true);
+        if (reason == Reason.OVER_ALLOWANCE) {
             counters.overAllowance.increment();
         }
-        passOn(received.head(), received.bodyLength(), reason, guestCheck);
+        if (reason == Reason.OVER_ALLOWANCE || reason == Reason.FIRST_VISIT) {
+            reportForwarded(true);
+        }
+        passOn(received.head(), received.bodyLength(), reason);
     }
 
     /**
@@ -887,10 +819,10 @@ final class Fill implements OriginListener {
             ResponseHead received,
             Storability.Store storable,
             Provenance provenance,
-            Audience audience,
+            SharingTerms terms,
             long bodyLength) {
         if (!VaryKey.isUsable(storable.head().fields())) {
-            passOn(received, bodyLength, Reason.VARY, null);
+            passOn(received, bodyLength, Reason.VARY);
             return;
         }
         Fields fields = received.fields();
@@ -903,7 +835,7 @@ final class Fill implements OriginListener {
                         provenance,
                         choice.head(),
                         storable.freshness(),
-                        audience,
+                        terms,
                         purgeGuard,
                         choice.copies(),
                         provenance == Provenance.UPLOAD
@@ -912,7 +844,7 @@ final class Fill implements OriginListener {
         Variants.Placement placement = fillStore.place(request, choice.selecting());
         Reason obstacle = fillStore.makeRoom(client, placement.key(), meta, bodyLength);
         if (obstacle != null) {
-            passOn(received, bodyLength, obstacle, null);
+            passOn(received, bodyLength, obstacle);
             return;
         }
         charge.storing(bodyLength);
@@ -977,7 +909,7 @@ final class Fill implements OriginListener {
             } else if (state instanceof Flushing flushing
                     && flushing.isComplete()
                     && writer.isDone()) {
-                response.committed(sourceOf(flushing.call()).peer(), number, this::published);
+                response.committed(sourceOf(flushing.call()).peer(), number);
                 if (validation != null) {
                     validation.refetch().received(writer.slabWriter().checksum());
                 }
@@ -992,16 +924,6 @@ final class Fill implements OriginListener {
         }
     }
 
-    /**
-     * Checks the size of a response that was fetched with a placeholder client address, unless a
-     * {@link GuestCheck} will do so.
-     */
-    private void published(ObjectRef stored) {
-        if (asksAsStranger && !isGuestCheck && recorded == null && call().peerInfo() == null) {
-            guestChecks.discardIfResized(request, stored);
-        }
-    }
-
     @Override
     public void data(ByteBuf data) {
         switch (state) {
@@ -1013,7 +935,7 @@ final class Fill implements OriginListener {
                 }
                 continueForReaders();
             }
-            case Passing(_, var response, _) -> {
+            case Passing(_, var response) -> {
                 response.data(data);
                 endIfCutOff(response);
             }
@@ -1043,7 +965,7 @@ final class Fill implements OriginListener {
         if (isDetached) {
             close(Fill::deliverNothing);
         } else if (!isWanted && response.isFarFromComplete()) {
-            hints.markUnread(request.key(), response.status());
+            hints.add(request.key(), Hint.UNREAD);
             response.notStored(Reason.NOT_READ);
             close(Fill::deliverNothing);
         } else {
@@ -1065,7 +987,7 @@ final class Fill implements OriginListener {
                     close(Fill::deliverNothing);
                 }
             }
-            case Passing(_, var response, _) -> close(() -> response.complete(trailers));
+            case Passing(_, var response) -> close(() -> response.end(trailers));
             case Created _, Starting _, AwaitingHead _, Freshening _, Closed _ ->
                     close(Fill::deliverNothing);
         }
@@ -1075,38 +997,20 @@ final class Fill implements OriginListener {
      * Passes a response through to the initiator only, and makes all other requests repeat their
      * lookup.
      */
-    private void passOn(
-            ResponseHead head, long bodyLength, Reason reason, @Nullable GuestCheck guestCheck) {
-        if (guestCheck == null && !isCheckPostponed) {
-            stopCollapsing(head.status(), reason);
+    private void passOn(ResponseHead head, long bodyLength, Reason reason) {
+        // Later requests should not wait for a response that they probably cannot share.
+        if (Storability.mayCollapse(request.head())
+                && reason != Reason.OVER_ALLOWANCE
+                && reason != Reason.FIRST_VISIT) {
+            hints.notStored(request, head.status());
         }
-        if (validation != null && (guestCheck == null || reason != Reason.ADDRESS)) {
-            validation.notStored(head.status(), reason);
-            validation.excludeIfPersonal(head.status(), reason, loop);
-        }
-        // Server errors, a lack of space and a client exceeding its allowance are likely to be
-        // temporary.
-        boolean isRefused =
-                head.status() < 500 && reason != Reason.NO_ROOM && reason != Reason.OVER_ALLOWANCE;
         if (!request.wantsBody()) {
             charge.discardingBody();
         }
-        var passing = new Passing(call(), new PassedResponse(charge, guestCheck), isRefused);
+        var passing = new Passing(call(), new PassedResponse(charge));
         transitionTo(passing);
         detach();
         handOver(passing, head, bodyLength, reason);
-    }
-
-    /**
-     * Temporarily disables request collapsing for the key, so that later requests do not wait for a
-     * response that they probably cannot share.
-     */
-    private void stopCollapsing(int status, Reason reason) {
-        if (reason == Reason.NOT_PUBLIC) {
-            hints.markPersonal(request);
-        } else if (Storability.mayCollapse(request.head()) && reason != Reason.OVER_ALLOWANCE) {
-            hints.markUncacheable(request, status);
-        }
     }
 
     /**
@@ -1117,13 +1021,12 @@ final class Fill implements OriginListener {
         WaitingRequest initiator = waiting.takeInitiator();
         waiting.takeJoined().forEach(WaitingRequest::retry);
         UpstreamCall call = passing.call();
+        RequestHead asked = initiator == null ? request.head() : initiator.head();
         boolean wantsPart =
-                head.status() == 200 && Conditional.mayGetPartialResponse(request.head().fields());
+                head.status() == 200 && Conditional.mayGetPartialResponse(asked.fields());
         Excerpt excerpt =
-                wantsPart
-                                && (reason == Reason.NOT_PUBLIC || reason == Reason.ADDRESS)
-                                && !request.isForPeer()
-                        ? Excerpt.of(request.head(), head, bodyLength, clock.millis())
+                wantsPart && !request.isForPeer()
+                        ? Excerpt.of(asked, head, bodyLength, clock.millis())
                         : null;
         if (initiator == null) {
             if (request.isPrefetch()) {
@@ -1131,6 +1034,11 @@ final class Fill implements OriginListener {
             }
             close(Fill::deliverNothing);
 
+        } else if (request.sender() == Sender.NODE
+                && !call.isForUpload()
+                && initiator.isReplaced()
+                && !standsIn(head, asked)) {
+            close(initiator::fallBack);
         } else if (head.fields().contains(Slices.FIELD)) {
             // A peer sent only the metadata of a sliced response, so there is no body to pass
             // through.
@@ -1153,6 +1061,20 @@ final class Fill implements OriginListener {
         }
     }
 
+    /**
+     * Returns whether an answer to the node's own request may go to a visitor although it is not
+     * stored. It must be a success, and the visitor must be anonymous and have asked for the same
+     * variant.
+     */
+    private boolean standsIn(ResponseHead answer, RequestHead visitors) {
+        Fields fields = answer.fields();
+        return answer.status() < 300
+                && Credentials.find(request.storePolicy().keyFields().removeFrom(visitors.fields()))
+                        == null
+                && (!VaryKey.isUsable(fields)
+                        || VaryKey.of(fields, request.head().fields()).matches(visitors.fields()));
+    }
+
     /** Closes the fill once the client has received the part of the response that it requested. */
     private void endIfCutOff(PassedResponse response) {
         if (response.isCutOff()) {
@@ -1173,12 +1095,11 @@ final class Fill implements OriginListener {
         reports.failed(request.key(), failure, state instanceof Storing);
         switch (state) {
             case Created _, Starting _, AwaitingHead _, Freshening _ -> {
-                stopAskingAsStranger();
                 if (failure.kind().mayDependOnRequest()) {
                     // This particular request may have caused the failure, so stop collapsing
                     // requests for the key, as we do after an error response.
-                    hints.markUncacheable(request, failure.kind().status());
-                    retryWithRealAddress();
+                    hints.notStored(request, failure.kind().status());
+                    fallBackAfter(failure);
                 }
                 close(() -> {
                     if (failure.kind() == Kind.UNREACHABLE && request.isForPeer()) {
@@ -1202,20 +1123,21 @@ final class Fill implements OriginListener {
                     close(Fill::deliverNothing);
                 }
             }
-            case Passing(_, var response, _) -> close(() -> response.fail(failure));
+            case Passing(_, var response) -> close(() -> response.fail(failure));
             case Closed _ -> {}
         }
     }
 
     /**
-     * Retries the request that started this fill if it was sent with a placeholder client address.
-     * Some origins reject an address by closing the connection.
+     * Lets the visitor's request follow the node's, because some origins reject an address by
+     * closing the connection.
      */
-    private void retryWithRealAddress() {
-        WaitingRequest initiator =
-                asksAsStranger && !request.isPrefetch() ? waiting.takeInitiator() : null;
-        if (initiator != null) {
-            whenClosed.add(_ -> initiator.retry());
+    private void fallBackAfter(OriginFailure failure) {
+        WaitingRequest initiator = waiting.initiator();
+        if (request.sender() == Sender.NODE && initiator != null && initiator.isReplaced()) {
+            hints.refused(request, failure.kind().status());
+            waiting.remove(initiator);
+            whenClosed.add(_ -> initiator.fallBack());
         }
     }
 
@@ -1282,11 +1204,8 @@ final class Fill implements OriginListener {
         if (last instanceof Closed) {
             return;
         }
-        var closed =
-                new Closed(
-                        outcome(),
-                        last instanceof Passing passing && passing.isRefused(),
-                        charge.receivedBytes());
+        var closed = new Closed(outcome(), charge.receivedBytes());
+
         transitionTo(closed);
         charge.close();
         reportForwarded(false);
@@ -1318,8 +1237,7 @@ final class Fill implements OriginListener {
         switch (last) {
             case Streaming streaming -> streaming.response().end(/* isReceived= */ false);
             case Flushing flushing -> flushing.response().end(flushing.isComplete());
-            case Passing passing -> passing.response().close();
-            case Created _, Starting _, AwaitingHead _, Freshening _, Closed _ -> {}
+            case Created _, Passing _, Starting _, AwaitingHead _, Freshening _, Closed _ -> {}
         }
         if (validation != null) {
             validation.close();
@@ -1337,17 +1255,7 @@ final class Fill implements OriginListener {
     private final class CurrentFacts implements ResponseRules.Facts {
         @Override
         public boolean isConditional() {
-            return sendsValidators();
-        }
-
-        @Override
-        public boolean isForStranger() {
-            return asksAsStranger && call().peerInfo() == null;
-        }
-
-        @Override
-        public boolean omitsReferer() {
-            return omitsReferer;
+            return validation != null;
         }
 
         @Override
@@ -1363,11 +1271,6 @@ final class Fill implements OriginListener {
         @Override
         public boolean isOverAllowance() {
             return charge.isDenied();
-        }
-
-        @Override
-        public boolean isGuestCheck() {
-            return isGuestCheck;
         }
     }
 }

@@ -15,6 +15,8 @@ import java.util.function.Consumer;
  * has been purged, requests that joined later repeat their lookup, because they may have arrived
  * after the purge. They also retry if the response cannot be shared with them.
  *
+ * @param isOwn whether the fill sent the node's own request, whose answer may not be meant for the
+ *     initiator
  * @param reason the reason for the fetch, as reported in {@code Cache-Status}
  * @param number the fill's sequence number
  * @param startMillis when the fill started, according to {@link SteadyClock#millis}
@@ -23,6 +25,7 @@ import java.util.function.Consumer;
 record FillDelivery(
         WaitingRequests waiting,
         PurgeGuard purgeGuard,
+        boolean isOwn,
         CacheStatus.Reason reason,
         SteadyClock clock,
         long number,
@@ -42,7 +45,8 @@ record FillDelivery(
      */
     void share(WaitingRequest joined, FillResponse response, ResponseSource source) {
         if (response.body().isOverflowing()
-                || !response.isServableTo(joined.unkeyedFields(), freshnessTime(joined))
+                || !joined.mayGet(response.head())
+                || !response.isServableAt(freshnessTime(joined))
                 || !purgeGuard.isCurrent()) {
             joined.retry();
         } else {
@@ -66,6 +70,10 @@ record FillDelivery(
             FillResponse response,
             ResponseSource source,
             CacheStatus.Sharing sharing) {
+        if (isOwn && !receiver.mayGet(response.head())) {
+            receiver.fallBack();
+            return;
+        }
         if (!response.placement().matches(receiver.head().fields())) {
             if (receiver.attempts() < ActiveFills.MAX_ATTEMPTS) {
                 receiver.retry(response.placement().vary());
@@ -109,6 +117,10 @@ record FillDelivery(
             Validation validated,
             ResponseSource source,
             CacheStatus.Sharing sharing) {
+        if (isOwn && !receiver.mayGet(validated.confirmed())) {
+            receiver.fallBack();
+            return;
+        }
         SelectedResponse response = validated.open(receiver.head().fields());
         var status =
                 new CacheStatus.Forwarded(CacheStatus.Reason.STALE, 304, sharing, source.detail());

@@ -6,25 +6,28 @@ import io.neurocache.edge.cache.upstream.ClientRequest;
 import io.neurocache.edge.cache.upstream.FetchPath;
 import io.neurocache.edge.cache.upstream.FetchPath.Hop;
 import io.neurocache.edge.cache.upstream.FetchRequest;
+import io.neurocache.edge.cache.upstream.OwnRequest;
+import io.neurocache.edge.cache.upstream.Purpose;
 import io.neurocache.edge.cache.upstream.UpstreamRequestBuilder;
 import io.neurocache.edge.client.Caller;
 import io.neurocache.edge.http.Credentials;
 import io.neurocache.edge.http.Fields;
+import io.neurocache.edge.http.PeerRequestInfo;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.rules.CacheGroups;
 import io.neurocache.edge.http.rules.CacheKey;
-import io.neurocache.edge.http.rules.ImpliedVary;
+import io.neurocache.edge.http.rules.Sender;
 import io.neurocache.edge.http.rules.Slice;
 import io.neurocache.edge.http.rules.StaleIfError;
 import io.neurocache.edge.http.rules.StaticFiles;
-import io.neurocache.edge.http.rules.Storability;
 import io.neurocache.edge.http.rules.StorePolicy;
 import io.neurocache.edge.model.coherence.Cluster;
 import io.neurocache.edge.model.coherence.TagHashes;
 import io.neurocache.edge.model.config.OriginGroup;
 import io.neurocache.edge.model.config.Route;
+import io.neurocache.edge.model.config.RouteKey;
 import io.neurocache.edge.model.config.UrlMap;
-import io.neurocache.edge.store.StoredHead;
+import io.neurocache.edge.model.exchange.Visitor;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -34,6 +37,7 @@ import org.jspecify.annotations.Nullable;
  * Describes the object that a {@link Fill} fetches and the route settings that apply to the fetch.
  *
  * @param client the client request from which the upstream request is built
+ * @param own describes the node's own request, or is null if a visitor's request is sent
  * @param origins the origins that serve the object, or null if it can only come from peers
  * @param routeIdentity the identity of the route, or 0 if there is no route
  * @param firstHop the first hop that the fill may use on its way to the origin
@@ -43,6 +47,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record FillRequest(
         ClientRequest client,
+        @Nullable OwnRequest own,
         @Nullable OriginGroup origins,
         long routeIdentity,
         Hop firstHop,
@@ -59,15 +64,7 @@ public record FillRequest(
      */
     public FillRequest withoutOrigins() {
         return new FillRequest(
-                client, null, routeIdentity, firstHop, storePolicy, staleIfError, timeout);
-    }
-
-    /** Returns a copy with a different method or headers, keeping the same route and client. */
-    FillRequest with(RequestHead head) {
-        ClientRequest other =
-                new ClientRequest(head, key(), client.target(), client.route(), client.visitor());
-        return new FillRequest(
-                other, origins, routeIdentity, firstHop, storePolicy, staleIfError, timeout);
+                client, own, null, routeIdentity, firstHop, storePolicy, staleIfError, timeout);
     }
 
     /** Returns the request headers, excluding any that the route has made part of the cache key. */
@@ -75,19 +72,36 @@ public record FillRequest(
         return storePolicy.keyFields().removeFrom(head().fields());
     }
 
-    /**
-     * Returns whether the request has credentials that would prevent an otherwise cacheable
-     * response from being shared with anonymous clients.
-     */
-    boolean isForMember() {
-        if (storePolicy.sharing() == StorePolicy.Sharing.AS_STATED || Slice.isKey(key())) {
-            return false;
+    /** Returns why the request is sent. */
+    public Purpose purpose() {
+        return own == null ? Purpose.VISITOR : own.purpose();
+    }
+
+    /** Returns whose request the origin answers. */
+    Sender sender() {
+        Route route = client.route();
+        if (Slice.isKey(key())
+                || (own != null && route != null && route.find(RouteKey.S3) != null)) {
+            return Sender.IRRELEVANT;
         }
-        boolean suspectsAll =
-                storePolicy.sharing() == StorePolicy.Sharing.STRICT || storePolicy.setsLifetimes();
-        Credentials.Scope scope =
-                suspectsAll ? Credentials.Scope.POSSIBLE : Credentials.Scope.LIKELY;
-        return Credentials.find(unkeyedFields(), scope) != null;
+        if (own != null) {
+            return Sender.NODE;
+        }
+        return Credentials.find(unkeyedFields()) == null ? Sender.ANONYMOUS : Sender.SIGNED_IN;
+    }
+
+    /**
+     * Returns whether the node's own request carried a visitor's header on which the response does
+     * not vary after all. Storing the response would let that visitor shape it for everyone.
+     */
+    boolean carriedTooMuch(Fields response) {
+        List<String> varied = Outlook.variedBy(head(), response);
+        return own != null
+                && own.varied().stream()
+                        .anyMatch(name ->
+                                head().fields().contains(name)
+                                        && !varied.contains(name)
+                                        && !name.equals("accept-encoding"));
     }
 
     /**
@@ -112,7 +126,7 @@ public record FillRequest(
 
     /** Returns whether the request is a prefetch generated by this edge or a peer. */
     boolean isPrefetch() {
-        return client.visitor().isPrefetching(head());
+        return purpose() == Purpose.PREFETCH;
     }
 
     /** Returns whether another edge sent the request on behalf of one of its clients. */
@@ -135,19 +149,24 @@ public record FillRequest(
     }
 
     /**
-     * Returns the request as a GET for the host in the cache key, or for an empty host if the key
+     * Returns the request as a GET for the URL in the cache key, or for an empty host if the key
      * has none. The decision to store a response must not rely on the client's Host header, because
      * several hosts can share a key.
      */
     RequestHead headForStoring() {
-        return new RequestHead("GET", head().scheme(), keyHost(), head().target(), head().fields());
+        return new RequestHead(
+                "GET",
+                head().scheme(),
+                keyHost(),
+                CacheKey.isPage(key()) ? CacheKey.target(key()) : client.target(),
+                head().fields());
     }
 
     private String keyHost() {
         return CacheKey.isPage(key()) ? CacheKey.authority(key()) : "";
     }
 
-    /** Returns the request as the client sent it. */
+    /** Returns the request from which the upstream request is built. */
     public RequestHead head() {
         return client.head();
     }
@@ -160,59 +179,24 @@ public record FillRequest(
     }
 
     /**
-     * Returns whether the request has a Referer header that is not part of the cache key. Pages
-     * often echo this header in a "back" link, which would let one client plant a link for all
-     * others.
-     */
-    boolean hasUnkeyedReferer() {
-        return unkeyedFields().contains("Referer");
-    }
-
-    /**
-     * Returns whether to refetch a stored page without the Referer header. With an external
-     * referrer, the new copy would be served only to visitors from that site, and everyone else
-     * would have no copy to fall back on during an outage.
-     *
-     * <p>The header is omitted only for guests and for pages with a lifetime, because the origin
-     * does not see the referrers of their cache hits either. It is kept on an observed route, where
-     * the origin has already answered the original request.
-     */
-    boolean shouldOmitReferer(StoredHead stored) {
-        Route route = client.route();
-        return route != null
-                && !route.isObserved()
-                && hasUnkeyedReferer()
-                && !Slice.isKey(key())
-                && stored.status() == 200
-                && Storability.isEverFresh(stored.freshness())
-                && Storability.mayCollapse(head())
-                && Credentials.find(unkeyedFields()) == null
-                && ImpliedVary.wouldRestrictByReferer(
-                        stored.response(), headForStoring(), stored.freshness(), storePolicy);
-    }
-
-    /**
      * Builds the unconditional requests to send to the origin and to any peers on the path.
      *
      * @param mayWait whether the fetch may wait for a restarting origin
-     * @param asStranger whether to hide the client's address and referrer from the origin. Peers
-     *     always get the real values, because the edge that contacts the origin makes this
-     *     decision.
      */
-    FetchRequest toFetch(
-            UpstreamRequestBuilder requests, FetchPath path, boolean mayWait, boolean asStranger) {
+    FetchRequest toFetch(UpstreamRequestBuilder requests, FetchPath path, boolean mayWait) {
         Caller caller = mayWait ? caller() : caller().withoutWaiting();
-        RequestHead whole = requests.shared(client);
+        Visitor shown = own == null ? client.visitor() : client.visitor().asStranger();
+        RequestHead whole =
+                requests.shared(
+                        new ClientRequest(head(), key(), client.target(), client.route(), shown));
+        // Peers learn who the visitor is, so that they can charge the fetch to that visitor.
         RequestHead toPeers = path.isDirect() ? null : requests.toPeers(client, whole);
-        if (asStranger) {
-            whole =
-                    requests.shared(
-                            new ClientRequest(
-                                    hasUnkeyedReferer() ? head().without("Referer") : head(),
-                                    key(),
-                                    client.target(),
-                                    client.route(),
-                                    client.visitor().asStranger()));
+        if (toPeers != null && own != null) {
+            toPeers =
+                    toPeers.withFields(
+                            toPeers.fields().toBuilder()
+                                    .add(PeerRequestInfo.NAME, own.toPeer())
+                                    .build());
         }
 
         long routeHash = client.route() == null ? 0 : client.route().identity();

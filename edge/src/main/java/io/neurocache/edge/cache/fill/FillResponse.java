@@ -2,7 +2,7 @@ package io.neurocache.edge.cache.fill;
 
 import io.netty.channel.EventLoop;
 import io.neurocache.base.FetchCost;
-import io.neurocache.edge.http.Fields;
+import io.neurocache.edge.cache.fill.KeyHints.Hint;
 import io.neurocache.edge.http.rules.Slice;
 import io.neurocache.edge.http.rules.Storability;
 import io.neurocache.edge.model.environment.SteadyClock;
@@ -18,7 +18,6 @@ import io.neurocache.edge.store.StoredHead;
 import io.neurocache.edge.store.Variants;
 import io.neurocache.slab.WriteResult;
 import java.util.Objects;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -117,13 +116,13 @@ final class FillResponse {
         return head.status();
     }
 
-    /**
-     * Returns whether the response may be served without validation to a request with the given
-     * headers, judging its freshness at the given time.
-     */
-    boolean isServableTo(Fields request, long atMillis) {
-        return Slice.isKey(placement.cacheKey())
-                || (head.isFor(request) && head.freshness().wasServableAt(atMillis));
+    /** Returns whether the response may be served without validation at the given time. */
+    boolean isServableAt(long millis) {
+        return Slice.isKey(placement.cacheKey()) || head.freshness().wasServableAt(millis);
+    }
+
+    StoredHead head() {
+        return head;
     }
 
     /**
@@ -180,7 +179,7 @@ final class FillResponse {
     /** Keeps streaming the body to its readers without storing it, after the writer has stopped. */
     void overflow(FillRequest request) {
         if (length < 0 && !request.isPrefetch() && store.isWritable(placement.key())) {
-            hints.markTooLarge(request.key(), status());
+            hints.add(request.key(), Hint.TOO_LARGE);
         }
         notStored(
                 writer.result() == WriteResult.TOO_LARGE
@@ -225,17 +224,14 @@ final class FillResponse {
      * @param peer the ID of the edge that sent the response, or {@link
      *     CacheObserver.FillInfo#ORIGIN}
      * @param number the fill's sequence number
-     * @param onPublished borrows the stored response if it was published
      */
-    void committed(int peer, long number, Consumer<ObjectRef> onPublished) {
+    void committed(int peer, long number) {
         if (!isAdmitted) {
             notStored(Storability.Reason.NOT_ADMITTED);
         } else if (isPublished) {
-            hints.markCacheable(placement.cacheKey());
+            hints.stored(placement.cacheKey());
             try (ObjectRef object = Objects.requireNonNull(writer.share(head))) {
-                // The callback may discard the object, which has no effect once the compressor has
-                // replaced it.
-                onPublished.accept(object);
+
                 fillStore.published(object, number);
                 var how = new CacheObserver.FillInfo(object.bodyLength(), peer, fetchNanos / 1_000);
                 reports.stored(placement.cacheKey(), object, how);

@@ -65,19 +65,15 @@ sealed interface FillState {
     /**
      * The response is being passed through to the request that started the fill, without being
      * stored.
-     *
-     * @param isRefused whether the reason for not storing the response is likely to persist
      */
-    record Passing(UpstreamCall call, PassedResponse response, boolean isRefused)
-            implements Calling {}
+    record Passing(UpstreamCall call, PassedResponse response) implements Calling {}
 
     /**
      * The fill has ended.
      *
      * @param outcome {@code HIT} if no request was sent, {@code PEER} if the response came from a
      *     peer's cache, and {@code MISS} otherwise
-     * @param isRefused whether the response was not stored for a reason that is likely to persist
      * @param bodyBytes the number of body bytes that arrived
      */
-    record Closed(Outcome outcome, boolean isRefused, long bodyBytes) implements FillState {}
+    record Closed(Outcome outcome, long bodyBytes) implements FillState {}
 }

@@ -4,8 +4,8 @@ import io.neurocache.edge.http.ChangeRecord;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.PeerRequestInfo;
 import io.neurocache.edge.http.ResponseHead;
-import io.neurocache.edge.http.rules.Audience;
 import io.neurocache.edge.http.rules.Freshness;
+import io.neurocache.edge.http.rules.SharingTerms;
 import io.neurocache.edge.http.rules.Storability;
 import io.neurocache.edge.model.coherence.ActivePurges.Verdict;
 import io.neurocache.edge.model.coherence.Cluster;
@@ -67,14 +67,11 @@ final class FillStore {
      * Returns whether a stored response may be validated rather than fetched again. A response that
      * may have been purged must not be validated, because the origin could return 304 even though
      * the content has changed. Purges that arrive after this check are detected by the guard.
-     * Validation is also ruled out if the response must not be served to a request with these
-     * credentials.
      */
     boolean mayValidate(StaleResponse stale, FillRequest request, PurgeGuard purgeGuard) {
         return stale.head().verdict(cluster.activePurges(), request.key()) != Verdict.PURGED
                 && !variants.isPurging(request.key())
                 && stale.object().isCurrent()
-                && !stale.head().audience().isClosedTo(request.unkeyedFields())
                 && request.mayReuse(cluster, purgeGuard.index());
     }
 
@@ -130,14 +127,6 @@ final class FillStore {
     }
 
     /**
-     * Changes which clients may receive a response, unless the response has been replaced or
-     * purged. This method blocks.
-     */
-    void replaceAudience(ObjectRef object, Audience audience, String key) {
-        variants.replaceAudience(object, audience, key, cluster.activePurges());
-    }
-
-    /**
      * Encodes a response's metadata for storage.
      *
      * @param copies the compressed copies that are, or will be, stored after the body
@@ -146,7 +135,7 @@ final class FillStore {
             StoredHead.Provenance provenance,
             ResponseHead head,
             Freshness freshness,
-            Audience audience,
+            SharingTerms terms,
             PurgeGuard purgeGuard,
             CompressedCopies copies,
             ChangeRecord changes) {
@@ -163,7 +152,7 @@ final class FillStore {
                         purgeGuard.routeIdentity(),
                         head.status(),
                         freshness,
-                        audience,
+                        terms,
                         purgeGuard.index(),
                         fields,
                         copies,

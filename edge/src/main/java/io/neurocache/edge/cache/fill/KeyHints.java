@@ -1,156 +1,221 @@
 package io.neurocache.edge.cache.fill;
 
+import io.neurocache.edge.cache.upstream.ClientRequest;
+import io.neurocache.edge.cache.upstream.OwnRequest;
+import io.neurocache.edge.cache.upstream.Purpose;
+import io.neurocache.edge.http.Fields;
+import io.neurocache.edge.http.ResponseHead;
+import io.neurocache.edge.http.Tokens;
+import io.neurocache.edge.http.UpstreamFields;
 import io.neurocache.edge.http.rules.CacheKey;
+import io.neurocache.edge.http.rules.Sender;
+import io.neurocache.edge.http.rules.SharingRules;
+import io.neurocache.edge.http.rules.SharingTerms;
+import io.neurocache.edge.http.rules.Slice;
+import io.neurocache.edge.http.rules.Storability.Reason;
+import io.neurocache.edge.model.config.Route;
 import io.neurocache.edge.model.environment.SteadyClock;
 import io.neurocache.edge.store.ResponseStore;
+import java.time.Duration;
+import java.util.EnumSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Remembers the outcome of recent {@linkplain Fill fills} for each key, so that later requests can
- * choose a better way to fetch the object. Some hints distinguish members (clients with
- * credentials) from guests (clients without credentials).
+ * Remembers how the origin has answered for each key, so that later requests can choose a better
+ * way to fetch the object.
  *
- * <p>Hints last for up to two minutes, and may be lost or outdated. They therefore affect only how
- * a response is fetched, never who may receive it.
- *
- * <p>This class is thread-safe.
+ * <p>Hints may be lost or outdated. They therefore affect only how a response is fetched, never
+ * whether it is stored or who may receive it. This class is thread-safe.
  */
 public final class KeyHints {
+    /**
+     * How long most hints last. This is longer than the typical interval between two requests for a
+     * page.
+     */
+    private static final Duration BRIEF = Duration.ofMinutes(2);
+
+    /**
+     * How long a hint lasts after a server error. Collapsing must resume quickly to protect a
+     * recovering origin.
+     */
+    private static final Duration AFTER_ERROR = Duration.ofSeconds(5);
+
+    private static final Duration LONG = Duration.ofDays(30);
+
+    private static final int MAX_VARIED_CHARS = 256;
+
+    /** The reasons for not storing a response that will probably apply to the next response too. */
+    private static final Set<Reason> LASTING =
+            EnumSet.of(
+                    Reason.NO_STORE,
+                    Reason.PRIVATE,
+                    Reason.SET_COOKIE,
+                    Reason.NOT_REUSABLE,
+                    Reason.STATUS,
+                    Reason.TOKEN,
+                    Reason.SIGNED_IN,
+                    Reason.AUTHORIZATION);
+
+    /** Something that is known about a key. */
+    public enum Hint {
+        /** A response looked cacheable. The hint's value is the {@link Outlook}. */
+        CACHEABLE,
+        /** The last response was not stored, so requests should not wait for each other. */
+        NOT_STORED,
+        /**
+         * The origin does not want the response to be cached, so requests should reach it
+         * unchanged.
+         */
+        PRIVATE,
+        /**
+         * The node's own request for one variant got nothing that could be stored. The hint's value
+         * is the time after which a cacheable response to a visitor lets the node try again.
+         */
+        REFUSED,
+        /** A body of unknown length turned out to be too large to store. */
+        TOO_LARGE,
+        /** A fill was stopped because no client read its body. */
+        UNREAD,
+        /**
+         * The origin failed to send the requested ranges, so the object must be fetched from it in
+         * one piece.
+         */
+        UNSLICED
+    }
 
     private final SteadyClock clock;
     private final ResponseStore store;
-    private final UncacheableKeys uncacheable = new UncacheableKeys();
-    private final UncacheableKeys tooLarge = new UncacheableKeys();
-    private final UncacheableKeys unread = new UncacheableKeys();
-    private final UncacheableKeys unsliced = new UncacheableKeys();
-    private final UncacheableKeys uncacheableForGuests = new UncacheableKeys();
-
-    private final PrivateKeys privateKeys = new PrivateKeys(uncacheable);
+    private final HintTable table = new HintTable();
 
     /**
      * Creates an empty set of hints.
      *
-     * @param store the store, which is consulted to find out whether a key's disk has stalled
+     * @param store hashes the keys, and tells whether a key's disk has stalled
      */
     public KeyHints(SteadyClock clock, ResponseStore store) {
         this.clock = clock;
         this.store = store;
     }
 
+    /** Returns whether a key has the given hint. */
+    public boolean has(String key, Hint hint) {
+        return get(key, hint) != null;
+    }
+
+    /** Gives a key a hint for two minutes. */
+    public void add(String key, Hint hint) {
+        put(key, hint, hint, BRIEF);
+    }
+
     /**
-     * Returns whether the last response for a key was not stored, in which case requests for the
-     * key should not be collapsed.
+     * Returns what the last cacheable response suggests about a key, or null if none is remembered.
      */
-    public boolean isUncacheable(String key) {
-        return uncacheable.contains(key, clock.nanoTime());
+    public @Nullable Outlook outlook(String key) {
+        return get(key, Hint.CACHEABLE) instanceof Outlook outlook ? outlook : null;
+    }
+
+    /** Returns whether the node should not send its own request with these headers for now. */
+    public boolean isRefused(String key, Fields own) {
+        return has(variant(key, own), Hint.REFUSED);
+    }
+
+    /** Learns from the origin's answer to a request that missed the cache. */
+    public void responded(
+            ClientRequest request,
+            Sender sender,
+            ResponseHead response,
+            SharingRules.Decision decision) {
+        Route route = request.route();
+        SharingTerms terms = decision.terms();
+        if (route == null || Slice.isKey(request.key())) {
+            return;
+        }
+        if (terms != null && terms.allowServingTo(sender)) {
+            Outlook outlook =
+                    Outlook.of(
+                            terms,
+                            request.head(),
+                            route.storePolicy().keyFields().addToVary(response.fields()));
+            expect(request.key(), outlook);
+            String variant =
+                    variant(
+                            request.key(),
+                            new OwnRequest(Purpose.REPLACEMENT, outlook.varied())
+                                    .replacing(request.head(), route)
+                                    .fields());
+            if (get(variant, Hint.REFUSED) instanceof Long retryNanos
+                    && clock.nanoTime() - retryNanos >= 0) {
+                table.remove(hash(variant, Hint.REFUSED));
+            }
+        } else if (route.storePolicy().mayStoreFrom(sender)
+                && response.status() < 404
+                && LASTING.contains(decision.notStored())) {
+            add(request.key(), Hint.PRIVATE);
+        }
+    }
+
+    void expect(String key, Outlook outlook) {
+        if (outlook.varied().stream().mapToInt(String::length).sum() <= MAX_VARIED_CHARS) {
+            put(key, Hint.CACHEABLE, outlook, LONG);
+        }
+    }
+
+    /**
+     * Records that the node's own request failed with the given status, or got a response that it
+     * cannot store.
+     */
+    void refused(FillRequest own, int status) {
+        put(
+                variant(own.key(), own.head().fields()),
+                Hint.REFUSED,
+                clock.nanoTime() + BRIEF.toNanos(),
+                status < 500 ? LONG : AFTER_ERROR);
     }
 
     /**
      * Temporarily disables request collapsing for the key. Does nothing for prefetches, because the
      * origin may treat them differently from client requests.
      */
-    void markUncacheable(FillRequest request, int status) {
+    void notStored(FillRequest request, int status) {
         if (!request.isPrefetch()) {
-            // If the disk has stalled, use the short expiry that applies to server errors.
-            boolean isStalled = !store.isWritable(CacheKey.bytes(request.key()));
-            uncacheable.add(request.key(), isStalled ? 503 : status, clock.nanoTime());
+            boolean isError = status >= 500 || !store.isWritable(CacheKey.bytes(request.key()));
+            put(request.key(), Hint.NOT_STORED, Hint.NOT_STORED, isError ? AFTER_ERROR : BRIEF);
         }
-    }
-
-    /**
-     * Returns whether observe mode has recently fetched the key without credentials and could not
-     * store the response. In contrast, {@link #isUncacheable} may also reflect a signed-in
-     * visitor's response or an earlier configuration.
-     */
-    public boolean isUncacheableForGuests(String key) {
-        return isUncacheable(key) && uncacheableForGuests.contains(key, clock.nanoTime());
-    }
-
-    /** Records that observe mode has finished fetching the key without credentials. */
-    public void fetchedAsGuest(String key) {
-        if (isUncacheable(key)) {
-            uncacheableForGuests.add(key, 200, clock.nanoTime());
-        }
-    }
-
-    /** Drops the hints that would keep new routes from storing a response. */
-    public void routesReplaced() {
-        privateKeys.clear();
-        uncacheableForGuests.clear();
     }
 
     /** Re-enables request collapsing for the key. */
-    void markCacheable(String key) {
-        uncacheable.remove(key);
+    void stored(String key) {
+        table.remove(hash(key, Hint.NOT_STORED));
+    }
+
+    /** Forgets everything, because new routes may treat the same responses differently. */
+    public void routesReplaced() {
+        table.clear();
     }
 
     /**
-     * Returns whether the request comes from a member and members have recently received
-     * personalized responses for its key.
+     * Identifies one of the node's own requests, so that a visitor's odd header affects only its
+     * own variant.
      */
-    public boolean isPersonal(FillRequest request) {
-        return request.isForMember() && isUncacheable(ofMembers(request.key()));
+    private static String variant(String key, Fields own) {
+        Map<String, String> sorted = new TreeMap<>();
+        UpstreamFields.forSharedResponse(own)
+                .forEach((name, value) -> sorted.put(Tokens.lower(name), value));
+        return key + '\n' + sorted;
     }
 
-    /**
-     * Disables collapsing of members' requests for the key, because each member needs a separate
-     * response. Guests' requests are still collapsed.
-     */
-    void markPersonal(FillRequest member) {
-        uncacheable.add(ofMembers(member.key()), 200, clock.nanoTime());
+    private @Nullable Object get(String key, Hint hint) {
+        return table.get(hash(key, hint), clock.nanoTime());
     }
 
-    /** Re-enables collapsing of members' requests for the key. */
-    void unmarkPersonal(FillRequest member) {
-        uncacheable.remove(ofMembers(member.key()));
+    private void put(String key, Hint hint, Object value, Duration duration) {
+        table.put(hash(key, hint), value, clock.nanoTime() + duration.toNanos());
     }
 
-    /**
-     * Returns the key under which members' requests are tracked. It cannot collide with a real
-     * cache key, because cache keys never begin with a line feed.
-     */
-    static String ofMembers(String key) {
-        return '\n' + key;
-    }
-
-    /** Returns whether a body of unknown length recently turned out to be too large to store. */
-    public boolean isTooLarge(String key) {
-        return tooLarge.contains(key, clock.nanoTime());
-    }
-
-    void markTooLarge(String key, int status) {
-        tooLarge.add(key, status, clock.nanoTime());
-    }
-
-    /** Returns whether a recent fill for a key was stopped because no client read its body. */
-    public boolean wasUnread(String key) {
-        return unread.contains(key, clock.nanoTime());
-    }
-
-    void markUnread(String key, int status) {
-        unread.add(key, status, clock.nanoTime());
-    }
-
-    /**
-     * Returns whether slicing is disabled for an object because the origin recently failed to send
-     * the requested ranges.
-     */
-    boolean isKeptWhole(String key) {
-        return unsliced.contains(key, clock.nanoTime());
-    }
-
-    /**
-     * Causes the object to be fetched in one piece, directly from its origin, for the next two
-     * minutes.
-     */
-    public void keepWhole(String key) {
-        unsliced.add(key, 200, clock.nanoTime());
-    }
-
-    /**
-     * Returns the keys whose responses are consistently private, so that their requests can skip
-     * the fill.
-     */
-    public PrivateKeys privateKeys() {
-        return privateKeys;
+    private long hash(String key, Hint hint) {
+        return store.slab().keyHash(CacheKey.bytes(key)) + hint.name().hashCode();
     }
 }

@@ -9,20 +9,16 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A response that a {@link Fill} passes through to its initiator (the request that started the
- * fill) without storing it. The initiator may receive just an {@link Excerpt}, and a {@link
- * GuestCheck} may observe the body as it passes.
+ * fill) without storing it. The initiator may receive just an {@link Excerpt}.
  */
 final class PassedResponse {
     private final FetchCharge charge;
-    private final @Nullable GuestCheck guestCheck;
 
     private @Nullable OriginListener receiver;
     private @Nullable Excerpt excerpt;
-    private boolean isComplete;
 
-    PassedResponse(FetchCharge charge, @Nullable GuestCheck guestCheck) {
+    PassedResponse(FetchCharge charge) {
         this.charge = charge;
-        this.guestCheck = guestCheck;
     }
 
     /**
@@ -47,16 +43,12 @@ final class PassedResponse {
             data.release();
             return;
         }
-        if (guestCheck != null) {
-            guestCheck.received(data);
-        }
+
         if (excerpt != null) {
             excerpt.trim(data);
         }
         charge.relayed(data.readableBytes());
-        if (guestCheck != null) {
-            guestCheck.sent(data.readableBytes());
-        }
+
         receiver.data(data);
     }
 
@@ -66,12 +58,6 @@ final class PassedResponse {
      */
     boolean isCutOff() {
         return excerpt != null && excerpt.isCutOff();
-    }
-
-    /** Ends the initiator's response after the upstream has sent the whole body. */
-    void complete(Fields trailers) {
-        isComplete = true;
-        end(trailers);
     }
 
     /** Ends the initiator's response, whether or not the upstream has finished sending. */
@@ -84,13 +70,6 @@ final class PassedResponse {
     void fail(OriginFailure failure) {
         if (receiver != null) {
             receiver.failed(failure);
-        }
-    }
-
-    /** Tells the guest check that no more bytes follow. The fill calls this when it closes. */
-    void close() {
-        if (guestCheck != null) {
-            guestCheck.bodyEnded(isComplete);
         }
     }
 }

@@ -1,12 +1,12 @@
 package io.neurocache.edge.cache.fill;
 
 import io.neurocache.base.staleness.ChangeHistory;
-import io.neurocache.edge.cache.fill.Fingerprint.Comparison;
 import io.neurocache.edge.http.ChangeRecord;
+import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.ResponseHead;
 import io.neurocache.edge.http.rules.Freshness;
 import io.neurocache.edge.store.ObjectRef;
-import java.util.OptionalInt;
+import java.util.Objects;
 
 /**
  * Determines whether an object has changed, by comparing the stored copy with the response that a
@@ -14,6 +14,13 @@ import java.util.OptionalInt;
  * neither body has to be read again. This class is confined to the fill's event loop.
  */
 final class Refetch {
+    /** The result of comparing two responses. */
+    enum Comparison {
+        SAME,
+        DIFFERENT,
+        UNKNOWN
+    }
+
     private final ChangeTracker tracker;
     private final FillRequest request;
     private final ObjectRef old;
@@ -58,17 +65,8 @@ final class Refetch {
             return ChangeRecord.NONE;
         }
         int checksum = old.checksum();
-        // The stored body of a sliced response is empty, so only its validators can be compared.
-        var stored =
-                new Fingerprint(
-                        old.head().response(),
-                        old.bodyLength(),
-                        old.head().isSliced() ? OptionalInt.empty() : OptionalInt.of(checksum));
-        long assumed = length < 0 ? old.bodyLength() : length;
-        ifSameChecksum =
-                stored.compareWith(new Fingerprint(head, assumed, OptionalInt.of(checksum)));
-        ifOtherChecksum =
-                stored.compareWith(new Fingerprint(head, assumed, OptionalInt.of(~checksum)));
+        ifSameChecksum = compare(head, length, /* hasSameChecksum= */ true);
+        ifOtherChecksum = compare(head, length, /* hasSameChecksum= */ false);
         if (ifSameChecksum == Comparison.DIFFERENT) {
             result = Comparison.DIFFERENT;
         }
@@ -76,6 +74,26 @@ final class Refetch {
                 checksum,
                 historyAfter(ifSameChecksum, freshness),
                 historyAfter(ifOtherChecksum, freshness));
+    }
+
+    private Comparison compare(ResponseHead head, long length, boolean hasSameChecksum) {
+        if (head.status() != old.head().status()) {
+            return Comparison.DIFFERENT;
+        }
+        Fields before = old.head().fields();
+        Fields after = head.fields();
+        String coding = before.combined("Content-Encoding");
+        // The stored body of a sliced response is empty.
+        if (old.head().isSliced() || !Objects.equals(coding, after.combined("Content-Encoding"))) {
+            return Comparison.UNKNOWN;
+        }
+        // Accept a matching ETag for compressed bodies, because on-the-fly compression may produce
+        // different bytes each time.
+        String tag = before.combined("ETag");
+        boolean isSame =
+                (hasSameChecksum && (length < 0 || length == old.bodyLength()))
+                        || (coding != null && tag != null && tag.equals(after.combined("ETag")));
+        return isSame ? Comparison.SAME : Comparison.DIFFERENT;
     }
 
     /** Records the CRC-32C of the complete new body. */

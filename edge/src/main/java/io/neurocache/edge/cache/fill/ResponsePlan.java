@@ -1,7 +1,6 @@
 package io.neurocache.edge.cache.fill;
 
-import io.neurocache.edge.http.ResponseHead;
-import io.neurocache.edge.http.rules.Audience;
+import io.neurocache.edge.http.rules.SharingRules;
 import io.neurocache.edge.http.rules.Storability;
 
 /**
@@ -9,21 +8,16 @@ import io.neurocache.edge.http.rules.Storability;
  * the plan.
  */
 sealed interface ResponsePlan {
-    /**
-     * Store the origin's response, and stream it to all waiting requests.
-     *
-     * @param audience the clients that may receive the stored response
-     * @param fallback the status and headers to pass through to the request that started the fill
-     *     if the cache has no room
-     */
-    record Store(Storability.Store response, Audience audience, ResponseHead fallback)
+    /** Store the origin's response, and stream it to all waiting requests. */
+    record Store(Storability.Store response, SharingRules.Decision decision)
             implements ResponsePlan {}
 
     /**
      * Store only the metadata and cancel the upstream call. Separate fills will fetch the body in
      * slices.
      */
-    record StoreSliced(Storability.Store response, Audience audience) implements ResponsePlan {}
+    record StoreSliced(Storability.Store response, SharingRules.Decision decision)
+            implements ResponsePlan {}
 
     /** Store a peer's copy of an object that was uploaded with PUT. */
     record StoreUpload(Storability.Store response) implements ResponsePlan {}
@@ -35,5 +29,6 @@ sealed interface ResponsePlan {
     record ServeStale() implements ResponsePlan {}
 
     /** Send the response only to the request that started the fill, without storing it. */
-    record Pass(Storability.Reason reason) implements ResponsePlan {}
+    record Pass(Storability.Reason reason, SharingRules.Decision decision)
+            implements ResponsePlan {}
 }

@@ -1,5 +1,6 @@
 package io.neurocache.edge.cache.fill;
 
+import io.neurocache.edge.cache.fill.KeyHints.Hint;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.ReprDigest;
 import io.neurocache.edge.http.ResponseHead;
@@ -41,7 +42,7 @@ final class Slicing {
         boolean mayHaveToken =
                 request.key().contains("?") && !Storability.hasStatedLifetime(response.freshness());
         return !mayHaveToken
-                && !hints.isKeptWhole(request.key())
+                && !hints.has(request.key(), Hint.UNSLICED)
                 && Slices.areSupported(response.head(), clock.millis());
     }
 

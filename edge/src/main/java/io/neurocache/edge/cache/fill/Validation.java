@@ -4,22 +4,20 @@ import io.netty.channel.EventLoop;
 import io.neurocache.edge.cache.upstream.FetchRequest;
 import io.neurocache.edge.http.ChangeRecord;
 import io.neurocache.edge.http.CopyVersion;
-import io.neurocache.edge.http.Credentials;
 import io.neurocache.edge.http.Fields;
+import io.neurocache.edge.http.PeerResponseInfo;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.ResponseHead;
-import io.neurocache.edge.http.rules.Audience;
 import io.neurocache.edge.http.rules.CacheKey;
 import io.neurocache.edge.http.rules.CacheTag;
 import io.neurocache.edge.http.rules.CompressionRules;
 import io.neurocache.edge.http.rules.Conditional;
 import io.neurocache.edge.http.rules.Freshening;
 import io.neurocache.edge.http.rules.Freshness;
-import io.neurocache.edge.http.rules.ResponseTimes;
+import io.neurocache.edge.http.rules.Sender;
+import io.neurocache.edge.http.rules.SharingTerms;
 import io.neurocache.edge.http.rules.StaleIfError;
-import io.neurocache.edge.http.rules.Storability;
 import io.neurocache.edge.http.rules.VaryKey;
-import io.neurocache.edge.model.coherence.ActivePurges.Verdict;
 import io.neurocache.edge.model.coherence.Cluster;
 import io.neurocache.edge.model.coherence.TagHashes;
 import io.neurocache.edge.model.config.Route;
@@ -31,8 +29,7 @@ import io.neurocache.edge.store.PurgeGuard;
 import io.neurocache.edge.store.ResponseStore;
 import io.neurocache.edge.store.SelectedResponse;
 import io.neurocache.edge.store.StoredHead;
-import java.util.Set;
-import java.util.function.Consumer;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,23 +38,12 @@ import org.jspecify.annotations.Nullable;
  * instance holds a reference to the response until it is closed.
  */
 final class Validation implements AutoCloseable {
-    private static final Set<Integer> WITHDRAWN = Set.of(401, 403, 404, 410, 451);
-
-    /** The reasons for not storing a response that indicate personalized content. */
-    private static final Set<Storability.Reason> PERSONAL =
-            Set.of(
-                    Storability.Reason.PRIVATE,
-                    Storability.Reason.NO_STORE,
-                    Storability.Reason.CREDENTIAL,
-                    Storability.Reason.NOT_REUSABLE,
-                    Storability.Reason.STATUS);
 
     private final SteadyClock clock;
     private final Cluster cluster;
     private final EdgeCounters counters;
     private final ResponseStore store;
     private final FillStore fillStore;
-    private final GuestChecks guestChecks;
 
     private final FillRequest request;
     private final PurgeGuard purgeGuard;
@@ -77,12 +63,6 @@ final class Validation implements AutoCloseable {
     private @Nullable VaryKey selecting;
 
     /**
-     * Whether the request's credentials are the only reason why the 304 cannot renew the stored
-     * response.
-     */
-    private boolean needsGuest;
-
-    /**
      * Creates a validation, which acquires its own reference to the stored response.
      *
      * @param number the fill's sequence number
@@ -92,7 +72,6 @@ final class Validation implements AutoCloseable {
             EdgeContext context,
             ResponseStore store,
             FillStore fillStore,
-            GuestChecks guestChecks,
             ChangeTracker changes,
             FillRequest request,
             PurgeGuard purgeGuard,
@@ -103,7 +82,7 @@ final class Validation implements AutoCloseable {
         this.counters = context.counters();
         this.store = store;
         this.fillStore = fillStore;
-        this.guestChecks = guestChecks;
+
         this.request = request;
         this.purgeGuard = purgeGuard;
         this.number = number;
@@ -114,15 +93,6 @@ final class Validation implements AutoCloseable {
         purgeGuard.setTags(stale.head().tags());
     }
 
-    /**
-     * Returns whether the stored response may depend on the client's address. If so, a 304 renews
-     * it only if the request did not reveal that address.
-     */
-    boolean needsAddressCheck() {
-        return request.storePolicy()
-                .needsAddressCheck(stale.head().fields(), stale.head().freshness());
-    }
-
     /** Returns the comparison that determines whether the response has changed. */
     Refetch refetch() {
         return refetch;
@@ -130,32 +100,6 @@ final class Validation implements AutoCloseable {
 
     ResponseHead stored() {
         return stale.head().response();
-    }
-
-    /**
-     * Returns whether to send the stored validators upstream. The validators are omitted if the
-     * stored response has yet to be compared with the response for this client's credentials,
-     * because a 304 would leave nothing to compare.
-     */
-    boolean isConditional() {
-        return stale.head().isFor(request.unkeyedFields())
-                || stale.head().audience().kind() == Audience.Kind.VALIDATED;
-    }
-
-    /**
-     * Starts a second validation without credentials if the 304 applied only to a request with
-     * credentials. Such a 304 cannot renew the stored response, because anonymous clients may have
-     * lost access since the response was stored.
-     */
-    void renewAsGuest(ResponseTimes responseTimes, EventLoop loop) {
-        if (needsGuest) {
-            ResponseHead confirmed = StoredHead.of(meta).response();
-            long length = stale.contentLength();
-            GuestCheck check = guestChecks.start(request, confirmed, length, responseTimes, loop);
-            if (check != null) {
-                check.bodyEnded(false);
-            }
-        }
     }
 
     /**
@@ -185,7 +129,7 @@ final class Validation implements AutoCloseable {
      * cached error is never served stale, because it would keep newer errors from being cached.
      */
     boolean canReplace(int status) {
-        if (status == 429 && !stale.head().isFor(request.unkeyedFields())) {
+        if (status == 429 && request.sender() == Sender.SIGNED_IN) {
             // A client with credentials has its own rate limit, and needs to know that it has
             // exceeded it.
 
@@ -208,119 +152,83 @@ final class Validation implements AutoCloseable {
     }
 
     /**
-     * Applies a 304 to the stored response. If the 304 refers to a different response or is
-     * specific to one client, this method discards the stored response and returns false. The
-     * object must then be fetched again unconditionally.
+     * Applies a 304 to the stored response. If it comes from a peer that has an identical body, the
+     * peer's headers and tags replace the stored ones, just as if the whole response had been
+     * copied.
+     *
+     * @return the updated metadata, or null if the 304 refers to a different response or is
+     *     specific to one client. The stored response has then been discarded, and must be fetched
+     *     again unconditionally.
      */
-    boolean notModified(ResponseHead notModified, ResponseTimes responseTimes) {
-        // Keep the existing tags as well, because the body has not changed.
+    @Nullable Freshening notModified(ResponseRules.Received received) {
+        ResponseHead notModified = received.head();
         Fields fields = notModified.fields();
-        purgeGuard.setTags(request.withSiteTags(fields, TagHashes.of(fields, purgeGuard.tags())));
-        return update(stored(), notModified, responseTimes, ChangeRecord.NONE);
-    }
-
-    /**
-     * Applies a 304 from a peer that has an identical body. The peer's headers and tags replace the
-     * stored ones, just as if the whole response had been copied from the peer.
-     */
-    boolean sameAsPeer(
-            ResponseHead notModified, ResponseTimes responseTimes, ChangeRecord changes) {
-        Fields fields = notModified.fields();
-        purgeGuard.setTags(request.withSiteTags(fields, TagHashes.ofPeer(fields)));
-        return update(
-                new ResponseHead(stale.head().status(), notModified.fields()),
-                notModified,
-                responseTimes,
-                changes);
-    }
-
-    private boolean update(
-            ResponseHead stored,
-            ResponseHead notModified,
-            ResponseTimes responseTimes,
-            ChangeRecord peerChanges) {
+        PeerResponseInfo peer =
+                received.peer() != null && received.peer().checksum().isPresent()
+                        ? received.peer()
+                        : null;
+        // After the origin's 304, keep the existing tags as well, because the body has not changed.
+        purgeGuard.setTags(
+                request.withSiteTags(
+                        fields,
+                        peer == null
+                                ? TagHashes.of(fields, purgeGuard.tags())
+                                : TagHashes.ofPeer(fields)));
+        ResponseHead stored = peer == null ? stored() : stored().withFields(fields);
         Route route = request.client().route();
         if (!Freshening.validates(notModified, stored)
-                || (route != null && route.isForOneClient(notModified.fields()))
+                || (route != null && route.isForOneClient(fields))
                 || purgeGuard.tags().length > CacheTag.MAX_TAGS) {
             stale.discard();
-            return false;
+            return null;
         }
         counters.revalidated.increment();
         Freshening updated =
                 Freshening.of(
+                        received.sender(request),
                         request.headForStoring(),
                         stored,
                         notModified,
-                        responseTimes,
+                        received.times(),
                         request.storePolicy());
+        ChangeRecord changes = refetch.confirmed(updated.freshness());
         meta =
                 FillStore.encode(
                         StoredHead.Provenance.ORIGIN,
                         updated.head(),
                         updated.freshness(),
-                        Audience.of(updated.head(), updated.freshness(), request.storePolicy())
-                                .keeping(stale.head().audience()),
+                        Objects.requireNonNullElse(
+                                updated.decision().terms(), SharingTerms.STRICTEST),
                         purgeGuard,
                         stale.head().copies(),
-                        peerChanges.orElse(refetch.confirmed(updated.freshness())));
-        if (updated.notStored() == null) {
+                        peer == null ? changes : peer.changes().orElse(changes));
+        if (updated.decision().notStored() == null) {
             select(vary(updated.head()));
-        } else if (updated.notStored() == Storability.Reason.NOT_PUBLIC) {
-            needsGuest = true;
-        } else if (updated.notStored() != Storability.Reason.SET_COOKIE) {
-            notStored(notModified.status(), updated.notStored());
         }
-        return true;
+        return updated;
+    }
+
+    /** Returns the metadata after a 304 has been applied to it. */
+    StoredHead confirmed() {
+        return StoredHead.of(meta);
     }
 
     /**
-     * Discards the expired response if the origin has now sent an uncacheable response to a request
-     * without credentials. If the response were kept, a page that was taken down could still be
-     * served as stale content. Fresh and sliced responses are kept, because a client could
-     * deliberately provoke a 403 to evict them.
+     * Removes the stored response, so that a page that was taken down is not served during an
+     * outage.
      */
-    void notStored(int status, Storability.Reason reason) {
-        StoredHead old = stale.head();
-        Fields fields = request.unkeyedFields();
-        boolean isExpired =
-                !old.freshness().isFresh(clock.millis())
-                        || old.verdict(cluster.activePurges(), request.key()) != Verdict.CURRENT;
-        boolean isGuest =
-                Storability.mayCollapse(request.head())
-                        && Credentials.find(fields) == null
-                        && !fields.contains("Sec-Purpose");
-        if ((status < 400 || WITHDRAWN.contains(status))
-                && isExpired
-                && isGuest
-                && !old.isSliced()) {
-            stale.discard();
-            if ((status != 304 && status != old.status()) || PERSONAL.contains(reason)) {
-                refetch.withdrawn();
-            }
-        }
+    void withdraw() {
+        stale.discard();
+        refetch.withdrawn();
     }
 
     /**
-     * Stops serving the stored response to requests with this request's credentials if the origin
-     * answered with a personalized response. Errors are ignored because any client can provoke
-     * them. {@code Set-Cookie} is also ignored, because many origins send it simply to renew a
-     * session.
+     * Returns the outlook under which the node's own request decides whether the stored response
+     * stays.
      */
-    void excludeIfPersonal(int status, Storability.Reason reason, EventLoop loop) {
-        boolean isPersonal =
-                reason == Storability.Reason.NOT_PUBLIC ? status >= 300 : PERSONAL.contains(reason);
-        Audience before = stale.head().audience();
-        byte[] key = CacheKey.bytes(request.key());
-        if (!isPersonal || status >= 400 || !before.kind().isCompared()) {
-            return;
-        }
-        Audience after = before.excluding(request.unkeyedFields());
-        if (after.equals(before) || !store.isWritable(key)) {
-            return;
-        }
-
-        change(object -> fillStore.replaceAudience(object, after, request.key()), loop, () -> {});
+    Outlook inDoubt() {
+        return Outlook.of(
+                stale.head().terms().fromNodeOnly(), request.head(), stale.head().fields());
     }
 
     /** Returns this request's values for the headers on which the response varies. */
@@ -351,25 +259,15 @@ final class Validation implements AutoCloseable {
             then.run();
             return;
         }
-        change(
-                object -> fillStore.renew(object, meta, request.key(), purgeGuard, number),
-                loop,
-                then);
-    }
-
-    /**
-     * Modifies the response on a disk thread. The task uses a separate reference because it may
-     * outlive the fill.
-     */
-    private void change(Consumer<ObjectRef> change, EventLoop loop, Runnable then) {
+        // The task needs a separate reference, because it may outlive the fill.
         ObjectRef shared = stale.share();
         Runnable task =
                 () -> {
                     try (shared) {
-                        change.accept(shared);
+                        fillStore.renew(shared, meta, request.key(), purgeGuard, number);
                     }
                 };
-        store.change(CacheKey.bytes(request.key()), task, loop, then);
+        store.change(key, task, loop, then);
     }
 
     /**
@@ -377,10 +275,10 @@ final class Validation implements AutoCloseable {
      * judging its freshness at the given time.
      */
     boolean isServableTo(WaitingRequest joined, long atMillis) {
-        StoredHead confirmed = StoredHead.of(meta);
+        StoredHead confirmed = confirmed();
         return selecting != null
                 && selecting.matches(joined.head().fields())
-                && confirmed.isFor(joined.unkeyedFields())
+                && joined.mayGet(confirmed)
                 && confirmed.freshness().wasServableAt(atMillis);
     }
 

@@ -4,17 +4,18 @@ import io.netty.channel.EventLoop;
 import io.neurocache.edge.client.OriginCall;
 import io.neurocache.edge.client.OriginFailure;
 import io.neurocache.edge.client.OriginListener;
-import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.ResponseHead;
 import io.neurocache.edge.http.rules.Storability;
 import io.neurocache.edge.http.rules.VaryKey;
+import io.neurocache.edge.store.StoredHead;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A request that is waiting for a {@link Fill}. The wait ends with exactly one call to {@link
- * #serve}, {@link #serveStale}, {@link #pass}, {@link #forward}, {@link #retry}, {@link #fail} or
- * {@link #cancel}. Until then, the request holds on to any stale response that its lookup found.
+ * #serve}, {@link #serveStale}, {@link #pass}, {@link #forward}, {@link #fallBack}, {@link #retry},
+ * {@link #fail} or {@link #cancel}. Until then, the request holds on to any stale response that its
+ * lookup found.
  *
  * <p>These methods are called on the fill's event loop, which is the loop of the request that
  * started the fill. Implementations must continue processing on their own event loop.
@@ -29,8 +30,8 @@ public interface WaitingRequest {
     /** Returns the request as the client sent it. */
     RequestHead head();
 
-    /** Returns the request headers, excluding any that the route has made part of the cache key. */
-    Fields unkeyedFields();
+    /** Returns whether the sharing rules allow this request to get the given response. */
+    boolean mayGet(StoredHead response);
 
     EventLoop eventLoop();
 
@@ -53,6 +54,12 @@ public interface WaitingRequest {
 
     /** Returns a description of the fetch that would satisfy this request. */
     FillRequest toFetch();
+
+    /**
+     * Returns whether this node has put its own request in place of this one, which can then {@link
+     * #fallBack}.
+     */
+    boolean isReplaced();
 
     /**
      * Sends an interim (1xx) response to the client. This is called only for the request that
@@ -95,6 +102,12 @@ public interface WaitingRequest {
      * ranges.
      */
     void forward();
+
+    /**
+     * Sends the visitor's request after all, because the node's own request got no answer that can
+     * stand in.
+     */
+    void fallBack();
 
     /**
      * Repeats the cache lookup, because the fill's response was purged or is not suitable for this

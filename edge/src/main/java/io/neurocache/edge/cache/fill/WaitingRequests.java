@@ -72,10 +72,6 @@ final class WaitingRequests {
         return initiator == null && joined.isEmpty();
     }
 
-    boolean hasJoined() {
-        return !joined.isEmpty();
-    }
-
     @Nullable WaitingRequest takeInitiator() {
         WaitingRequest taken = initiator;
         initiator = null;

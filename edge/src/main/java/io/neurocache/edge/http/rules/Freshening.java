@@ -6,17 +6,15 @@ import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.ResponseHead;
 import io.neurocache.edge.http.Tokens;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The updated metadata of a stored response after the origin has revalidated it (RFC 9111 §3.2,
  * §4.3.3 to §4.3.5).
  *
- * @param notStored the reason why the updated metadata may be used only for the current request, or
- *     null if it should replace the stored metadata
+ * @param decision whether the updated metadata should replace the stored metadata. If not, it may
+ *     be used only for the current request.
  */
-public record Freshening(
-        ResponseHead head, Freshness freshness, Storability.@Nullable Reason notStored) {
+public record Freshening(ResponseHead head, Freshness freshness, SharingRules.Decision decision) {
 
     /**
      * The stored headers that a 304 must not replace. RFC 9111 §3.2 exempts Content-Length, and the
@@ -52,6 +50,7 @@ public record Freshening(
      * §3.2, §4.3.4).
      */
     public static Freshening of(
+            Sender sender,
             RequestHead request,
             ResponseHead stored,
             ResponseHead notModified,
@@ -64,14 +63,16 @@ public record Freshening(
         // make the response look old.
         Fields.Builder fields = stored.fields().toBuilder().remove("Date").setAll(fresh);
         ResponseHead merged = stored.withFields(withStoredVary(fields.build(), stored.fields()));
-        RequestHead get = ImpliedVary.forRevalidation(request.withMethod("GET"));
-        return switch (Storability.decide(get, merged, times, policy)) {
-            case Storability.Store store -> new Freshening(store.head(), store.freshness(), null);
-            case Storability.DoNotStore(Storability.Reason reason) ->
+        SharingRules.Decision decision =
+                SharingRules.decide(sender, request.withMethod("GET"), merged, times, policy);
+        return switch (decision.storage()) {
+            case Storability.Store store ->
+                    new Freshening(store.head(), store.freshness(), decision);
+            case Storability.DoNotStore _ ->
                     new Freshening(
                             merged.withFields(merged.fields().toBuilder().remove("Age").build()),
                             Freshness.of(merged, times, policy),
-                            reason);
+                            decision);
         };
     }
 

@@ -404,14 +404,6 @@ public record Freshness(
     }
 
     /**
-     * Returns whether a route setting may allow this response to be served stale. Such a setting
-     * can override {@code s-maxage}, but not {@code no-cache} or {@code must-revalidate}.
-     */
-    public boolean yieldsToStaleRule() {
-        return !staleForbidden || staleIfErrorSeconds != 0;
-    }
-
-    /**
      * Returns whether the edge may decide for itself how long to serve this response stale. This is
      * not allowed if the response has no lifetime, forbids stale use, already has a {@code
      * stale-while-revalidate} window or has been soft-purged.
@@ -429,11 +421,6 @@ public record Freshness(
      */
     public long ttlSeconds(long nowMillis) {
         return Math.floorDiv(freshnessLifetimeMillis - currentAgeMillis(nowMillis), 1000L);
-    }
-
-    /** Returns a copy that must be validated before each use, as with no-cache. */
-    public Freshness requiringValidation() {
-        return with(freshnessLifetimeMillis, true, isSoftPurged);
     }
 
     /**

@@ -67,4 +67,9 @@ public final class MediaTypes {
         return Tokens.lower(
                 Tokens.trim(type.substring(0, Tokens.indexOf(type, ';', 0, type.length()))));
     }
+
+    /** Returns whether a response's media type is JSON or a format that is based on JSON. */
+    public static boolean isJson(Fields response) {
+        return of(response).contains("json");
+    }
 }

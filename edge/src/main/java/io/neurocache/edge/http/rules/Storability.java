@@ -80,21 +80,15 @@ public final class Storability {
         PRIVATE("private", "Cache-Control"),
         /** The request has an Authorization header, and the response does not permit sharing. */
         AUTHORIZATION("authorization", "Authorization"),
+        /** The visitor is signed in. */
+        SIGNED_IN("signed-in", ""),
+        /** The response looks cacheable, but may be stored only from the node's own request. */
+        FIRST_VISIT("first-visit", ""),
         /**
-         * The request has a header that could be a credential, and the response has no explicit
-         * lifetime.
+         * Nobody gave the response a lifetime, and the node does not guess one for a URL with a
+         * token.
          */
-        CREDENTIAL("credential", ""),
-        /**
-         * The request has a credential that the response's {@link Audience} does not admit. The
-         * response would have been stored if the request had no credentials.
-         */
-        NOT_PUBLIC("not-public", ""),
-        /**
-         * The response may depend on the client's address; see {@link
-         * StorePolicy#needsAddressCheck}.
-         */
-        ADDRESS("address-check", ""),
+        TOKEN("token", ""),
         /**
          * The request has a header that often affects the response, but Vary does not list that
          * header.
@@ -165,23 +159,11 @@ public final class Storability {
     public static String requestField(Reason reason, Fields request, Fields response) {
         String name =
                 switch (reason) {
-                    case CREDENTIAL -> Credentials.find(request);
-                    case NOT_PUBLIC -> unlistedCredential(request, response);
+                    case SIGNED_IN -> Credentials.find(request);
                     case SELECTOR -> VaryKey.omitted(response, request);
                     default -> null;
                 };
         return Objects.requireNonNullElse(name, "");
-    }
-
-    /**
-     * Returns the name of the header that is most likely to be a credential, ignoring headers that
-     * are listed in Vary.
-     */
-    private static @Nullable String unlistedCredential(Fields request, Fields response) {
-        Set<String> listed = VaryKey.nominated(response);
-        Fields unlisted = request.without(line -> listed.contains(Tokens.lower(line.name())));
-        String likely = Credentials.find(unlisted, Credentials.Scope.LIKELY);
-        return likely == null ? Credentials.find(unlisted) : likely;
     }
 
     /**
@@ -217,7 +199,8 @@ public final class Storability {
 
     /**
      * Decides whether a response may be stored. In addition to RFC 9111 §3, this applies the
-     * route's policy and the edge's stricter rules for cookies and credentials.
+     * route's policy, and refuses responses that set a cookie. {@link SharingRules} then considers
+     * who sent the request.
      *
      * @return a {@link Store} with the headers and freshness to store, or a {@link DoNotStore} with
      *     the first reason that was found
@@ -234,26 +217,20 @@ public final class Storability {
                 received.withFields(policy.keyFields().addToVary(received.fields()));
         CacheControl.Response directives = CacheControl.ofResponse(response.fields());
         Freshness freshness = Freshness.of(response, directives, responseTimes, policy);
-        response = ImpliedVary.addTo(response, request, freshness, policy);
+
         Reason reason = forbiddenByMessages(request, response, directives, freshness, policy);
-        Fields unkeyed = policy.keyFields().removeFrom(request.fields());
-        reason = reason != null ? reason : forbiddenByCredentials(unkeyed, directives, freshness);
+
         if (reason != null) {
             return new DoNotStore(reason);
         }
-        // Do not strip Set-Cookie and share the response if the request has a credential other than
-        // a cookie. The pass-cookies setting filters only cookies, so the origin may still have
-        // recognized the visitor.
-        if (policy.setCookie() == StorePolicy.SetCookie.STRIP
-                && response.fields().contains("Set-Cookie")
-                && Credentials.find(unkeyed.toBuilder().remove("Cookie").build()) != null) {
-            return new DoNotStore(Reason.SET_COOKIE);
-        }
+
         Fields toStore = fieldsToStore(response, responseTimes, policy);
         boolean mayStoreCookie =
                 policy.setCookie() == StorePolicy.SetCookie.STORE
                         && freshness.source() != Freshness.Source.HEURISTIC
                         && freshness.source() != Freshness.Source.OVERRIDDEN
+                        && (freshness.source() != Freshness.Source.DEFAULT
+                                || policy.configuredTtlSeconds() > 0)
                         && isEverFresh(freshness);
         if ((toStore.contains("Set-Cookie") && !mayStoreCookie)
                 || policy.keyFields().areChanged(request.fields(), response.fields())) {
@@ -266,27 +243,8 @@ public final class Storability {
             // incomplete response.
             return new DoNotStore(Reason.PRIVATE);
         }
-        if (!Audience.forStoring(response, freshness, policy).includes(unkeyed)) {
-            return new DoNotStore(Reason.NOT_PUBLIC);
-        }
+
         return new Store(response.withFields(toStore), freshness);
-    }
-
-    private static @Nullable Reason forbiddenByCredentials(
-            Fields request, CacheControl.Response directives, Freshness freshness) {
-        // If the request has credentials, require an explicit lifetime. Even storing the response
-        // just for revalidation would be unsafe, because two users' files can have the same
-        // modification date, and stale responses are served while the origin is down.
-        boolean isStated = hasStatedLifetime(freshness);
-
-        boolean shareable =
-                directives.isPublic()
-                        || directives.mustRevalidate()
-                        || directives.sharedMaxAge() != CacheControl.ABSENT;
-        if (request.contains("Authorization") && !(shareable && isStated)) {
-            return Reason.AUTHORIZATION;
-        }
-        return isStated || Credentials.find(request) == null ? null : Reason.CREDENTIAL;
     }
 
     private static @Nullable Reason forbiddenByMessages(

@@ -1,8 +1,7 @@
 package io.neurocache.edge.http.rules;
 
-import io.neurocache.edge.http.Fields;
+import io.neurocache.base.staleness.ContentKind;
 import io.neurocache.edge.http.ResponseHead;
-import io.neurocache.edge.http.Tokens;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -49,16 +48,10 @@ public record StorePolicy(
     /** The {@code maxTtlSeconds} value that does not shorten any lifetime. */
     public static final long UNLIMITED = Long.MAX_VALUE / 1000;
 
-    /**
-     * The default lifetime of error responses. It protects the origin from a flood of requests for
-     * a missing page, yet is short enough that an author sees the page right after publishing it.
-     */
-    public static final long DEFAULT_ERROR_TTL_MILLIS = 500;
-
     public static final StorePolicy DEFAULT =
             new StorePolicy(
                     ESTIMATED,
-                    DEFAULT_ERROR_TTL_MILLIS,
+                    0,
                     SetCookie.REFUSE,
                     Caching.AS_STATED,
                     /* compresses= */ false,
@@ -68,7 +61,7 @@ public record StorePolicy(
                     KeyFields.NONE,
                     0,
                     UNLIMITED,
-                    Sharing.CHECKED);
+                    Sharing.SAFE);
 
     public StorePolicy {
         ttlByStatus = Map.copyOf(ttlByStatus);
@@ -78,28 +71,11 @@ public record StorePolicy(
         }
     }
 
-    /** Returns whether some responses {@linkplain #needsAddressCheck need an address check}. */
-    public boolean checksAddresses() {
-        return caching == Caching.DEFAULT_FOR_PAGES;
-    }
-
     /**
-     * Returns whether a response may be stored only if it was requested without a client's address.
-     * This applies if neither the origin nor the operator has allowed caching, because the origin
-     * may then be relying on an allow list. Static files are exempt, because they would get a
-     * heuristic lifetime anyway.
+     * Returns whether any response to this sender could be stored under the {@link SharingRules}.
      */
-    public boolean needsAddressCheck(Fields response, Freshness freshness) {
-        if (!checksAddresses() || freshness.source() != Freshness.Source.DEFAULT) {
-            return false;
-        }
-        return !response.contains("Last-Modified")
-                || response.contains("Cache-Control")
-                || typeOf(response).contains("html");
-    }
-
-    static String typeOf(Fields response) {
-        return Tokens.lower(String.valueOf(response.first("Content-Type")));
+    public boolean mayStoreFrom(Sender sender) {
+        return sender != Sender.SIGNED_IN || sharing == Sharing.AS_STATED;
     }
 
     /** Returns whether {@link #ttlSeconds()} is the default lifetime for the given response. */
@@ -107,8 +83,9 @@ public record StorePolicy(
         if (caching != Caching.DEFAULT_FOR_PAGES) {
             return ttlSeconds != ESTIMATED;
         }
-        String type = typeOf(response.fields());
+        String type = MediaTypes.of(response.fields());
         return response.status() == StatusCodes.OK
+                && ContentKind.ofMediaType(type) != ContentKind.FILE
                 && !type.contains("json")
                 && !type.startsWith("text/plain");
     }
@@ -119,11 +96,6 @@ public record StorePolicy(
      */
     public long configuredTtlSeconds() {
         return caching == Caching.DEFAULT_FOR_PAGES ? 0 : Math.max(ttlSeconds, 0);
-    }
-
-    /** Returns whether this policy can extend a lifetime that the origin specifies. */
-    public boolean setsLifetimes() {
-        return caching == Caching.FIXED_TTL || !ttlByStatus.isEmpty() || minTtlSeconds > 0;
     }
 
     /**
@@ -163,10 +135,9 @@ public record StorePolicy(
          */
         FIXED_TTL,
         /**
-         * Works like {@link #AS_STATED}, except that the default lifetime does not apply to JSON or
-         * plain text, which often contain live data such as tokens or health check results. This
-         * mode is used when the default lifetime comes from an automatically selected preset. That
-         * lifetime requires status 200, and is subject to {@link #needsAddressCheck}.
+         * Works like {@link #AS_STATED}, except that the default lifetime is a preset's guess, and
+         * applies only to pages with status 200. Files change far less often, whereas JSON and
+         * plain text often contain live data such as tokens or health check results.
          */
         DEFAULT_FOR_PAGES,
         /** Responses are never cached. */
@@ -175,13 +146,8 @@ public record StorePolicy(
 
     /** Determines how responses are shared between requests with and without credentials. */
     public enum Sharing {
-        /** A response is only served to its {@link Audience}. */
-        CHECKED,
-        /**
-         * Works like {@link #CHECKED}, but treats every header as a credential unless it is known
-         * to be harmless.
-         */
-        STRICT,
+        /** All of the {@link SharingRules} apply. */
+        SAFE,
         /**
          * The origin is trusted, so any response with an explicit lifetime is served to everyone.
          */

@@ -32,15 +32,6 @@ public final class SurrogateControl {
     }
 
     /**
-     * Returns whether a response has both this header and {@code Cache-Control: no-store}. The
-     * origin may only want to keep the page out of browser caches, but it may also have added this
-     * header to every page, including the personalized pages.
-     */
-    static boolean contradictsNoStore(Fields response) {
-        return response.contains(NAME) && Tokens.has(response, "Cache-Control", "no-store");
-    }
-
-    /**
      * Returns the directives for this cache, translated to the syntax of Cache-Control. If a
      * lifetime is addressed to this cache by name, directives without a target do not apply.
      */

@@ -106,7 +106,7 @@ public record VaryKey(List<String> names, List<String> values) {
      * forget to list. A malformed entry such as {@code Accept; Cookie} is treated as {@code *},
      * because the edge cannot know what the origin meant.
      */
-    static Set<String> nominated(Fields response) {
+    public static Set<String> nominated(Fields response) {
         Set<String> names = new TreeSet<>();
         for (String name : Tokens.list(response, "Vary")) {
             names.add(Tokens.isToken(name) ? Tokens.lower(name) : "*");

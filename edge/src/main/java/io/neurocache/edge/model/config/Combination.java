@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -141,17 +142,37 @@ final class Combination {
      * depending on these conditions.
      */
     List<String> distinctions() {
-        boolean sharesHosts = find(RouteKey.SHARE_HOSTS) != null;
-        List<String> distinctions = new ArrayList<>();
-        for (Matched each : matched) {
-            Conditions conditions = each.rule.conditions();
-            List<RouteKey<?>> keys = each.rule.keys();
-            if ((sharesHosts ? !conditions.isEmpty() : conditions.dependOnRequest())
-                    && (keys.isEmpty() || !BEFORE_CACHE.containsAll(keys))) {
-                distinctions.add(conditions.withValues() + " " + each.match);
+        return distinguishing()
+                .map(each -> each.rule.conditions().withValues() + " " + each.match)
+                .toList();
+    }
+
+    /**
+     * Returns the names of the headers that the {@link #distinctions} examine, apart from Cookie.
+     */
+    List<String> distinguishingHeaders() {
+        List<String> names = new ArrayList<>();
+        for (Matched each : distinguishing().toList()) {
+            for (Conditions.Condition condition : each.rule.conditions().list()) {
+                if (condition instanceof NamedPattern named
+                        && named.place() == NamedPattern.Place.HEADER
+                        && !named.name().pattern().equalsIgnoreCase("Cookie")) {
+                    names.add(named.name().pattern());
+                }
             }
         }
-        return distinctions;
+        return names;
+    }
+
+    private Stream<Matched> distinguishing() {
+        boolean sharesHosts = find(RouteKey.SHARE_HOSTS) != null;
+        return matched.stream()
+                .filter(each -> {
+                    Conditions conditions = each.rule.conditions();
+                    List<RouteKey<?>> keys = each.rule.keys();
+                    return (sharesHosts ? !conditions.isEmpty() : conditions.dependOnRequest())
+                            && (keys.isEmpty() || !BEFORE_CACHE.containsAll(keys));
+                });
     }
 
     /**

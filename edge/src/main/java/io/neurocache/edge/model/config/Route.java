@@ -10,11 +10,13 @@ import io.neurocache.edge.http.rules.CacheKey;
 import io.neurocache.edge.http.rules.CacheTag;
 import io.neurocache.edge.http.rules.Freshness;
 import io.neurocache.edge.http.rules.KeyFields;
+import io.neurocache.edge.http.rules.SharingTerms;
 import io.neurocache.edge.http.rules.StaleIfError;
 import io.neurocache.edge.http.rules.StorePolicy;
 import io.neurocache.edge.http.rules.StorePolicy.Caching;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -126,8 +128,7 @@ public final class Route {
                         rules.all(RouteKey.SIGNED_URLS),
                         rules.all(RouteKey.FORWARD_AUTH));
         maxUploadBytes = rules.all(RouteKey.MAX_UPLOAD).stream().reduce(Long.MAX_VALUE, Math::min);
-        storePolicy =
-                newStorePolicy(rules.keyFields(), /* hasSecret= */ false, /* usesDefault= */ true);
+        storePolicy = newStorePolicy(rules.keyFields(), /* hasSecret= */ false);
         keyNormalizer =
                 new KeyNormalizer(
                         get(RouteKey.IGNORE_QUERY),
@@ -171,18 +172,14 @@ public final class Route {
         return Objects.requireNonNullElse(find(key), otherwise);
     }
 
-    private StorePolicy newStorePolicy(
-            KeyFields keyFields, boolean hasSecret, boolean usesDefault) {
+    private StorePolicy newStorePolicy(KeyFields keyFields, boolean hasSecret) {
         long defaultTtlSeconds = hasSecret ? 0 : StorePolicy.ESTIMATED;
         Duration ttl = find(RouteKey.TTL);
-        boolean isUnasked =
-                applied.stream()
-                        .anyMatch(each ->
-                                each.rule.source().isRecognized()
-                                        && each.keys.contains(RouteKey.DEFAULT_TTL));
-        Duration lifetime = ttl == null && usesDefault ? find(RouteKey.DEFAULT_TTL) : ttl;
+        Duration lifetime = ttl == null ? find(RouteKey.DEFAULT_TTL) : ttl;
         Caching byDefault =
-                isUnasked && usesDefault ? Caching.DEFAULT_FOR_PAGES : Caching.AS_STATED;
+                isPresetLifetime(Freshness.Source.DEFAULT)
+                        ? Caching.DEFAULT_FOR_PAGES
+                        : Caching.AS_STATED;
         Map<Integer, Long> byStatus = new HashMap<>();
         get(RouteKey.TTL_BY_STATUS)
                 .forEach((status, each) ->
@@ -239,8 +236,8 @@ public final class Route {
                         + (followed.isEmpty() ? "" : " follows " + followed)
                         + (ignored.isEmpty() ? "" : " " + ignored)
                         + Objects.toString(buildTag(), "")
-                        + (storePolicy.checksAddresses() ? " checks addresses" : "")
-                        + (sharing == StorePolicy.Sharing.CHECKED ? "" : " " + sharing)
+                        + (storePolicy.caching() == Caching.DEFAULT_FOR_PAGES ? " guessed" : "")
+                        + (sharing == StorePolicy.Sharing.SAFE ? "" : " " + sharing)
                         + (keyNormalizer.equals(KeyNormalizer.NONE) ? "" : " " + keyNormalizer)
                         + (keyNormalizer.host().isEmpty() ? "" : " " + new TreeSet<>(hosts));
         long hash = ByteBuffer.wrap(Sha256.of(text)).getLong();
@@ -445,18 +442,36 @@ public final class Route {
 
     /**
      * Returns the storage policy for a cache key. If the URL contains a secret, heuristic lifetimes
-     * and {@code min-ttl} are disabled, because such links often expire. For the same reason, the
-     * lifetime of a recognized preset does not apply to a URL that may contain a token.
+     * and {@code min-ttl} are disabled, because such links often expire.
      */
     public StorePolicy storePolicy(String key) {
         boolean hasSecret = isCached() && !UrlText.of(key).equals(key);
-        boolean usesDefault =
-                !storePolicy.checksAddresses()
-                        || !UrlText.mayContainToken(
-                                CacheKey.isPage(key) ? CacheKey.target(key) : key);
-        return hasSecret || !usesDefault
-                ? newStorePolicy(storePolicy.keyFields(), hasSecret, usesDefault)
-                : storePolicy;
+        return hasSecret ? newStorePolicy(storePolicy.keyFields(), hasSecret) : storePolicy;
+    }
+
+    /**
+     * Returns the request headers that are part of the cache key, either because the route lists
+     * them or because they select the route.
+     */
+    public List<String> selectingHeaders() {
+        KeyFields keyFields = storePolicy.keyFields();
+        List<String> names = new ArrayList<>(keyFields.names());
+        if (!keyFields.cookies().isEmpty()) {
+            names.add("Cookie");
+        }
+        names.addAll(rules.distinguishingHeaders());
+        return names;
+    }
+
+    /**
+     * Returns whether the node may request a stored URL again without a visitor asking for it. A
+     * page with a guessed lifetime may be a link that performs an action, so the preset or the
+     * operator must have turned the setting on explicitly.
+     *
+     * @param setting {@link RouteKey#PREFETCH} or {@link RouteKey#CHECK_HITS}
+     */
+    public boolean allowsExtraRequest(RouteKey<Boolean> setting, SharingTerms terms) {
+        return get(setting, !terms.isGuessedPage());
     }
 
     /**

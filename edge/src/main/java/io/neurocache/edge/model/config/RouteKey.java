@@ -244,7 +244,7 @@ public final class RouteKey<T> {
 
     public static final RouteKey<Duration> ERROR_TTL =
             duration("error-ttl", "0s", "365d")
-                    .byDefault(Duration.ofMillis(StorePolicy.DEFAULT_ERROR_TTL_MILLIS))
+                    .byDefault(Duration.ZERO)
                     .opensUnless(Duration::isZero);
 
     /**
@@ -266,8 +266,8 @@ public final class RouteKey<T> {
 
     /** The policy for sharing responses between requests with and without credentials. */
     public static final RouteKey<StorePolicy.Sharing> SHARING =
-            oneOf("sharing", StorePolicy.Sharing.CHECKED)
-                    .opensUnless(StorePolicy.Sharing.STRICT::equals)
+            oneOf("sharing", StorePolicy.Sharing.SAFE)
+                    .opensUnless(StorePolicy.Sharing.SAFE::equals)
                     .scope(Scope.OWN_ORIGIN);
 
     /**
@@ -341,9 +341,6 @@ public final class RouteKey<T> {
     /** How long a stale response may be served during an outage of the origins (RFC 5861 §4). */
     public static final RouteKey<Duration> STALE_IF_ERROR =
             string("stale-if-error", RouteKey::lifetime).byDefault(Duration.ofDays(1));
-
-    public static final RouteKey<Duration> STALE_FOR_CRAWLERS =
-            string("stale-for-crawlers", RouteKey::lifetime).byDefault(Duration.ZERO);
 
     public static final RouteKey<WhenPartitioned> WHEN_PARTITIONED =
             oneOf("when-partitioned", WhenPartitioned.SERVE_STALE);

@@ -10,12 +10,13 @@ import io.neurocache.edge.cache.fill.ResponsePlan.StoreSliced;
 import io.neurocache.edge.cache.fill.ResponsePlan.StoreUpload;
 import io.neurocache.edge.cache.upstream.ClientRequest;
 import io.neurocache.edge.cache.upstream.FetchPath.Hop;
+import io.neurocache.edge.cache.upstream.OwnRequest;
+import io.neurocache.edge.cache.upstream.Purpose;
 import io.neurocache.edge.http.ChangeRecord;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.PeerResponseInfo;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.ResponseHead;
-import io.neurocache.edge.http.rules.Audience;
 import io.neurocache.edge.http.rules.ResponseTimes;
 import io.neurocache.edge.http.rules.Slice;
 import io.neurocache.edge.http.rules.StaleIfError;
@@ -36,7 +37,7 @@ class ResponseRulesTest {
     private static final Slice SLICE = new Slice("0".repeat(32), 0, 99);
 
     private enum Given {
-        MEMBER,
+        SIGNED_IN,
         CONDITIONAL,
         STALE_ALLOWED,
         LARGE,
@@ -45,9 +46,7 @@ class ResponseRulesTest {
         FOR_PEER,
         UPLOAD,
         IN_DEBT,
-        GUEST_CHECK,
-        STRANGER,
-        SECRET
+        OWN
     }
 
     @ParameterizedTest
@@ -58,8 +57,8 @@ class ResponseRulesTest {
                     200 |                         |                           | store
                     200 | Cache-Control: private  |                           | pass PRIVATE
                     200 | Cache-Control: no-store |                           | pass NO_STORE
-                    200 |                         | MEMBER                    | pass NOT_PUBLIC
-                    404 |                         | STRANGER                  | pass ADDRESS
+                    200 |                         | SIGNED_IN                 | pass SIGNED_IN
+                    404 |                         | OWN                       | pass STATUS
                     # Validations
                     304 |                         | CONDITIONAL               | freshen
                     304 |                         |                           | pass ONE_REQUEST
@@ -83,9 +82,6 @@ class ResponseRulesTest {
                     200 |                         | IN_DEBT FOR_PEER LARGE    | slice
                     # Cookies
                     200 | Set-Cookie: a=1         |                           | pass SET_COOKIE
-                    200 | Set-Cookie: a=1         | GUEST_CHECK               | store for members
-                    200 | Set-Cookie: a=1         | GUEST_CHECK LARGE         | pass SET_COOKIE
-                    200 | Set-Cookie: a=1         | GUEST_CHECK SECRET        | pass SET_COOKIE
                     """)
     void firstMatchingRuleWins(
             int status, @Nullable String header, @Nullable String given, String expected) {
@@ -106,10 +102,7 @@ class ResponseRulesTest {
 
     private static String describe(ResponsePlan plan) {
         return switch (plan) {
-            case Store store ->
-                    store.audience().kind() == Audience.Kind.MEMBERS_ONLY
-                            ? "store for members"
-                            : "store";
+            case Store _ -> "store";
             case StoreSliced _ -> "slice";
             case StoreUpload _ -> "store upload";
             case Freshen _ -> "freshen";
@@ -121,11 +114,16 @@ class ResponseRulesTest {
     private record Situation(List<Given> given) implements ResponseRules.Facts {
         FillRequest request() {
             Fields fields =
-                    given.contains(Given.MEMBER) ? Fields.of("Cookie", "session=1") : Fields.EMPTY;
+                    given.contains(Given.SIGNED_IN)
+                            ? Fields.of("Cookie", "session=1")
+                            : Fields.EMPTY;
             var head = new RequestHead("GET", "https", "example.com", "/a", fields);
             String key = given.contains(Given.FOR_SLICE) ? SLICE.key(KEY) : KEY;
             return new FillRequest(
                     new ClientRequest(head, key, "/a", null, Visitor.none("https")),
+                    given.contains(Given.OWN)
+                            ? new OwnRequest(Purpose.REPLACEMENT, List.of())
+                            : null,
                     null,
                     0,
                     given.contains(Given.FOR_PEER) ? Hop.SHIELD : Hop.OWNER,
@@ -140,9 +138,7 @@ class ResponseRulesTest {
                 String[] parts = header.split(": ", 2);
                 fields.add(parts[0], parts[1].replace("SLICE_TAG", SLICE.tag()));
             }
-            if (given.contains(Given.SECRET)) {
-                fields.add("X-CSRF-Token", "1");
-            }
+
             var peer =
                     new PeerResponseInfo(
                             2,
@@ -176,21 +172,6 @@ class ResponseRulesTest {
         @Override
         public boolean isOverAllowance() {
             return given.contains(Given.IN_DEBT);
-        }
-
-        @Override
-        public boolean isGuestCheck() {
-            return given.contains(Given.GUEST_CHECK);
-        }
-
-        @Override
-        public boolean isForStranger() {
-            return given.contains(Given.STRANGER);
-        }
-
-        @Override
-        public boolean omitsReferer() {
-            return false;
         }
     }
 }

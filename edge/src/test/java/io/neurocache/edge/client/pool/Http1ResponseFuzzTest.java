@@ -15,10 +15,10 @@ import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.HttpVersion;
 import io.neurocache.edge.http.ResponseCheck;
 import io.neurocache.edge.http.ResponseHead;
-import io.neurocache.edge.http.rules.Audience;
 import io.neurocache.edge.http.rules.CacheTag;
 import io.neurocache.edge.http.rules.Freshness;
 import io.neurocache.edge.http.rules.ResponseTimes;
+import io.neurocache.edge.http.rules.SharingTerms;
 import io.neurocache.edge.http.rules.StorePolicy;
 import io.neurocache.edge.http.rules.SurrogateControl;
 import io.neurocache.edge.store.CompressedCopies;
@@ -107,7 +107,7 @@ final class Http1ResponseFuzzTest {
                                 1,
                                 head.status(),
                                 freshness,
-                                Audience.EVERYONE,
+                                SharingTerms.UNRESTRICTED,
                                 1,
                                 head.fields(),
                                 CompressedCopies.NONE,

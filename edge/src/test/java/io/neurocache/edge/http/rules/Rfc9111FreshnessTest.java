@@ -141,7 +141,7 @@ class Rfc9111FreshnessTest {
                 KeyFields.NONE,
                 0,
                 StorePolicy.UNLIMITED,
-                StorePolicy.Sharing.CHECKED);
+                StorePolicy.Sharing.SAFE);
     }
 
     @ParameterizedTest
@@ -171,7 +171,7 @@ class Rfc9111FreshnessTest {
                 KeyFields.NONE,
                 0,
                 StorePolicy.UNLIMITED,
-                StorePolicy.Sharing.CHECKED);
+                StorePolicy.Sharing.SAFE);
     }
 
     @ParameterizedTest
@@ -325,7 +325,7 @@ class Rfc9111FreshnessTest {
                         KeyFields.NONE,
                         0,
                         StorePolicy.UNLIMITED,
-                        StorePolicy.Sharing.CHECKED);
+                        StorePolicy.Sharing.SAFE);
         assertEquals(10_000, lifetimeOf(404, "max-age=999", policy));
         assertEquals(60_000, lifetimeOf(302, "max-age=0", policy));
         assertEquals(999_000, lifetimeOf(200, "max-age=999", policy));
@@ -356,7 +356,7 @@ class Rfc9111FreshnessTest {
                         KeyFields.NONE,
                         0,
                         StorePolicy.UNLIMITED,
-                        StorePolicy.Sharing.CHECKED);
+                        StorePolicy.Sharing.SAFE);
         assertEquals(30, whileRevalidate("max-age=1", policy));
         assertEquals(5, whileRevalidate("max-age=1, stale-while-revalidate=5", policy));
         assertEquals(0, whileRevalidate("max-age=1, must-revalidate", policy));

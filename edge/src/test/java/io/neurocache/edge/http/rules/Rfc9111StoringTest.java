@@ -161,7 +161,7 @@ class Rfc9111StoringTest {
         stored(authorized, ok("Cache-Control", "max-age=3600, public"));
         for (String allowed : List.of("max-age=3600, must-revalidate", "s-maxage=3600")) {
             // The edge is stricter than the RFC, unless the route has "sharing: as-stated".
-            refused(Reason.NOT_PUBLIC, authorized, ok("Cache-Control", allowed));
+            refused(Reason.SIGNED_IN, authorized, ok("Cache-Control", allowed));
             stored(authorized, ok("Cache-Control", allowed, "Vary", "Authorization"));
         }
     }
@@ -343,7 +343,7 @@ class Rfc9111StoringTest {
                 KeyFields.NONE,
                 0,
                 StorePolicy.UNLIMITED,
-                StorePolicy.Sharing.CHECKED);
+                StorePolicy.Sharing.SAFE);
     }
 
     @Test
@@ -361,7 +361,7 @@ class Rfc9111StoringTest {
                         KeyFields.NONE,
                         0,
                         StorePolicy.UNLIMITED,
-                        StorePolicy.Sharing.CHECKED);
+                        StorePolicy.Sharing.SAFE);
         assertEquals(
                 new DoNotStore(Reason.CACHE_OFF), Storability.decide(get(), ok(FRESH), TIMES, off));
     }
@@ -369,10 +369,10 @@ class Rfc9111StoringTest {
     @Test
     void cookiesRequirePublicAndAnExplicitLifetime() {
         RequestHead signedIn = get("Cookie", "session=1");
-        refused(Reason.CREDENTIAL, signedIn, ok("Last-Modified", date(-86_400)));
-        refused(Reason.CREDENTIAL, signedIn, ok("ETag", "\"a\""));
-        refused(Reason.CREDENTIAL, signedIn, ok("ETag", "\"a\"", "Cache-Control", "no-cache"));
-        refused(Reason.NOT_PUBLIC, signedIn, ok(FRESH));
+        refused(Reason.SIGNED_IN, signedIn, ok("Last-Modified", date(-86_400)));
+        refused(Reason.SIGNED_IN, signedIn, ok("ETag", "\"a\""));
+        refused(Reason.SIGNED_IN, signedIn, ok("ETag", "\"a\"", "Cache-Control", "no-cache"));
+        refused(Reason.SIGNED_IN, signedIn, ok(FRESH));
         assertInstanceOf(Store.class, decide(signedIn, ok("Cache-Control", "public, max-age=60")));
         RequestHead authorized = get("Authorization", "Basic eDp5");
         refused(
@@ -386,9 +386,9 @@ class Rfc9111StoringTest {
         RequestHead token = get("X-Acme-Pass", "secret");
         StorePolicy byDefault = lifetime(StorePolicy.Caching.AS_STATED);
         assertEquals(
-                new DoNotStore(Reason.CREDENTIAL),
+                new DoNotStore(Reason.SIGNED_IN),
                 Storability.decide(token, ok(), TIMES, byDefault));
-        DoNotStore notPublic = new DoNotStore(Reason.NOT_PUBLIC);
+        DoNotStore notPublic = new DoNotStore(Reason.SIGNED_IN);
         assertEquals(notPublic, Storability.decide(token, ok(FRESH), TIMES, byDefault));
         StorePolicy fixed = lifetime(StorePolicy.Caching.FIXED_TTL);
         assertEquals(notPublic, Storability.decide(token, ok(), TIMES, fixed));
@@ -410,7 +410,7 @@ class Rfc9111StoringTest {
                 KeyFields.NONE,
                 0,
                 StorePolicy.UNLIMITED,
-                StorePolicy.Sharing.CHECKED);
+                StorePolicy.Sharing.SAFE);
     }
 
     @Test

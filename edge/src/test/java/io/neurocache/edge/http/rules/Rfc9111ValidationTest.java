@@ -46,12 +46,13 @@ class Rfc9111ValidationTest {
     }
 
     private static Freshening freshen(ResponseHead notModified) {
-        return Freshening.of(get(), STORED, notModified, LATER, StorePolicy.DEFAULT);
+        return Freshening.of(
+                Sender.ANONYMOUS, get(), STORED, notModified, LATER, StorePolicy.DEFAULT);
     }
 
     private static Freshening updated(String... fields) {
         Freshening result = freshen(notModified(fields));
-        assertNull(result.notStored());
+        assertNull(result.decision().notStored());
         return result;
     }
 
@@ -146,7 +147,7 @@ class Rfc9111ValidationTest {
     @DisplayName("§3: what must not be stored is served once")
     void noStore304IsServedButNotStored() {
         Freshening once = freshen(notModified("Cache-Control", "no-store", "Age", "9"));
-        assertEquals(Storability.Reason.NO_STORE, once.notStored());
+        assertEquals(Storability.Reason.NO_STORE, once.decision().notStored());
         assertEquals("kept", once.head().fields().first("Other"));
         assertThat(once.head().fields().first("Age")).isNull();
         assertEquals(9, once.freshness().currentAgeSeconds(after(3600)), "that of the 304");
@@ -155,7 +156,13 @@ class Rfc9111ValidationTest {
     @Test
     void aHeadRequestMayValidate() {
         Freshening result =
-                Freshening.of(request("HEAD"), STORED, notModified(), LATER, StorePolicy.DEFAULT);
-        assertNull(result.notStored());
+                Freshening.of(
+                        Sender.ANONYMOUS,
+                        request("HEAD"),
+                        STORED,
+                        notModified(),
+                        LATER,
+                        StorePolicy.DEFAULT);
+        assertNull(result.decision().notStored());
     }
 }

@@ -165,7 +165,8 @@ class RulesProperties {
             assertThat(head.fields().first("Age")).isNull();
             assertTrue(HttpDate.parse(head.fields(), "Date", NOW) != HttpDate.INVALID);
             Reuse.decide(CacheControl.ofRequest(requestFields), freshness, NOW);
-            Freshening.of(request, head, response, Messages.TIMES, StorePolicy.DEFAULT);
+            Freshening.of(
+                    Sender.ANONYMOUS, request, head, response, Messages.TIMES, StorePolicy.DEFAULT);
         }
         Conditional.evaluate(request, response, Conditional.Role.ORIGIN, NOW);
         ByteRanges.select(request, response, 50, NOW);

@@ -153,7 +153,7 @@ final class OriginsFileTest {
                         KeyFields.NONE,
                         0,
                         StorePolicy.UNLIMITED,
-                        StorePolicy.Sharing.CHECKED),
+                        StorePolicy.Sharing.SAFE),
                 route.storePolicy());
         assertEquals(Duration.ofMinutes(1), route.originGroup().rules().headTimeout());
     }
