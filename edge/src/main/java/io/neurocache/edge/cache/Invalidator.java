@@ -2,6 +2,7 @@ package io.neurocache.edge.cache;
 
 import io.netty.channel.EventLoop;
 import io.neurocache.base.Budget;
+import io.neurocache.base.Pace;
 import io.neurocache.base.Plural;
 import io.neurocache.edge.cache.upstream.UpstreamSelector;
 import io.neurocache.edge.http.rules.CacheKey;

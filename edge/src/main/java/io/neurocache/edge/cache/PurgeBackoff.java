@@ -1,5 +1,6 @@
 package io.neurocache.edge.cache;
 
+import io.neurocache.base.Pace;
 import java.time.Duration;
 
 /**

@@ -1,6 +1,7 @@
 package io.neurocache.edge.cache;
 
 import io.netty.channel.EventLoop;
+import io.neurocache.base.Pace;
 import io.neurocache.edge.cache.Invalidator.Change;
 import io.neurocache.edge.http.Credentials;
 import io.neurocache.edge.http.Fields;

@@ -31,10 +31,7 @@ public record UploadStep(Kind kind, long version, long index) {
         READ_STAGED,
         /** Publish the staged version, because its log entry has been confirmed. */
         PUBLISH,
-        /**
-         * Discard the staged version, because its log entry was rejected. No upload has version 0,
-         * so a request to drop that version serves as a ping.
-         */
+        /** Discard the staged version, because its log entry was rejected. */
         DROP
     }
 

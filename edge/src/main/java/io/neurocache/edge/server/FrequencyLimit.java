@@ -1,6 +1,7 @@
 package io.neurocache.edge.server;
 
-import java.util.concurrent.TimeUnit;
+import io.neurocache.base.Pace;
+import java.time.Duration;
 import java.util.function.LongSupplier;
 
 /**
@@ -11,13 +12,11 @@ import java.util.function.LongSupplier;
 final class FrequencyLimit {
     static final int BURST = 200;
     static final int PER_SECOND = 50;
-    private static final long INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1) / PER_SECOND;
+    private static final Duration INTERVAL = Duration.ofSeconds(1).dividedBy(PER_SECOND);
 
     private final LongSupplier clock;
     private final Runnable onExcess;
-
-    /** The time when the bucket will be full again. */
-    private long fullNanos;
+    private final Pace pace;
 
     private boolean isExceeded;
 
@@ -27,7 +26,7 @@ final class FrequencyLimit {
      */
     FrequencyLimit(LongSupplier clock, Runnable onExcess) {
         this.clock = clock;
-        this.fullNanos = clock.getAsLong();
+        this.pace = new Pace(BURST, INTERVAL, clock.getAsLong());
         this.onExcess = onExcess;
     }
 
@@ -37,9 +36,7 @@ final class FrequencyLimit {
     }
 
     void count() {
-        long nowNanos = nowNanos();
-        fullNanos = (fullNanos - nowNanos < 0 ? nowNanos : fullNanos) + INTERVAL_NANOS;
-        if (!isExceeded && fullNanos - nowNanos > BURST * INTERVAL_NANOS) {
+        if (!isExceeded && !pace.tryTake(nowNanos())) {
             isExceeded = true;
             onExcess.run();
         }
@@ -51,6 +48,6 @@ final class FrequencyLimit {
      * those clients will always disconnect immediately.
      */
     void credit() {
-        fullNanos -= INTERVAL_NANOS / 10;
+        pace.refund(0.1);
     }
 }

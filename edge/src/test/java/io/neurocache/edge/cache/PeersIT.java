@@ -804,6 +804,7 @@ class PeersIT {
                 PeerSets.of(member, peers).keys(),
                 7,
                 List.of(),
-                PeerSet.Place.DEFAULT);
+                PeerSet.Place.DEFAULT,
+                _ -> true);
     }
 }

@@ -154,7 +154,8 @@ class ShieldIT {
                             PeerSets.of(1, peers).keys(),
                             7,
                             List.of(),
-                            self.place());
+                            self.place(),
+                            _ -> true);
             rigs.get(self.member() - 1).edge().replacePeers(set);
         }
         front = rigs.getFirst();

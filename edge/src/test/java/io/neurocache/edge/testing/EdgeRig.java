@@ -289,7 +289,8 @@ public final class EdgeRig implements AutoCloseable {
                         Set.of(key.fingerprint()),
                         0,
                         List.of(),
-                        PeerSet.Place.DEFAULT));
+                        PeerSet.Place.DEFAULT,
+                        _ -> true));
         return PeerRequestInfo.NAME
                 + ": "
                 + new PeerRequestInfo(2, 0, routeHash, true, false, 0, key.text()).fieldValue();

@@ -24,6 +24,7 @@ public final class PeerSets {
                         .filter(peer -> peer.member() == self)
                         .map(Peer::place)
                         .findAny()
-                        .orElse(Place.DEFAULT));
+                        .orElse(Place.DEFAULT),
+                _ -> true);
     }
 }

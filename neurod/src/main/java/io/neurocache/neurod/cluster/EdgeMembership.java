@@ -48,6 +48,7 @@ public final class EdgeMembership {
     private volatile @Nullable Own own;
     private volatile boolean isShuttingDown;
     private volatile long clusterId;
+    private volatile Set<Integer> unable = Set.of();
     private volatile PeerSet published = PeerSet.ALONE;
 
     /** The address and key fingerprints that this edge announces. */
@@ -122,6 +123,11 @@ public final class EdgeMembership {
             own = new Own(new HostPort(host, old.address.port()), old.keys);
             announce();
         }
+    }
+
+    /** Records which members cannot serve their peers, according to the latest health probes. */
+    public void setUnableToServe(Set<Integer> members) {
+        unable = Set.copyOf(members);
     }
 
     /** Returns the edges of the other members. */
@@ -207,7 +213,15 @@ public final class EdgeMembership {
                         .add(new PeerSet.Peer(each.member(), address, its));
             }
         }
-        PeerSet next = new PeerSet(member, others, keys, clusterId, drained, logged);
+        PeerSet next =
+                new PeerSet(
+                        member,
+                        others,
+                        keys,
+                        clusterId,
+                        drained,
+                        logged,
+                        id -> !unable.contains(id));
         published = next;
         peers.accept(next);
     }

@@ -119,7 +119,8 @@ final class SimZones {
                 real.keys(),
                 real.clusterId(),
                 real.drained(),
-                new Place(swapWithShield(real.place().zone(), believed), real.place().weight()));
+                new Place(swapWithShield(real.place().zone(), believed), real.place().weight()),
+                real.canServe());
     }
 
     private String swapWithShield(String zone, String believed) {

@@ -384,7 +384,9 @@ class UploadRepairSimulationTest {
                                 nodes = NodeSimulation.scripted(simulation, seed, directory))) {
             cluster = started;
             unanswered = 0;
-            cluster.runFor(8);
+            // The repair learns from the health checks which holders are unavailable.
+            var _ = new WatchedNodes(cluster.simulation(), List.of(1, 2, 3, 4, 5, 6));
+            cluster.runFor(6);
             for (int i = 0; i < UPLOADS; i++) {
                 write(FIRST, "PUT", "/cache/u" + i, "first");
             }

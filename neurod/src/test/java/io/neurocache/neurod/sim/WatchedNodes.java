@@ -41,16 +41,24 @@ final class WatchedNodes implements AutoCloseable {
     /** The nodes whose "wire" thread is stuck, so that they poll nobody. */
     final Set<Integer> stuckWires = new HashSet<>();
 
+    private final List<Integer> ids;
     private final Map<SimEdge, SimulatedWatchdog> watchdogs = new HashMap<>();
 
     WatchedNodes(long seed, Path directory) {
-        servers =
+        this(
                 ServerSimulation.startCalm(
                         seed,
                         directory,
-                        simulation -> NodeSimulation.calm(simulation, seed, directory));
+                        simulation -> NodeSimulation.calm(simulation, seed, directory)),
+                IDS);
+    }
+
+    /** Starts the health checks on the given nodes of a running simulation. */
+    WatchedNodes(ServerSimulation servers, List<Integer> ids) {
+        this.servers = servers;
+        this.ids = ids;
         nodes = (NodeSimulation) servers.edges();
-        IDS.forEach(id ->
+        ids.forEach(id ->
                 servers.world().after(nodes.random().nextInt(1_000) * World.MILLI, () -> poll(id)));
         servers.runFor(2);
     }
@@ -67,7 +75,7 @@ final class WatchedNodes implements AutoCloseable {
                     _ ->
                             edge.startWatchdog((transport, _, probe, callback) ->
                                     send(id, transport, probe, callback)));
-            IDS.stream()
+            ids.stream()
                     .filter(other -> other != id && !stuckWires.contains(id))
                     .forEach(other -> edge.server().sendSideChannel(other, ByteString.utf8("{}")));
         }
@@ -118,7 +126,7 @@ final class WatchedNodes implements AutoCloseable {
     }
 
     List<Problem> problems() {
-        return IDS.stream().flatMap(id -> problems(id).stream()).toList();
+        return ids.stream().flatMap(id -> problems(id).stream()).toList();
     }
 
     /**
@@ -127,7 +135,7 @@ final class WatchedNodes implements AutoCloseable {
      */
     void run(int seconds, Runnable check) {
         for (int i = 0; i < seconds; i++) {
-            IDS.forEach(id -> nodes.traffic().read(id, PAGE, _ -> {}));
+            ids.forEach(id -> nodes.traffic().read(id, PAGE, _ -> {}));
             servers.runFor(1);
             check.run();
         }
@@ -159,7 +167,7 @@ final class WatchedNodes implements AutoCloseable {
     void heal() {
         firewalls.clear();
         servers.network().heal();
-        for (int id : IDS) {
+        for (int id : ids) {
             servers.host(id).setWallError(Duration.ZERO);
             servers.host(id).heal();
         }

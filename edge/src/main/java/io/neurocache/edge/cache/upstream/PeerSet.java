@@ -11,14 +11,15 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.IntPredicate;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * An immutable view of the edges in the cluster, used to decide which edge owns (fetches and
- * stores) each key. Within a zone, the owner is chosen by weighted rendezvous hashing, in which the
- * edge with the highest score for the key wins. A membership change therefore moves only the keys
- * of the edges that join or leave.
+ * A snapshot of the edges in the cluster, used to decide which edge owns (fetches and stores) each
+ * key. Within a zone, the owner is chosen by weighted rendezvous hashing, in which the edge with
+ * the highest score for the key wins. A membership change therefore moves only the keys of the
+ * edges that join or leave.
  *
  * @param self the ID of this edge
  * @param others the other edges that are in service, from which objects may be fetched
@@ -28,6 +29,9 @@ import java.util.stream.Stream;
  * @param drained the out-of-service edges, which receive requests only for uploaded objects
  * @param place this edge's zone and weight, as known to its peers. The weight is 0 while the edge
  *     is out of service.
+ * @param canServe tests whether the peer with a member ID responded to its latest health probe and
+ *     had a lease. It is true for a peer that has not been probed yet. Unlike the other components,
+ *     it reflects the current state, and it must be thread-safe.
  */
 public record PeerSet(
         int self,
@@ -35,10 +39,11 @@ public record PeerSet(
         Set<KeyFingerprint> keys,
         long clusterId,
         List<Peer> drained,
-        Place place) {
+        Place place,
+        IntPredicate canServe) {
     /** A set without peers. */
     public static final PeerSet ALONE =
-            new PeerSet(1, List.of(), Set.of(), 0, List.of(), Place.DEFAULT);
+            new PeerSet(1, List.of(), Set.of(), 0, List.of(), Place.DEFAULT, _ -> true);
 
     /**
      * The zone and relative capacity of an edge.

@@ -3,7 +3,7 @@ package io.neurocache.edge.handler.write;
 import static io.neurocache.edge.http.rules.PurgeDialects.TABLE;
 
 import io.netty.util.NetUtil;
-import io.neurocache.edge.cache.Pace;
+import io.neurocache.base.Pace;
 import io.neurocache.edge.handler.access.AccessControl;
 import io.neurocache.edge.handler.access.LoopbackRight;
 import io.neurocache.edge.http.PeerRequestInfo;

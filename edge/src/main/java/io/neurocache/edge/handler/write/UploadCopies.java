@@ -173,14 +173,10 @@ final class UploadCopies {
         upstreams.ask(loop, peer, key, new UploadStep(kind, version, index), listener);
     }
 
-    /** Handles a COPY, PUBLISH or DROP request from the first node, or a ping from any peer. */
+    /** Handles a COPY, PUBLISH or DROP request from the first node. */
     void handle(Exchange exchange, UploadStep step) {
         if (step.kind() == Kind.COPY) {
             new SecondCopy(exchange).start();
-            return;
-        }
-        if (step.equals(HolderWatch.PING) && !hasLease()) {
-            responses.unavailable(exchange, "This node cannot serve uploads without a lease.");
             return;
         }
         Staged staged = stagedPuts.find(key, version);

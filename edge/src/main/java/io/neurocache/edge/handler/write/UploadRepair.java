@@ -19,7 +19,11 @@ import io.neurocache.edge.store.ResponseStore;
 import io.neurocache.edge.store.Variants;
 import io.neurocache.slab.SlabWriter;
 import java.time.Duration;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -27,11 +31,10 @@ import org.jspecify.annotations.Nullable;
  * A background task that replaces lost copies of uploaded objects.
  *
  * <p>Every edge makes repeated passes over the cluster's {@linkplain ObjectCatalog catalog}, which
- * lists the edges that hold each object. If an object has fewer than two {@linkplain
- * HolderWatch#counts available} holders, the highest-ranked edge without a copy fetches the object.
- * That edge may be out of space, so the other edges take turns attempting repairs if the number of
- * under-replicated objects does not decrease. Each edge copies one object at a time and pauses
- * between copies.
+ * lists the edges that hold each object. If an object has fewer than two {@linkplain #counts
+ * available} holders, the highest-ranked edge without a copy fetches the object. That edge may be
+ * out of space, so the other edges take turns attempting repairs if the number of under-replicated
+ * objects does not decrease. Each edge copies one object at a time and pauses between copies.
  *
  * <p>A repair cannot resurrect an object that was deleted, purged or overwritten, because it works
  * like an ordinary read. The holder responds only if it has a lease (permission from the leader to
@@ -65,6 +68,12 @@ public final class UploadRepair implements AutoCloseable {
      */
     private static final int PASSES_PER_INSPECTION = 12;
 
+    /**
+     * How long the copies on an unavailable edge are still counted, so that a simple restart does
+     * not trigger repairs.
+     */
+    private static final Duration GRACE = Duration.ofMinutes(1);
+
     private final EdgeContext context;
     private final ResponseStore store;
     private final Variants variants;
@@ -72,7 +81,10 @@ public final class UploadRepair implements AutoCloseable {
 
     private final EventLoopGroup loops;
     private final Worker worker;
-    private final HolderWatch holders;
+
+    /** When each unavailable edge stopped serving or was drained, keyed by member ID. */
+    private final Map<Integer, Long> absentNanos = new HashMap<>();
+
     private volatile UploadStatus status = new UploadStatus(0, 0);
     private long passes;
     private int passesWithoutProgress;
@@ -104,7 +116,6 @@ public final class UploadRepair implements AutoCloseable {
         this.upstreams = upstreams;
         this.loops = loops;
         this.worker = context.environment().worker("edge-repair");
-        this.holders = new HolderWatch(context.clock(), upstreams, loops, worker);
     }
 
     /** Schedules the first pass. Call this method only once. */
@@ -149,13 +160,13 @@ public final class UploadRepair implements AutoCloseable {
      */
     private void examine(List<Known> batch, int from) {
         PeerSet edges = upstreams.peerSet();
+        recordAbsences(edges);
         for (int i = from; i < batch.size(); i++) {
             Known upload = batch.get(i);
             if (upload.putIndex() == 0) {
                 continue;
             }
             noUploadsIndex = -1;
-            holders.refresh(edges);
             Peer source = shouldCopy(upload, edges) ? source(upload, edges) : null;
             if (source != null) {
                 publishFindings(atRisk + (lacksCopies(upload) && isCurrent(upload) ? 1 : 0));
@@ -173,6 +184,26 @@ public final class UploadRepair implements AutoCloseable {
         } else {
             endPass();
         }
+    }
+
+    private void recordAbsences(PeerSet edges) {
+        Set<Integer> absent = new HashSet<>();
+        if (edges.place().weight() == 0) {
+            absent.add(edges.self());
+        }
+        for (Peer peer : edges.all()) {
+            if (peer.place().weight() == 0 || !edges.canServe().test(peer.member())) {
+                absent.add(peer.member());
+            }
+        }
+        absentNanos.keySet().retainAll(absent);
+        absent.forEach(member -> absentNanos.putIfAbsent(member, context.clock().nanoTime()));
+    }
+
+    /** Returns whether an edge's copies count, because it is in service or was until recently. */
+    private boolean counts(int member) {
+        Long since = absentNanos.get(member);
+        return since == null || context.clock().nanoTime() - since < GRACE.toNanos();
     }
 
     /**
@@ -220,7 +251,7 @@ public final class UploadRepair implements AutoCloseable {
     }
 
     private boolean lacksCopies(Known upload) {
-        return upload.holders().stream().filter(holders::counts).count() < COPIES;
+        return upload.holders().stream().filter(this::counts).count() < COPIES;
     }
 
     private boolean shouldCopy(Known upload, PeerSet edges) {
@@ -239,7 +270,9 @@ public final class UploadRepair implements AutoCloseable {
 
     private boolean hasTurn(Known upload, PeerSet edges) {
         Predicate<Peer> isCandidate =
-                peer -> holders.responds(peer) && !upload.holders().contains(peer.member());
+                peer ->
+                        edges.canServe().test(peer.member())
+                                && !upload.holders().contains(peer.member());
         long candidates = 1 + edges.others().stream().filter(isCandidate).count();
         int rank = edges.rank(upload.key(), isCandidate);
         return rank == 0 || rank == (passesWithoutProgress / PASSES_PER_TURN) % candidates;
@@ -253,7 +286,7 @@ public final class UploadRepair implements AutoCloseable {
      */
     private boolean needsLastingCopy(Known upload, PeerSet edges) {
         Predicate<Peer> isHolder =
-                peer -> upload.holders().contains(peer.member()) && holders.counts(peer.member());
+                peer -> upload.holders().contains(peer.member()) && counts(peer.member());
         if (passes % PASSES_PER_INSPECTION != 0 || edges.rank(upload.key(), isHolder) > 0) {
             return false;
         }
@@ -268,7 +301,7 @@ public final class UploadRepair implements AutoCloseable {
         List<Peer> sources =
                 edges.all().stream()
                         .filter(peer -> upload.holders().contains(peer.member()))
-                        .filter(holders::responds)
+                        .filter(peer -> edges.canServe().test(peer.member()))
                         .toList();
         return sources.isEmpty()
                 ? null

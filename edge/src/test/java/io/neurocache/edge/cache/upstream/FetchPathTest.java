@@ -91,7 +91,8 @@ class FetchPathTest {
                             new Place(ZONES.get(id - 1), 1L << (8 * (8 - id)))));
         }
         selector.replacePeers(
-                new PeerSet(self, edges, keys, 1, List.of(), edges.get(self - 1).place()));
+                new PeerSet(
+                        self, edges, keys, 1, List.of(), edges.get(self - 1).place(), _ -> true));
         shieldZone = shield;
     }
 

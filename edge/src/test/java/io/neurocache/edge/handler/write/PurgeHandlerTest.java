@@ -578,7 +578,14 @@ class PurgeHandlerTest {
                     List.of(new PeerSet.Peer(2, address, PeerSet.Place.DEFAULT));
             rig.edge()
                     .replacePeers(
-                            new PeerSet(1, List.of(), Set.of(), 0, drained, PeerSet.Place.DEFAULT));
+                            new PeerSet(
+                                    1,
+                                    List.of(),
+                                    Set.of(),
+                                    0,
+                                    drained,
+                                    PeerSet.Place.DEFAULT,
+                                    _ -> true));
             // The cluster would reject a purge with this name.
             assertThat(rig.ask("POST", "localhost", "/page?\205", "Content-Length: 0"))
                     .startsWith("HTTP/1.1 200");

@@ -192,7 +192,8 @@ class UploadCopiesIT {
                                 Set.copyOf(drained.address().accepted()),
                                 0,
                                 List.of(drained),
-                                PeerSet.Place.DEFAULT));
+                                PeerSet.Place.DEFAULT,
+                                _ -> true));
 
         assertEquals("2", copies(edge(1).send("PUT", PATH, "new")));
         assertEquals(501, edge(2).send("PUT", PATH, "newer", "If-Match", "*").statusCode());

@@ -229,6 +229,7 @@ public final class ClusterHealth {
                 isAddressee,
                 clock.millis(),
                 raft.vitals().stall(),
+                cluster.isLeased(cluster.appliedIndex()),
                 peers.heard(),
                 own.term(),
                 own.forkTerm());

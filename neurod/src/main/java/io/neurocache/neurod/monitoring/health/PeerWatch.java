@@ -22,6 +22,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -29,8 +30,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Monitors whether each of the other nodes is reachable on its Raft port and on its edge (HTTP)
- * port. The results are used to report problems, and to verify that a node is really down before it
- * is fenced (declared dead).
+ * port. The results are used to report problems, to replace the uploaded objects of a lost node,
+ * and to verify that a node is really down before it is fenced (declared dead).
  *
  * <p>A healthy Raft connection is never idle, because nodes poll each other for events twice a
  * second and the watchdog sends keep-alives if the polls stop. A node's Raft port is therefore
@@ -174,6 +175,17 @@ final class PeerWatch {
                     .filter(Probe.Answer::addressee);
         }
 
+        /**
+         * Returns whether the latest probe over QUIC, which peers fetch with, found no edge or no
+         * lease.
+         */
+        boolean isUnableToServe() {
+            Probed last = results.get(Transport.QUIC);
+            return last != null
+                    && (!isSignOfLife(last.result())
+                            || (last.result() instanceof Probe.Answer answer && !answer.leased()));
+        }
+
         boolean hasFailedSince(Transport transport, long check) {
             Probed last = results.get(transport);
             return last != null && last.sentCheck() >= check && !isSignOfLife(last.result());
@@ -213,6 +225,11 @@ final class PeerWatch {
         }
         sendDueProbes();
         List.copyOf(inquiries).forEach(this::settleIfDue);
+        membership.setUnableToServe(
+                members()
+                        .filter(Peer::isUnableToServe)
+                        .map(peer -> peer.member)
+                        .collect(Collectors.toSet()));
         return members().map(this::view).toList();
     }
 

@@ -146,6 +146,7 @@ public record Probe(
      * @param clockMillis the node's wall clock time, in milliseconds since the epoch
      * @param stall the reason why the node's Raft server has stalled, or an empty string if it has
      *     not stalled
+     * @param leased whether the node has a lease, without which it cannot serve uploaded objects
      * @param hears the members from which the node has received Raft messages within the last
      *     second
      * @param recoveryTerm the term of the node's latest committed recovery, or 0 if there is none
@@ -156,6 +157,7 @@ public record Probe(
             boolean addressee,
             long clockMillis,
             String stall,
+            boolean leased,
             List<Integer> hears,
             long recoveryTerm,
             long forkTerm)

@@ -1,4 +1,4 @@
-package io.neurocache.edge.cache;
+package io.neurocache.base;
 
 import java.time.Duration;
 
@@ -26,7 +26,7 @@ public final class Pace {
     }
 
     /** Takes a token for the next event, going into debt if none is available. */
-    void take(long nowNanos) {
+    public void take(long nowNanos) {
         take(1, nowNanos);
     }
 
@@ -36,7 +36,7 @@ public final class Pace {
     }
 
     /** Takes a token if one is available, and returns whether it did. */
-    boolean tryTake(long nowNanos) {
+    public boolean tryTake(long nowNanos) {
         boolean isAvailable = delayNanos(nowNanos) == 0;
         if (isAvailable) {
             take(nowNanos);
@@ -45,7 +45,12 @@ public final class Pace {
     }
 
     /** Discards any partial token, so that the next event has to wait for a whole interval. */
-    void empty(long nowNanos) {
+    public void empty(long nowNanos) {
         fullNanos = nowNanos + burst * intervalNanos;
+    }
+
+    /** Gives back a fraction of a token. The bucket never holds more than its burst. */
+    public void refund(double fraction) {
+        fullNanos -= Math.round(fraction * intervalNanos);
     }
 }
