@@ -381,12 +381,12 @@ final class RulesAddUpTest {
         "'/{a-long-name-of-a-directory,another-long-name-of-a-directory,and-admin}', /and-admins/a,"
                 + " false"
     })
-    void restrictionAppliesToSubpaths(String path, String target, boolean isMatchedByPurge)
+    void restrictionAppliesToSubpaths(String path, String target, boolean isRestricted)
             throws Exception {
         Routes routes = site("", "{ path: '" + path + "', allow: 10.0.0.0/8, cache: off }");
 
-        assertEquals(!isMatchedByPurge, route(routes, target).access().permits(OUTSIDE));
-        assertEquals(!isMatchedByPurge, route(routes, target).isCached());
+        assertEquals(!isRestricted, route(routes, target).access().permits(OUTSIDE));
+        assertEquals(!isRestricted, route(routes, target).isCached());
     }
 
     @Test

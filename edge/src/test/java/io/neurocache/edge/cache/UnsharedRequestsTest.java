@@ -40,7 +40,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests requests on a cached route whose responses cannot be shared between clients. */
 @Tag("long")
-class RelayTest {
+class UnsharedRequestsTest {
     private static final String PAGE = "<li>an order</li>".repeat(500);
     private static final String PUBLIC = "Cache-Control: public, max-age=600";
     private static final String PRIVATE = "Cache-Control: private";
