@@ -309,8 +309,8 @@ class NodeIT {
         DAMAGED_EVENT_ARCHIVE(1, "cannot open the event archive: "),
         UNUSABLE_ACCESS_LOG(2, "cannot open the access log: "),
         DAMAGED_SLAB(3, "cannot open the slab: "),
-        DAMAGED_RAFT_DATA(6, "cannot open the Raft data: "),
-        RAFT_PORT_IN_USE(6, "cannot listen on 127.0.0.1:"),
+        DAMAGED_RAFT_DATA(5, "cannot open the Raft data: "),
+        RAFT_PORT_IN_USE(5, "cannot listen on 127.0.0.1:"),
 
         EDGE_PORT_IN_USE(13, "cannot listen on 127.0.0.1:");
 
