@@ -1,8 +1,6 @@
 package io.neurocache.neurod.sharing;
 
-import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.neurocache.edge.model.config.Routes;
@@ -16,9 +14,7 @@ import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -26,7 +22,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests which responses guests and members share, and what that costs the origin. */
+/** Tests which responses anonymous and signed-in visitors share, and what that costs the origin. */
 class PrivatePagesTest {
     private static final String SHARED = "Cache-Control: s-maxage=60";
     private static final String NOBODY = "null";
@@ -103,9 +99,7 @@ class PrivatePagesTest {
         "Authorization, Cache-Control: s-maxage=60, ''",
         "Authorization, 'Cache-Control: max-age=60, must-revalidate', ''",
         "X-Session-Token, Cache-Control: s-maxage=60, ''",
-        "X-Badge, Content-Type: text/html, ttl: 1h",
-        "X-Badge, Cache-Control: s-maxage=60, sharing: strict",
-        "X-Badge, Cache-Control: s-maxage=60, preset: nextjs"
+        "api_key, Content-Type: text/html, ttl: 1h"
     })
     void eachVisitorGetsTheirOwnPage(String credential, String headers, String keys)
             throws Exception {
@@ -119,11 +113,10 @@ class PrivatePagesTest {
         assertTrue(isHit());
     }
 
-    @ParameterizedTest
-    @CsvSource({"'Cache-Control: public, max-age=60', ''", SHARED + ", sharing: as-stated"})
-    void originOrOperatorCanShareSignedInResponses(String headers, String keys) throws Exception {
-        echo("Cookie", headers);
-        start(keys);
+    @Test
+    void theOperatorCanShareSignedInResponses() throws Exception {
+        echo("Cookie", SHARED);
+        start("sharing: as-stated");
         get("Cookie", "id=alice");
         assertEquals("id=alice", get());
         assertEquals("id=alice", get("Cookie", "other=bob"));
@@ -141,7 +134,7 @@ class PrivatePagesTest {
 
     @ParameterizedTest
     @CsvSource({
-        "Cookie, Vary: Cookie, ''",
+        "Cookie, Vary: Cookie, sharing: as-stated",
         "Cookie, Age: 0, key-cookies: id",
         "X-Token, Age: 0, key-headers: X-Token"
     })
@@ -174,54 +167,6 @@ class PrivatePagesTest {
         assertEquals("c/d", get("Accept", "c/d"));
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"", "ttl: 1h"})
-    void sharingAmongVisitorsWithCookiesCostsOneExtraRequest(String keys) throws Exception {
-        start(keys);
-        assertFalse(isHit("Cookie", "id=0"));
-        for (int visitor = 1; visitor < 10; visitor++) {
-            assertTrue(isHit("Cookie", "id=" + visitor));
-        }
-        assertEquals(List.of("id=0", NOBODY), cookiesAtOrigin());
-    }
-
-    @Test
-    void aRequestWithAPasswordDoesNotSuspendTheComparison() throws Exception {
-        application = (_, with) -> with.send(ok("Cache-Control: max-age=60", "page"));
-        start("");
-        get("Authorization", "Basic YTpi");
-        get("Cookie", "id=1");
-        get("Cookie", "id=2");
-        assertTrue(isHit("Cookie", "id=3"));
-    }
-
-    @Test
-    void theComparisonOutlastsARestart() throws Exception {
-        start("");
-        get("Cookie", "id=1");
-        rig.close();
-        start("");
-        assertTrue(isHit("Cookie", "id=2"));
-    }
-
-    @Test
-    void signedInUsersShareOneComparison() throws Exception {
-        application =
-                (_, with) -> {
-                    with.pause(Duration.ofSeconds(2));
-                    with.send(ok(SHARED, "page"));
-                };
-        start("");
-        List<Call> calls = new ArrayList<>();
-        for (int visitor = 0; visitor < 20; visitor++) {
-            calls.add(rig.begin("GET", "/p", "", "Cookie", "id=" + visitor));
-        }
-        for (Call call : calls) {
-            assertEquals("page", call.get().body());
-        }
-        assertEquals(List.of("id=0", NOBODY), cookiesAtOrigin());
-    }
-
     @Test
     void anonymousUsersShareOneFetchOfAPersonalizedPage() throws Exception {
         application =
@@ -238,64 +183,6 @@ class PrivatePagesTest {
             assertEquals(NOBODY, call.get().body());
         }
         assertEquals(List.of(NOBODY, "id=1", NOBODY), cookiesAtOrigin());
-    }
-
-    @Test
-    void hungAnonymousFetchBarelyDelaysSignedInUsers() throws Exception {
-        CountDownLatch never = new CountDownLatch(1);
-        application =
-                (request, with) -> {
-                    if (request.field("Cookie") == null) {
-                        with.await(never);
-                    }
-                    with.send(ok(SHARED, "page"));
-                };
-        start("");
-        get("Cookie", "id=1");
-        Call leaving = rig.begin("GET", "/p", "", "Cookie", "id=2");
-        Call waiting = rig.begin("GET", "/p", "", "Cookie", "id=3");
-        leaving.disconnect();
-        assertFalse(waiting.isDone());
-        rig.pass(Duration.ofSeconds(1));
-        assertTrue(waiting.isDone());
-        assertEquals(List.of("id=1", NOBODY, "id=3"), cookiesAtOrigin());
-        never.countDown();
-    }
-
-    @Test
-    void loginOnlyPageIsNotFetchedTwicePerUser() throws Exception {
-        application =
-                (request, with) ->
-                        with.send(
-                                request.field("Cookie") == null
-                                        ? response(307, "Location: /login", "")
-                                        : ok("Cache-Control: s-maxage=3600", "page"));
-        start("");
-        for (int visit = 0; visit < 3; visit++) {
-            get("Cookie", "id=1");
-        }
-        assertEquals(List.of("id=1", NOBODY, "id=1", "id=1"), cookiesAtOrigin());
-
-        application = (_, with) -> with.send(ok(SHARED, "page"));
-        rig.pass(Duration.ofMinutes(2));
-        get("Cookie", "id=1");
-        assertTrue(isHit("Cookie", "id=2"));
-    }
-
-    @Test
-    void comparisonErrorSuspendsHitsForOneSecond() throws Exception {
-        application =
-                (request, with) ->
-                        with.send(
-                                request.field("Cookie") == null
-                                        ? response(503, "Server: app", "")
-                                        : ok(SHARED, "page"));
-        start("");
-        get("Cookie", "id=1");
-        application = (_, with) -> with.send(ok(SHARED, "page"));
-        rig.pass(Duration.ofSeconds(1));
-        get("Cookie", "id=2");
-        assertTrue(isHit("Cookie", "id=3"));
     }
 
     @ParameterizedTest
@@ -329,15 +216,6 @@ class PrivatePagesTest {
         assertEquals(502, rig.get("/p", "Cookie", "id=alice").statusCode());
     }
 
-    @Test
-    void sharesAPublicPermanentRedirect() throws Exception {
-        application =
-                (_, with) -> with.send(response(308, "Cache-Control: public, max-age=60", ""));
-        start("");
-        get();
-        assertTrue(isHit("Cookie", "id=1"));
-    }
-
     /** The application shows a login form with status 200 to everyone but Alice. */
     private void rewriteToLogin() {
         application =
@@ -348,60 +226,12 @@ class PrivatePagesTest {
     }
 
     @Test
-    void harmlessCookieDoesNotExemptOtherCookies() throws Exception {
-        rewriteToLogin();
-        start("");
-        get("Cookie", "theme=dark");
-        assertTrue(isHit("Cookie", "theme=light"));
-        assertEquals("page", get("Cookie", "theme=dark; id=alice"));
-    }
-
-    @Test
     void personalizingCookieIsNeverTreatedAsHarmless() throws Exception {
         rewriteToLogin();
         start("");
         get("Cookie", "id=alice");
         assertEquals("form", get("Cookie", "id=expired"));
         assertEquals("page", get("Cookie", "id=alice"));
-    }
-
-    @ParameterizedTest
-    @ValueSource(strings = {"max-age=0", "no-cache"})
-    void reloadRevokesSharingLearnedFromAnExpiredSession(String reload) throws Exception {
-        rewriteToLogin();
-        start("");
-        get("Cookie", "id=expired");
-        assertEquals("page", get("Cookie", "id=alice", "Cache-Control", reload));
-        get("Cookie", "id=expired");
-        assertEquals("page", get("Cookie", "id=alice"));
-    }
-
-    @ParameterizedTest
-    @CsvSource({
-        "200, Cache-Control: private",
-        "200, Cache-Control: no-store",
-        "200, Server: app",
-        "302, Location: /home"
-    })
-    void reloadRevokesSharingEvenForAnUncacheablePage(int status, String header) throws Exception {
-        application =
-                (request, with) ->
-                        with.send(
-                                "id=alice".equals(request.field("Cookie"))
-                                        ? response(status, header, "page")
-                                        : ok(SHARED, "form"));
-        start("");
-        get("Cookie", "id=expired");
-        assertEquals("page", get("Cookie", "id=alice", "Cache-Control", "max-age=0"));
-        get("Cookie", "id=expired");
-        assertEquals("page", get("Cookie", "id=alice"));
-    }
-
-    @Test
-    void rangeRequestIsNotAReload() throws Exception {
-        start("");
-        get("Cookie", "id=1");
-        assertTrue(isHit("Cookie", "id=2", "Range", "bytes=1-2", "Cache-Control", "no-cache"));
     }
 
     @Test
@@ -437,77 +267,27 @@ class PrivatePagesTest {
         assertTrue(isHit());
     }
 
-    @Test
-    void onePersonalizedResponseDoesNotCostOthersHits() throws Exception {
-        rewriteToLogin();
-        start("");
-        get("Cookie", "theme=dark");
-        assertEquals("page", get("Cookie", "theme=dark; id=alice"));
-        assertTrue(isHit("Cookie", "theme=light"));
-    }
-
-    /**
-     * The application gives each visitor without a cookie a new one, and may show it in the page.
-     */
-    private void setCookieForNewcomers(boolean isShown) {
+    /** The application gives each visitor without a cookie a new one, and shows it in the page. */
+    private void setCookieForNewcomers() {
         application =
                 (request, with) -> {
                     String own = request.field("Cookie");
                     String cookie = own == null ? "id=" + origin.requests().size() : own;
                     String headers = own == null ? SHARED + "\r\nSet-Cookie: " + cookie : SHARED;
-                    with.send(ok(headers, isShown ? cookie : "page"));
+                    with.send(ok(headers, cookie));
                 };
     }
 
     @Test
-    void signedInUsersShareAPageThatSetsAnonymousCookies() throws Exception {
-        setCookieForNewcomers(false);
-        start("");
-        for (int lifetime = 0; lifetime < 2; lifetime++) {
-            assertTrue(rig.get("/p").headers().firstValue("Set-Cookie").isPresent());
-            get("Cookie", "id=a");
-            HttpResponse<String> shared = rig.get("/p", "Cookie", "id=b");
-            assertThat(status(shared)).contains("hit");
-            assertEquals(List.of(), shared.headers().allValues("Set-Cookie"));
-            assertTrue(rig.get("/p").headers().firstValue("Set-Cookie").isPresent());
-            rig.pass(Duration.ofSeconds(61));
-        }
-    }
-
-    @Test
     void neverSharesAPageContainingAnAnonymousCookie() throws Exception {
-        setCookieForNewcomers(true);
+        setCookieForNewcomers();
         start("");
         assertEquals("id=a", get("Cookie", "id=a"));
         assertEquals("id=b", get("Cookie", "id=b"));
-        assertEquals("id=4", get());
+        assertEquals("id=3", get());
         application = (_, with) -> with.reset();
         assertEquals(502, rig.get("/p").statusCode());
         assertEquals(502, rig.get("/p", "Cookie", "other=1").statusCode());
-    }
-
-    @ParameterizedTest
-    @CsvSource({
-        "Range, bytes=0-, 206, 0123456789",
-        "Range, bytes=2-4, 206, 234",
-        "Range, bytes=-1, 206, 9",
-        "Range, 'bytes=0-1,5-6', 206, 0123456",
-        "If-None-Match, '\"old\"', 200, 0123456789",
-        "If-None-Match, '\"1\"', 304, ''"
-    })
-    void oneTimeLinkServesSignedInRangesAndConditionals(
-            String name, String value, int status, String body) throws Exception {
-        application =
-                (_, with) ->
-                        with.send(
-                                origin.requests().size() == 1
-                                        ? ok(SHARED + "\r\nETag: \"1\"", "0123456789")
-                                        : response(410, "Server: app", "gone"));
-        start("");
-        HttpResponse<String> response = rig.get("/p", "Cookie", "id=1", name, value);
-        assertEquals(status, response.statusCode());
-        assertEquals(body, response.body());
-        assertEquals(List.of("id=1", NOBODY), cookiesAtOrigin());
     }
 
     @Test
@@ -518,7 +298,7 @@ class PrivatePagesTest {
         for (int visit = 0; visit < 3; visit++) {
             get("Cookie", "id=alice", "If-None-Match", "\"0\"");
         }
-        assertEquals(5, origin.requests().size());
+        assertEquals(4, origin.requests().size());
     }
 
     @Test
@@ -526,7 +306,7 @@ class PrivatePagesTest {
         String headers = SHARED + "\r\nETag: \"1\"";
         application = (_, with) -> with.send(ok(headers, "page"));
         start("");
-        get("Cookie", "id=1");
+        get();
         application =
                 (request, with) ->
                         with.send(
@@ -534,29 +314,8 @@ class PrivatePagesTest {
                                         ? response(403, "Server: app", "no")
                                         : "HTTP/1.1 304 Not Modified\r\n" + headers + "\r\n\r\n");
         rig.pass(Duration.ofSeconds(61));
-        assertEquals("page", get("Cookie", "id=1"));
+        assertEquals(304, rig.get("/p", "Cookie", "id=1", "If-None-Match", "\"1\"").statusCode());
         assertEquals("no", get());
-    }
-
-    @ParameterizedTest
-    @ValueSource(strings = {"", ", stale-while-revalidate=60"})
-    void anUnchangedPageCostsTwoValidationsForEachLifetime(String more) throws Exception {
-        String headers = SHARED + more + "\r\nETag: \"1\"";
-        application =
-                (request, with) ->
-                        with.send(
-                                request.field("If-None-Match") == null
-                                        ? ok(headers, "page")
-                                        : "HTTP/1.1 304 Not Modified\r\nX-User: %s\r\n\r\n"
-                                                .formatted(request.field("Cookie")));
-        start("");
-        get("Cookie", "id=1");
-        rig.pass(Duration.ofSeconds(61));
-        assertEquals("page", get("Cookie", "id=2"));
-        HttpResponse<String> next = rig.get("/p", "Cookie", "id=3");
-        assertThat(status(next)).contains("hit; ttl=60");
-        assertEquals(List.of(NOBODY), next.headers().allValues("X-User"));
-        assertEquals(List.of("id=1", NOBODY, "id=2", NOBODY), cookiesAtOrigin());
     }
 
     @ParameterizedTest

@@ -1,0 +1,304 @@
+package io.neurocache.neurod.sharing;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.neurocache.edge.model.config.Routes;
+import io.neurocache.edge.testing.Call;
+import io.neurocache.edge.testing.FakeOrigin;
+import io.neurocache.edge.testing.VirtualEdge;
+import io.neurocache.neurod.common.config.OriginsFile;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.StringJoiner;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Tests when the node's own request replaces a visitor's, and what follows from its answer. */
+class OwnRequestsTest {
+    private static final String OLD = "Last-Modified: Mon, 01 Jan 2001 00:00:00 GMT";
+    private static final String PAGE = "Content-Type: text/html\r\n" + OLD;
+    private static final String STYLE = "Content-Type: text/css\r\n" + OLD;
+    private static final String STATED = "Cache-Control: max-age=60";
+    private static final String[] SIGNED_IN = {"Cookie", "session=1"};
+    private static final Duration PAST_THE_GUESS = Duration.ofHours(25);
+
+    @TempDir Path folder;
+
+    private volatile String toNode = response(200, PAGE, "node");
+    private volatile String toVisitor = response(200, PAGE, "visitor");
+    private final List<String> senders = new CopyOnWriteArrayList<>();
+    private final FakeOrigin origin =
+            FakeOrigin.inMemory(
+                    FakeOrigin.each((request, with) -> {
+                        boolean isNode = "192.88.99.1".equals(request.field("X-Forwarded-For"));
+                        senders.add(isNode ? "node" : "visitor");
+                        String answer = isNode ? toNode : toVisitor;
+                        with.pause(Duration.ofMillis(10));
+                        if (answer.isEmpty()) {
+                            with.reset();
+                        } else {
+                            with.send(answer);
+                        }
+                    }));
+
+    private VirtualEdge rig;
+
+    @BeforeEach
+    void start() throws Exception {
+        rig = VirtualEdge.start(folder, site(""));
+    }
+
+    @AfterEach
+    void stop() throws IOException {
+        try (origin) {
+            rig.close();
+        }
+    }
+
+    private Routes site(String keys) throws Exception {
+        String text =
+                "sites: [{ hosts: '*', origin: '%s', stale-while-revalidate: off, check-hits: off, %s }]"
+                        .formatted(origin.address(), keys);
+        return OriginsFile.read(Files.writeString(folder.resolve("origins.yaml"), text)).routes();
+    }
+
+    private static String response(int status, String headers, String body) {
+        return FakeOrigin.lines(
+                "HTTP/1.1 " + status + " X", headers, "Content-Length: " + body.length(), "", body);
+    }
+
+    private void answer(int status, String headers) {
+        toNode = response(status, headers, "node");
+        toVisitor = response(status, headers, "visitor");
+    }
+
+    /** Requests a path several times, and returns whose answer each request got. */
+    private String visit(int times, String path, String... headers) throws IOException {
+        StringJoiner bodies = new StringJoiner(" ");
+        for (int i = 0; i < times; i++) {
+            bodies.add(rig.get(path, headers).body());
+        }
+        return bodies.toString();
+    }
+
+    private @Nullable String lastSent(String header) {
+        return origin.requests().getLast().field(header);
+    }
+
+    @Test
+    void theSecondVisitIsReplacedAndTheThirdIsAHit() throws IOException {
+        assertThat(rig.get("/p").headers().allValues("Cache-Status"))
+                .singleElement()
+                .asString()
+                .endsWith("detail=first-visit");
+        assertThat(
+                        visit(
+                                2,
+                                "/p",
+                                "Referer",
+                                "https://example.com/",
+                                "X-Badge",
+                                "7",
+                                "User-Agent",
+                                "Phone",
+                                "Cookie",
+                                "_ga=1",
+                                "Origin",
+                                "https://example.com"))
+                .isEqualTo("node node");
+        assertThat(senders).containsExactly("visitor", "node");
+        assertThat(
+                        Stream.of("Referer", "X-Badge", "Cookie", "Origin")
+                                .filter(name -> lastSent(name) != null))
+                .isEmpty();
+        assertThat(lastSent("User-Agent")).contains("NeuroCache");
+    }
+
+    @Test
+    void concurrentFirstVisitsCostTwoRequests() throws IOException {
+        List<Call> calls = new ArrayList<>();
+        for (int i = 0; i < 10; i++) {
+            calls.add(rig.begin("/p"));
+        }
+        for (Call call : calls) {
+            assertThat(call.get().statusCode()).isEqualTo(200);
+        }
+        assertThat(senders).containsExactly("visitor", "node");
+    }
+
+    @Test
+    void anExpiredPageNeedsNoNewFirstVisitEvenAfterARestart() throws Exception {
+        visit(2, "/p");
+        rig.close();
+        start();
+        rig.pass(PAST_THE_GUESS);
+        visit(2, "/p");
+        assertThat(senders).containsExactly("visitor", "node", "node");
+    }
+
+    @Test
+    void aStaticFileIsReplacedAtOnceAndServedToEveryone() throws IOException {
+        answer(200, STYLE);
+        visit(2, "/a.css");
+        assertThat(visit(1, "/a.css", SIGNED_IN)).isEqualTo("node");
+        assertThat(senders).containsExactly("node");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "/a.css, Content-Type: text/css, visitor node node",
+        "/p, 'Cache-Control: public, max-age=60', visitor node node",
+        "/p, Cache-Control: max-age=60, visitor visitor visitor",
+        "/a.css, Content-Type: text/html, visitor visitor visitor"
+    })
+    void signedInVisitorsAreReplacedOnlyIfTheyCouldGetTheCopy(
+            String path, String header, String expected) throws IOException {
+        answer(200, header + "\r\n" + OLD);
+        assertThat(visit(3, path, SIGNED_IN)).isEqualTo(expected);
+        assertThat(senders).hasSize(expected.endsWith("node") ? 2 : 3);
+    }
+
+    @Test
+    void aFileThatVariesByCookieIsNotSharedWithSignedInVisitors() throws IOException {
+        answer(200, STYLE + "\r\nVary: Cookie");
+        visit(1, "/a.css");
+        assertThat(visit(2, "/a.css", SIGNED_IN)).isEqualTo("visitor visitor");
+        assertThat(senders).containsExactly("node", "visitor", "visitor");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {PAGE, "Cache-Control: no-store"})
+    void aSignedInVisitorDoesNotGetTheLoginFormThatTheNodeGot(String headers) throws IOException {
+        answer(200, STYLE);
+        toNode = response(200, headers, "form");
+        assertThat(visit(3, "/a.css", SIGNED_IN)).isEqualTo("visitor visitor visitor");
+        assertThat(senders).containsExactly("visitor", "node", "visitor", "visitor");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {301, 302, 403, 404, 429, 503})
+    void theVisitorsRequestFollowsARefusal(int status) throws IOException {
+        toNode = response(status, STATED, "no");
+        assertThat(visit(3, "/p", "Cookie", "_ga=1")).isEqualTo("visitor visitor visitor");
+        assertThat(senders).containsExactly("visitor", "node", "visitor", "visitor");
+        assertThat(lastSent("Cookie")).isEqualTo("_ga=1");
+
+        answer(200, PAGE);
+        rig.pass(Duration.ofMinutes(2));
+        assertThat(visit(2, "/p")).endsWith("node");
+    }
+
+    @Test
+    void theVisitorsRequestFollowsAClosedConnection() throws IOException {
+        toNode = "";
+        assertThat(visit(2, "/p")).isEqualTo("visitor visitor");
+    }
+
+    @Test
+    void aMissingFileIsRequestedTwiceOnlyOnce() throws IOException {
+        answer(404, PAGE);
+        visit(1, "/a.css");
+        rig.pass(Duration.ofHours(1));
+        visit(1, "/a.css");
+        assertThat(senders).containsExactly("node", "visitor", "visitor");
+    }
+
+    @Test
+    void anAnonymousVisitorGetsASuccessThatCannotBeStored() throws IOException {
+        toNode = response(200, "Cache-Control: no-store", "node");
+        assertThat(visit(3, "/p")).isEqualTo("visitor node visitor");
+        assertThat(senders).hasSize(3);
+    }
+
+    @Test
+    void aHeaderIsCarriedOnlyWhileVaryNamesIt() throws IOException {
+        answer(200, PAGE + "\r\nVary: X-Theme");
+        visit(2, "/p", "X-Theme", "dark");
+        assertThat(lastSent("X-Theme")).isEqualTo("dark");
+
+        toNode = response(200, PAGE, "evil");
+        visit(1, "/p", "X-Theme", "evil");
+        answer(200, PAGE);
+        assertThat(visit(1, "/p", "X-Theme", "light")).isEqualTo("node");
+        assertThat(lastSent("X-Theme")).isNull();
+    }
+
+    @Test
+    void aRefusalAffectsOnlyItsVariant() throws IOException {
+        answer(200, PAGE + "\r\nVary: User-Agent");
+        visit(1, "/p");
+        answer(403, PAGE);
+        visit(1, "/p", "User-Agent", "scanner");
+        answer(200, PAGE + "\r\nVary: User-Agent");
+        assertThat(visit(1, "/p", "User-Agent", "browser")).isEqualTo("node");
+    }
+
+    @Test
+    void aHeaderThatSelectsTheRouteIsCarried() throws Exception {
+        rig.edge().activate(site("routes: [{ header: X-Beta, max-ttl: 1h }]"));
+        assertThat(visit(2, "/p", "X-Beta", "1")).isEqualTo("visitor node");
+        assertThat(lastSent("X-Beta")).isEqualTo("1");
+    }
+
+    @Test
+    void aCrossOriginRequestForAFileKeepsItsOrigin() throws IOException {
+        answer(200, STYLE + "\r\nAccess-Control-Allow-Origin: *");
+        visit(2, "/a.css", "Origin", "https://example.com");
+        assertThat(senders).containsExactly("node");
+        assertThat(lastSent("Origin")).isEqualTo("https://example.com");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"HX-Request, true", "Accept, application/json"})
+    void aGuessedPageDoesNotAnswerARequestForAnotherForm(String name, String value)
+            throws IOException {
+        visit(1, "/p");
+        assertThat(visit(1, "/p", name, value)).isEqualTo("visitor");
+        assertThat(visit(1, "/p")).isEqualTo("node");
+        assertThat(visit(1, "/p", name, value)).isEqualTo("visitor");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, 200", "2, 503"})
+    void onlyTheNodesOwnRequestRemovesACopy(int refusedVisits, int statusDuringOutage)
+            throws IOException {
+        answer(200, STATED);
+        visit(1, "/p");
+        rig.pass(Duration.ofMinutes(2));
+        answer(403, PAGE);
+        visit(refusedVisits, "/p");
+        answer(503, PAGE);
+        assertThat(rig.get("/p").statusCode()).isEqualTo(statusDuringOutage);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "Range, bytes=0-, 206, visitor",
+        "Range, bytes=2-4, 206, sit",
+        "Range, bytes=99-, 416, ''",
+        "Range, bytes=9000000-, 200, visitor",
+        "If-Match, '\"2\"', 412, ''",
+        "If-None-Match, '\"2\"', 200, visitor",
+        "If-None-Match, '\"1\"', 304, ''"
+    })
+    void aOneTimeLinkIsRequestedOnce(String name, String value, int status, String body)
+            throws IOException {
+        answer(200, "Cache-Control: no-store\r\nETag: \"1\"");
+        var response = rig.get("/a.zip?token=1", name, value);
+        assertThat(response.statusCode()).isEqualTo(status);
+        assertThat(response.body()).isEqualTo(body);
+        assertThat(senders).containsExactly("visitor");
+    }
+}
