@@ -152,6 +152,8 @@ class Checks:
         expect(hits >= MIN_HIT_RATIO * VISITS, f"only {hits} of {VISITS} campaign links were hits")
         findings = self.node.api("/admin/findings")["findings"]
         expect(not findings, f"the node reports problems that the site does not have: {findings}")
+        pages = self.node.api("/admin/traffic")["sites"][0]["pages"]
+        expect(0 < pages["cached"] < pages["views"] and pages["obstacle"], f"the page views are wrong: {pages}")
 
     def counts_match_log(self, earlier_requests):
         def compare():

@@ -14,7 +14,7 @@ function rowsOf(page, list) {
     return page.getByRole("region", { name: list, exact: true }).locator("tbody a:first-child");
 }
 
-test("the savings come first, and a scraper is three clicks away", async ({ page, node }) => {
+test("the cached pages come first, and a scraper is three clicks away", async ({ page, node }) => {
     await node.visit("/start", { host: DOCS });
     await node.visit("/", { times: 21 });
     await node.visit("/search", { times: 17, client: "203.0.113.7", agent: "PriceBot/2.1" });
@@ -24,6 +24,8 @@ test("the savings come first, and a scraper is three clicks away", async ({ page
     await page.goto("/ui/sites");
     await page.getByRole("link", { name: SITE, exact: true }).click();
     await expect(page.locator("h1")).toContainText(SITE);
+    await expect(page.getByTestId("pages")).toContainText("20 of 43 page views");
+    await expect(page.getByTestId("pages")).toContainText("Cache-Control: no-store");
     await expect(page.getByTestId("saved")).toHaveText(
         /^In the last hour, the cache served 20\.0 KiB and saved the origin 20 requests, or about .+ of work\.$/,
     );
@@ -147,6 +149,7 @@ test.describe("in a cluster", () => {
         await page.goto("/ui/sites");
         await expect(figures(page, SITE).nth(1)).toHaveText("12");
         await expect(figures(page, SITE).nth(2)).toHaveText(String(cluster.origin.requests));
+        await expect(page.getByTestId("pages")).toContainText("of 12 page views");
 
         const lost = (await node.leader()) === 3 ? 2 : 3;
         await cluster.kill(lost);

@@ -1,8 +1,9 @@
 import { useState } from "react";
 import type { Change } from "../api/config";
 import { counted } from "../domain/format";
+import type { Finding, Fix } from "../domain/siteTraffic";
 import { explainQuery } from "../screens/screens";
-import type { Finding, Fix, FoundFindings } from "../store/findings";
+import type { FoundFindings } from "../store/findings";
 import { useCanModify } from "../store/hooks";
 import { linkTo } from "../store/location";
 import { ChangeDialog } from "./ChangeDialog";
@@ -13,7 +14,6 @@ import { Link } from "./Link";
  * suggested fix.
  */
 export function Findings({ found }: { found: FoundFindings }) {
-    const canModify = useCanModify();
     // Keep the dialog's state outside the list, so that the dialog stays open when applying a fix
     // removes its finding.
     const [change, setChange] = useState<Change | null>(null);
@@ -24,18 +24,7 @@ export function Findings({ found }: { found: FoundFindings }) {
                     <h3 className="warn">{finding.title}</h3>
                     <p>{finding.text}</p>
                     <div className="buttons">
-                        {finding.fixes.map((fix) => (
-                            <button
-                                key={fix.label}
-                                type="button"
-                                title={fix.saving}
-                                disabled={!canModify}
-                                onClick={() => setChange(changeOf(finding, fix))}
-                            >
-                                {fix.label}
-                            </button>
-                        ))}
-                        <Link href={linkTo("/explain", explainQuery(finding.url))}>Explain</Link>
+                        <FindingActions finding={finding} onChosen={setChange} />
                         <button
                             type="button"
                             className="hide"
@@ -53,6 +42,32 @@ export function Findings({ found }: { found: FoundFindings }) {
             )}
             <ChangeDialog change={change} onClose={() => setChange(null)} />
         </div>
+    );
+}
+
+interface FindingActionsProps {
+    finding: Finding;
+    onChosen: (change: Change) => void;
+}
+
+/** Shows a button for each of a finding's fixes, and a link that explains its most affected URL. */
+export function FindingActions({ finding, onChosen }: FindingActionsProps) {
+    const canModify = useCanModify();
+    return (
+        <>
+            {finding.fixes.map((fix) => (
+                <button
+                    key={fix.label}
+                    type="button"
+                    title={fix.saving}
+                    disabled={!canModify}
+                    onClick={() => onChosen(changeOf(finding, fix))}
+                >
+                    {fix.label}
+                </button>
+            ))}
+            <Link href={linkTo("/explain", explainQuery(finding.url))}>Explain</Link>
+        </>
     );
 }
 

@@ -2,6 +2,7 @@ import { NO_DATA } from "../domain/format";
 import { shortOrigin } from "../domain/routes";
 import { certificateOf, type Site, siteName } from "../domain/siteTraffic";
 import { useCanModify, useDisplayedTime } from "../store/hooks";
+import { CachedPages } from "./CachedPages";
 import { Link } from "./Link";
 import { SiteCharts } from "./SiteCharts";
 
@@ -9,11 +10,13 @@ interface SiteCardProps {
     site: Site;
     /** The link to the site's own page, or null if the card is on that page. */
     href: string | null;
+    /** The time that the site's page views cover. */
+    seconds: number;
     onPurge: () => void;
 }
 
-/** Shows a site's application, origins and certificate, its traffic charts, and a purge button. */
-export function SiteCard({ site, href, onPurge }: SiteCardProps) {
+/** Shows a site's application, origins and certificate, its traffic, and a purge button. */
+export function SiteCard({ site, href, seconds, onPurge }: SiteCardProps) {
     const canModify = useCanModify();
     const name = siteName(site.site);
     const origins = new Set(site.hosts.flatMap((host) => host.origins.map(shortOrigin)));
@@ -54,6 +57,7 @@ export function SiteCard({ site, href, onPurge }: SiteCardProps) {
                     </button>
                 ) : null}
             </header>
+            <CachedPages pages={site.pages} seconds={seconds} />
             <SiteCharts history={site.history} />
             {application && href === null ? <p className="soft">{application.summary}</p> : null}
         </section>

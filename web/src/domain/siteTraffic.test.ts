@@ -1,5 +1,13 @@
 import { expect, test } from "vitest";
-import { cachedShare, certificateOf, describeSavings, shortNames, totalOf } from "./siteTraffic";
+import {
+    cachedShare,
+    certificateOf,
+    describeSavings,
+    describeViews,
+    pageShare,
+    shortNames,
+    totalOf,
+} from "./siteTraffic";
 
 const DAY_MS = 86_400_000;
 
@@ -7,6 +15,14 @@ test("URLs keep their host only if the hosts differ", () => {
     const short = (...names: string[]) => shortNames(names.map((name) => ({ name })));
     expect(short("https://a.example/", "http://a.example/b/c")).toEqual(["/", "/b/c"]);
     expect(short("https://a.example/", "https://b.example/")).toEqual(["a.example/", "b.example/"]);
+});
+
+test("the share of pages comes with its counts, and is unknown without page views", () => {
+    const pages = { views: 3, cached: 2, estimated: true };
+    const none = { views: 0, cached: 0, estimated: false };
+    expect([pageShare(pages), pageShare(none)]).toEqual([0.66, null]);
+    expect(describeViews(pages, 600)).toBe("about 2 of 3 page views in the last 10 min");
+    expect(describeViews(none, 600)).toBe("no page views in the last 10 min");
 });
 
 test("100 % means all requests, and an unknown time is left out", () => {

@@ -1,5 +1,5 @@
 import { isObject } from "../api/wire";
-import { bytes, count, counted, waitingTime } from "./format";
+import { bytes, count, counted, duration, waitingTime } from "./format";
 
 interface Counts {
     requests: number;
@@ -40,8 +40,48 @@ export interface Host {
     expires_ms: number;
 }
 
+/** A cause of avoidable origin load, with suggested fixes. */
+export interface Finding {
+    id: string;
+    site: string;
+    title: string;
+    text: string;
+    url: string;
+    fixes: Fix[];
+}
+
+export interface Fix {
+    label: string;
+    saving: string;
+    risk: string;
+    paths: string[];
+    settings: string[];
+    command: string;
+}
+
+/** A site's page views, which exclude requests for files, and the largest obstacle to caching. */
+export interface Pages {
+    views: number;
+    cached: number;
+    estimated: boolean;
+    obstacle?: Finding | null;
+}
+
+/** Returns the fraction of page views served from the cache, or null if there were none. */
+export function pageShare({ cached, views }: Pages): number | null {
+    return cachedShare({ cached, requests: views });
+}
+
+/** Describes the counts behind `pageShare`, which cover the given time. */
+export function describeViews({ cached, views, estimated }: Pages, seconds: number): string {
+    const part =
+        views === 0 ? "no page views" : `${count(cached)} of ${counted(views, "page view")}`;
+    return `${estimated ? "about " : ""}${part} in the last ${duration(seconds * 1000)}`;
+}
+
 export interface Site extends Savings {
     site: string;
+    pages: Pages;
     hosts: readonly Host[];
     /** The traffic in equal intervals, oldest first. Only the busiest sites have a history. */
     history: readonly SitePoint[];
@@ -95,7 +135,10 @@ function originTime(ms: number): string {
  * Returns the fraction of requests served from the cache, or null if there were no requests. It is
  * rounded down to a whole percent, so that 100% is shown only if there were no misses.
  */
-export function cachedShare({ cached, requests }: Counts): number | null {
+export function cachedShare({
+    cached,
+    requests,
+}: Pick<Counts, "cached" | "requests">): number | null {
     return requests === 0 ? null : Math.floor((100 * cached) / requests) / 100;
 }
 

@@ -10,11 +10,11 @@ import { SavePicture } from "../components/SavePicture";
 import { StatusSign } from "../components/StatusSign";
 import { TopPaths } from "../components/TopPaths";
 import { TrafficFlow } from "../components/TrafficFlow";
-
-import { clock } from "../domain/format";
+import { clock, percent } from "../domain/format";
 import type { Happening } from "../domain/happenings";
 import type { Headline } from "../domain/headline";
 import { kindOf } from "../domain/problems";
+import { pageShare, siteName } from "../domain/siteTraffic";
 import { useHappenings } from "../store/archive";
 import { useFindings } from "../store/findings";
 import { useDelay, useIsCurrent, useView } from "../store/hooks";
@@ -90,6 +90,9 @@ export function OverviewScreen() {
                         )}
                         <Findings found={found} />
                     </section>
+                    <ErrorBoundary what="the pages">
+                        <BusiestSites />
+                    </ErrorBoundary>
                     <ErrorBoundary what="the paths">
                         <TopPaths top={top} by={by} />
                     </ErrorBoundary>
@@ -102,6 +105,27 @@ export function OverviewScreen() {
                 </div>
             </div>
         </>
+    );
+}
+
+/** Lists the share of cached pages and the largest obstacle for the sites with the most requests. */
+function BusiestSites() {
+    const { traffic } = useSiteTraffic({ window: "1h", by: "requests", limit: "1" });
+    const sites = traffic?.sites.filter(({ pages }) => pages.views > 0).slice(0, LISTED) ?? [];
+    if (sites.length === 0) return null;
+    return (
+        <section aria-label="Pages served from the cache" className="busiest-sites">
+            <h2>Pages served from the cache</h2>
+            {sites.map(({ site, pages }) => (
+                <article key={site} className="problem">
+                    <h3>
+                        <Link href={linkTo("/sites", { site })}>{siteName(site)}</Link>
+                        {percent(pageShare(pages), 0)}
+                    </h3>
+                    {pages.obstacle ? <p>Largest obstacle: {pages.obstacle.title}.</p> : null}
+                </article>
+            ))}
+        </section>
     );
 }
 

@@ -13,11 +13,11 @@ import { TableScroll } from "../components/TableScroll";
 import { TopList } from "../components/TopList";
 import { count, duration, nodeName, percent } from "../domain/format";
 import {
-    cachedShare,
     describeSavings,
     type ListName,
     MEASURES,
     type Measure,
+    pageShare,
     type Site,
     type SiteTraffic,
     shortNames,
@@ -118,8 +118,8 @@ export function SiteScreen() {
                         audits={audits.filter((each) => each.observing)}
                         showsNames={traffic.sites.length > 1}
                     />
+                    <Sites traffic={traffic} last={last} />
                     <Saved traffic={traffic} period={PERIODS[last]} />
-                    <Sites sites={traffic.sites} last={last} />
                     <SiteChanges site={only?.site ?? ""} />
                     <Audits
                         audits={audits.filter((each) => !each.observing)}
@@ -202,7 +202,8 @@ function Saved({ traffic, period }: { traffic: SiteTraffic; period: string }) {
 }
 
 /** Shows a card for each of the busiest sites, and a table of any remaining sites. */
-function Sites({ sites, last }: { sites: readonly Site[]; last: string }) {
+function Sites({ traffic, last }: { traffic: SiteTraffic; last: string }) {
+    const { sites, seconds } = traffic;
     const [purging, setPurging] = useState<Site>();
     const [action, setAction] = useState<Action | null>(null);
     const charted = sites.filter(({ history }) => history.length > 0);
@@ -216,6 +217,7 @@ function Sites({ sites, last }: { sites: readonly Site[]; last: string }) {
                     key={each.site}
                     site={each}
                     href={sites.length === 1 ? null : linkTo("/sites", { site: each.site, last })}
+                    seconds={seconds}
                     onPurge={() => setPurging(each)}
                 />
             ))}
@@ -239,7 +241,10 @@ function SiteTable({ sites, last }: { sites: readonly Site[]; last: string }) {
                     <tr>
                         <th scope="col">Site</th>
                         <th scope="col" className="number">
-                            Hit ratio
+                            Pages from the cache
+                        </th>
+                        <th scope="col" className="wide-only">
+                            Largest obstacle
                         </th>
                         <th scope="col" className="number wide-only">
                             Origin requests
@@ -261,7 +266,8 @@ function SiteTable({ sites, last }: { sites: readonly Site[]; last: string }) {
                                     {siteName(each.site)}
                                 </Link>
                             </th>
-                            <td className="number">{percent(cachedShare(each), 0)}</td>
+                            <td className="number">{percent(pageShare(each.pages), 0)}</td>
+                            <td className="wide-only">{each.pages.obstacle?.title}</td>
                             <td className="number wide-only">{count(each.origin)}</td>
                             <td className="number wide-only">{count(each.requests)}</td>
                             <td className="number wide-only">{count(each.errors)}</td>

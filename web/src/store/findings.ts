@@ -1,24 +1,6 @@
 import { useState } from "react";
+import type { Finding } from "../domain/siteTraffic";
 import { useIsPresent, useResource } from "./hooks";
-
-/** A cause of avoidable origin load, with suggested fixes, as returned by `GET /admin/findings`. */
-export interface Finding {
-    id: string;
-    site: string;
-    title: string;
-    text: string;
-    url: string;
-    fixes: Fix[];
-}
-
-export interface Fix {
-    label: string;
-    saving: string;
-    risk: string;
-    paths: string[];
-    settings: string[];
-    command: string;
-}
 
 export interface FoundFindings {
     shown: readonly Finding[];

@@ -300,15 +300,17 @@ class NodeCommandsIT {
     }
 
     @Test
-    void topShowsSavingsFirstAndEscapesClientInput() {
+    void topShowsCachedPagesFirstAndEscapesClientInput() {
         pages.put(
                 "/admin/traffic",
                 """
                 {"seconds":3300,"estimated":true,"missing_nodes":[2],
                  "sites":[{"site":"a.example","requests":1000,"cached":999,"origin":4,"errors":1,
+                   "pages":{"views":3,"cached":2,"obstacle":
+                     {"site":"a.example","title":"Cookie \\u001b","text":"Fix it."}},
                    "saved_bytes":1288490189,"saved_ms":2460000,"hosts":[
-                   {"certificate":"until May","expires_ms":5},
-                   {"certificate":"until April","expires_ms":4}]},{"site":"b.example"}],
+                   {"host":"a.example","certificate":"until May","expires_ms":5},
+                   {"host":"www.a.example","certificate":"until April","expires_ms":4}]},{"site":"b.example","pages":{}}],
                  "agents":[{"name":"x\\u001b[2J","requests":7,"origin":6,"bytes":900,"origin_ms":80}]}
                 """);
         pages.put(
@@ -325,9 +327,12 @@ class NodeCommandsIT {
                 targets);
         assertEquals(
                 """
-                SITE       FROM CACHE  CACHED BYTES  TIME SAVED  REQUESTS  TO ORIGIN  ERRORS  CERTIFICATE
-                a.example  99 %        1.2 GiB       41 min      1000      4          1       until April
-                b.example  -           0 B           -           0         0          0       -
+                SITE       PAGES FROM CACHE  HIT RATIO  CACHED BYTES  TIME SAVED  REQUESTS  TO ORIGIN  ERRORS  CERTIFICATE
+                a.example  66 % (2 of 3)     99 %       1.2 GiB       41 min      1000      4          1       until April
+                b.example  -                 -          0 B           -           0         0          0       -
+
+                Largest obstacle for a.example: Cookie \\u001b
+                  Fix it.
 
                 A scraper
                   It is x\\u001b[2J.
@@ -348,6 +353,10 @@ class NodeCommandsIT {
                 out::toString);
         assertEquals(2, run("top", "-n", "0"));
         assertEquals(2, run("top", "--only", "colour=red"));
+
+        assertEquals(0, run("site", "list"));
+        assertThat(out.toString(UTF_8))
+                .contains("www.a.example  66 % (2 of 3)", "Cookie \\u001b\n  Fix it.");
     }
 
     @Test

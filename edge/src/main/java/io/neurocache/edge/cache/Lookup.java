@@ -23,6 +23,7 @@ import io.neurocache.edge.model.environment.EdgeContext;
 import io.neurocache.edge.model.environment.SteadyClock;
 import io.neurocache.edge.model.exchange.Exchange;
 import io.neurocache.edge.model.exchange.MissReason;
+import io.neurocache.edge.model.exchange.Obstacle;
 import io.neurocache.edge.model.exchange.Outcome;
 import io.neurocache.edge.model.insight.CacheObserver;
 import io.neurocache.edge.model.insight.EdgeCounters;
@@ -292,6 +293,11 @@ final class Lookup {
             hit(exchange, request, attempt, action, object, detail);
         } else {
             countMiss(exchange, request, attempt, whyUnusable(verdict));
+            if (verdict == Verdict.CURRENT) {
+                StoredHead head = object.head();
+                exchange.missed(
+                        MissReason.EXPIRED, Obstacle.ofStale(head.fields(), head.freshness()));
+            }
             replace(exchange, request, attempt, action, object);
         }
     }

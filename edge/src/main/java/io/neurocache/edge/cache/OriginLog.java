@@ -9,6 +9,9 @@ import io.neurocache.edge.http.rules.ResponseTimes;
 import io.neurocache.edge.http.rules.Storability;
 import io.neurocache.edge.model.config.Route;
 import io.neurocache.edge.model.environment.SteadyClock;
+import io.neurocache.edge.model.exchange.Exchange;
+import io.neurocache.edge.model.exchange.MissReason;
+import io.neurocache.edge.model.exchange.Obstacle;
 import io.neurocache.edge.model.insight.OriginError;
 import io.neurocache.edge.model.insight.OriginResponse;
 import io.neurocache.edge.model.insight.RequestHistory;
@@ -64,12 +67,21 @@ final class OriginLog {
      * stored.
      */
     void recordPass(
+            Exchange exchange,
             CacheRequest request,
             long startNanos,
             ResponseHead response,
             String upstream,
             Storability.Reason why) {
         Route route = request.route();
+        if (route != null && request.head().isRead()) {
+            Fields credentials = request.isSignedIn() ? request.unkeyedFields() : Fields.EMPTY;
+            MissReason reason =
+                    why == Storability.Reason.FIRST_VISIT
+                            ? MissReason.FIRST
+                            : MissReason.UNCACHEABLE;
+            exchange.missed(reason, Obstacle.ofPass(why, route, credentials, response.fields()));
+        }
         boolean isTypical =
                 switch (why) {
                     case METHOD,
@@ -86,8 +98,15 @@ final class OriginLog {
         long now = clock.millis();
         ResponseTimes times =
                 new ResponseTimes(now - millisSince(startNanos), now, clock.wallMillis());
+        // Listing a header in Vary would not help a visitor who is signed in.
+        boolean isLogin = why == Storability.Reason.SELECTOR && request.isSignedIn();
         var last =
-                OriginResponse.notStored(times, upstream, why, request.unkeyedFields(), response);
+                OriginResponse.notStored(
+                        times,
+                        upstream,
+                        isLogin ? Storability.Reason.SIGNED_IN : why,
+                        request.unkeyedFields(),
+                        response);
         history.responded(request.key(), last, isTypical);
     }
 

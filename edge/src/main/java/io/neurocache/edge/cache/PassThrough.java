@@ -395,7 +395,12 @@ final class PassThrough implements OriginListener {
             Storability.Reason obstacle =
                     why == Storability.Reason.OBSERVED ? whyNotStored(fromOrigin) : null;
             originLog.recordPass(
-                    request, startNanos, fromOrigin, upstream, obstacle == null ? why : obstacle);
+                    exchange,
+                    request,
+                    startNanos,
+                    fromOrigin,
+                    upstream,
+                    obstacle == null ? why : obstacle);
         }
         if (isMiss() && notStored == null) {
             // A part of a response says as much about it as the whole.

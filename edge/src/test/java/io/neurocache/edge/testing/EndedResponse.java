@@ -6,6 +6,7 @@ import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.model.config.Route;
 import io.neurocache.edge.model.exchange.ClientCertificate;
 import io.neurocache.edge.model.exchange.MissReason;
+import io.neurocache.edge.model.exchange.Obstacle;
 import io.neurocache.edge.model.exchange.Outcome;
 import io.neurocache.edge.model.exchange.RequestRecord;
 import io.neurocache.edge.model.exchange.Visitor;
@@ -57,7 +58,10 @@ public final class EndedResponse extends RequestRecord {
     public EndedResponse served(int newStatus, @Nullable Route newRoute) {
         status = (short) newStatus;
         route = newRoute;
-        missReason = source == Outcome.MISS ? MissReason.FIRST : null;
+        missed =
+                source == Outcome.MISS
+                        ? new Missed(MissReason.FIRST, Obstacle.of(MissReason.FIRST))
+                        : null;
         return this;
     }
 

@@ -8,6 +8,7 @@ import io.neurocache.cluster.admin.AdminReply.TopEntry;
 import io.neurocache.neuroctl.command.Action;
 import io.neurocache.neuroctl.command.CommandException;
 import io.neurocache.neuroctl.command.EdgeClient;
+import io.neurocache.neuroctl.command.FindingText;
 import io.neurocache.neuroctl.command.Io;
 import io.neurocache.neuroctl.command.Output;
 import java.io.IOException;
@@ -107,10 +108,12 @@ public final class TopCommand implements Action.OnEdge {
             io.object(new Report(traffic, findings));
         } else {
             String header =
-                    "SITE,FROM CACHE,CACHED BYTES,TIME SAVED,REQUESTS,TO ORIGIN,ERRORS,CERTIFICATE";
+                    "SITE,PAGES FROM CACHE,HIT RATIO,CACHED BYTES,TIME SAVED,REQUESTS,TO"
+                            + " ORIGIN,ERRORS,CERTIFICATE";
             io.out().table(header, traffic.sites(), TopCommand::row);
+            io.out().lines(FindingText.obstacles(traffic.sites(), count));
             for (Finding finding : findings) {
-                io.out().lines(lines(finding));
+                io.out().lines(FindingText.lines("", finding));
             }
             list("PATH", traffic.paths(), io);
             list("CLIENT", traffic.clients(), io);
@@ -122,25 +125,17 @@ public final class TopCommand implements Action.OnEdge {
             io.info(
                     "\nthe totals cover the last "
                             + window
-                            + "; the lists cover the last "
+                            + "; the pages and the lists cover the last "
                             + sampled
                             + estimated);
         }
         io.warnOfMissing(traffic.missingNodes());
     }
 
-    private static List<String> lines(Finding finding) {
-        List<String> lines = new ArrayList<>(List.of("", finding.title(), "  " + finding.text()));
-        for (AdminReply.Fix fix : finding.fixes()) {
-            lines.add("  " + fix.label() + ": " + fix.saving() + " " + fix.risk());
-            lines.add("    " + fix.command());
-        }
-        return lines.stream().map(Output::printable).toList();
-    }
-
     private static List<?> row(SiteTraffic site) {
         return List.of(
                 site.site(),
+                site.pages().share(),
                 Output.number("%.0f %%", Math.floor(100.0 * site.cached() / site.requests())),
                 Output.size(site.savedBytes()),
                 site.savedMs() == 0 ? "-" : Output.duration(site.savedMs()),

@@ -282,6 +282,16 @@ public final class EdgeClient {
     }
 
     /**
+     * Fetches the traffic of the last day, which is long enough to judge a site with few visitors.
+     * It waits only briefly for the other nodes.
+     *
+     * @throws IOException if the request fails or is rejected
+     */
+    public AdminReply.Traffic lastDay() throws IOException {
+        return json("/admin/traffic?window=24h&limit=1&timeout=1000", AdminReply.Traffic.class);
+    }
+
+    /**
      * Fetches the node's metrics from {@code /metrics.json}.
      *
      * @throws IOException if the request fails or is rejected

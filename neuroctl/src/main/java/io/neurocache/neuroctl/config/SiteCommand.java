@@ -1,12 +1,16 @@
 package io.neurocache.neuroctl.config;
 
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import io.neurocache.cluster.admin.AdminReply;
 import io.neurocache.neuroctl.command.Action;
 import io.neurocache.neuroctl.command.CommandException;
 import io.neurocache.neuroctl.command.EdgeClient;
+import io.neurocache.neuroctl.command.FindingText;
+import io.neurocache.neuroctl.command.Format;
 import io.neurocache.neuroctl.command.Io;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -60,25 +64,44 @@ public sealed interface SiteCommand extends Action.OnEdge {
         }
     }
 
-    /** The {@code site list} command, which shows each site's origins and certificate status. */
+    /**
+     * The {@code site list} command, which shows each site's cached pages, origins and certificate
+     * status.
+     */
     @Command(
             name = "site list",
             header = "List the sites with their origins and certificates.",
             footer = {"neuroctl site list", "neuroctl site list --json"})
     final class Ls implements SiteCommand {
+        private static final int MAX_OBSTACLES = 5;
+
+        /** A host, with the page views of its whole site. */
+        record Row(@JsonUnwrapped AdminReply.Site site, AdminReply.Pages pages) {}
 
         @Override
         public void run(Io io) throws IOException {
+            AdminReply.Traffic traffic = io.edge().lastDay();
+            List<Row> rows =
+                    traffic.sites().stream()
+                            .flatMap(site ->
+                                    site.hosts().stream().map(host -> new Row(host, site.pages())))
+                            .sorted(Comparator.comparing(row -> row.site.host()))
+                            .toList();
             io.list(
                     "sites",
-                    io.edge().sites(),
-                    "HOST,ORIGINS,APPLICATION,CERTIFICATE",
-                    site ->
+                    rows,
+                    "HOST,PAGES FROM CACHE,ORIGINS,APPLICATION,CERTIFICATE",
+                    row ->
                             List.of(
-                                    site.host(),
-                                    String.join(",", site.origins()),
-                                    describe(site.application()),
-                                    site.certificate()));
+                                    row.site.host(),
+                                    row.pages.share(),
+                                    String.join(",", row.site.origins()),
+                                    describe(row.site.application()),
+                                    row.site.certificate()));
+            if (io.format() == Format.TABLE) {
+                io.out().lines(FindingText.obstacles(traffic.sites(), MAX_OBSTACLES));
+            }
+            io.warnOfMissing(traffic.missingNodes());
         }
 
         private static String describe(AdminReply.@Nullable Application application) {

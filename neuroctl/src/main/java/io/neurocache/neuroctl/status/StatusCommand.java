@@ -7,6 +7,7 @@ import io.neurocache.neuroctl.command.Action;
 import io.neurocache.neuroctl.command.CommandException;
 import io.neurocache.neuroctl.command.ExitCode;
 import io.neurocache.neuroctl.command.Io;
+import io.neurocache.neuroctl.command.Output;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -124,20 +125,19 @@ public final class StatusCommand implements Action {
             rows.sort(Comparator.comparing(row -> row.get(1)));
         }
         io.out().table(header, rows, row -> row);
-        io.out().text(sitesLine(health, io));
+        io.out().text(siteLines(health, io));
         io.out().line(isHealthy ? io.color().green(summary) : io.color().red(summary));
         for (EdgeMetrics.Problem problem : health.problems()) {
             io.out().line(problem.severity() + ": " + problem.message() + " " + problem.hint());
         }
     }
 
-    private static String sitesLine(Health health, Io io) {
+    private static String siteLines(Health health, Io io) {
         if (health.nodes().stream().allMatch(node -> Double.isNaN(node.edge().requests()))) {
             return "";
         }
         try {
-            String names = siteNames(io.edge().sites());
-            return names.isEmpty() ? "" : "Sites: " + names + "\n";
+            return describe(io.edge().lastDay().sites());
         } catch (IOException e) {
             // Do not fail the command, because the nodes' health matters more than the list of
             // sites.
@@ -145,9 +145,25 @@ public final class StatusCommand implements Action {
         }
     }
 
-    private static String siteNames(List<AdminReply.Site> sites) {
-        List<String> shown = sites.stream().limit(MAX_SITES).map(AdminReply.Site::host).toList();
-        int more = sites.size() - shown.size();
-        return String.join(", ", shown) + (more > 0 ? " and " + more + " more" : "");
+    private static String describe(List<AdminReply.SiteTraffic> all) {
+        var sites = all.stream().filter(site -> !site.hosts().isEmpty()).toList();
+        StringBuilder text = new StringBuilder();
+        for (AdminReply.SiteTraffic site : sites.stream().limit(MAX_SITES).toList()) {
+            AdminReply.Pages pages = site.pages();
+            text.append("Site " + site.site() + ": ");
+            text.append(
+                    pages.views() == 0
+                            ? "no recent page views\n"
+                            : pages.share() + " of pages served from the cache\n");
+            AdminReply.Finding obstacle = pages.obstacle();
+            if (obstacle != null) {
+                text.append(
+                        "  Largest obstacle: "
+                                + Output.printable(obstacle.title())
+                                + ". Run neuroctl site list for the fix.\n");
+            }
+        }
+        return text
+                + (sites.size() > MAX_SITES ? "and " + (sites.size() - MAX_SITES) + " more\n" : "");
     }
 }

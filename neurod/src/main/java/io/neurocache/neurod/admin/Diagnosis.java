@@ -13,6 +13,7 @@ import io.neurocache.edge.model.config.Route;
 import io.neurocache.edge.model.config.RouteKey;
 import io.neurocache.edge.model.config.Site;
 import io.neurocache.edge.model.config.Units;
+import io.neurocache.edge.model.exchange.Obstacle;
 import io.neurocache.edge.model.exchange.Outcome;
 import io.neurocache.edge.model.insight.OriginError;
 import io.neurocache.edge.model.insight.OriginResponse;
@@ -21,6 +22,7 @@ import io.neurocache.edge.model.insight.StoredCopy;
 import io.neurocache.edge.model.insight.UrlReport;
 import io.neurocache.neurod.common.config.Preset;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -112,6 +114,7 @@ public record Diagnosis(
         ROUTE_TTL(Verdict.CACHED, Decider.ROUTE, "", "Served from cache"),
         ESTIMATED(Verdict.CACHED, Decider.RESPONSE, "Last-Modified", "Served from cache"),
 
+        NOT_SERVED(Verdict.NOT_CACHED, Decider.REQUEST, "", "Stored, but rarely served"),
         QUERY(Verdict.NOT_CACHED, Decider.ROUTE, "", "Stored for this exact URL only"),
         VARY_MANY(Verdict.NOT_CACHED, Decider.RESPONSE, "Vary", "Stored, but rarely shared"),
         EXPIRED_ON_ARRIVAL(Verdict.NOT_CACHED, Decider.RESPONSE, "Age", CHECKED),
@@ -144,7 +147,7 @@ public record Diagnosis(
 
     /**
      * The header that is suggested for a page without a lifetime. It omits {@code public}, which
-     * would let the cache serve a signed-in visitor's version of the page to everyone.
+     * would give signed-in visitors the anonymous version of the page.
      */
     private static final String LIFETIME = "Cache-Control: max-age=60";
 
@@ -154,6 +157,16 @@ public record Diagnosis(
      * language.
      */
     private static final int MANY_COPIES = 8;
+
+    /**
+     * The obstacles that every copy meets when it is new, or that have a diagnosis of their own.
+     */
+    private static final Set<Obstacle.Kind> EXPECTED =
+            Set.of(
+                    Obstacle.Kind.FIRST_VISIT,
+                    Obstacle.Kind.PURGED,
+                    Obstacle.Kind.VARIANT,
+                    Obstacle.Kind.OBSERVED);
 
     private static final Set<Integer> TEMPORARY_REDIRECTS = Set.of(302, 303, 307);
 
@@ -186,10 +199,59 @@ public record Diagnosis(
         Diagnosis diagnosis =
                 route != null && route.isObserved()
                         ? ofObserved(report, now)
-                        : ofResponse(report, now);
+                        : ofResponse(report, now).asVisitorsSawIt(report);
         return mayLeak(report) && diagnosis.verdict != Verdict.FAILING
                 ? diagnosis.withPersonalizationWarning()
                 : diagnosis;
+    }
+
+    /**
+     * Corrects a diagnosis of the stored copy by what the last visitors got. A good copy is of no
+     * use to visitors who count as signed in, arrive after it has expired, or get an error instead.
+     */
+    private Diagnosis asVisitorsSawIt(UrlReport report) {
+        List<Obstacle> recent = report.history().obstacles();
+        if (verdict == Verdict.FAILING || recent.isEmpty()) {
+            return this;
+        }
+        boolean isFailing = recent.getLast().kind() == Obstacle.Kind.ERROR;
+        var relevant =
+                recent.stream()
+                        .filter(each ->
+                                isFailing
+                                        ? each.kind() == Obstacle.Kind.ERROR
+                                        : !EXPECTED.contains(each.kind()))
+                        .toList();
+        var groups = ObstacleAdvice.rank(relevant, each -> each, _ -> 1);
+        if (groups.isEmpty()) {
+            return this;
+        }
+        List<Obstacle> largest = groups.getFirst();
+        Obstacle obstacle =
+                Collections.max(
+                        largest,
+                        Comparator.comparingInt(each -> Collections.frequency(largest, each)));
+        ObstacleAdvice advice = ObstacleAdvice.of(obstacle, preset(report).orElse(null));
+        String seen =
+                "%s, which affected %d of the last %d requests."
+                        .formatted(advice.title(), largest.size(), recent.size());
+        if (isFailing) {
+            return Code.ORIGIN_FAILED.of(seen, Change.of(advice.remedy()));
+        }
+        if (verdict != Verdict.CACHED) {
+            // The diagnosis already has a reason, but it does not know the names of cookies.
+            return obstacle.kind() == Obstacle.Kind.COOKIE ? followedBy(" " + seen) : this;
+        }
+        // Errors that have ended, and a single expiry or login, do not change the verdict.
+        int missed =
+                groups.stream()
+                        .filter(group -> group.getFirst().kind() != Obstacle.Kind.ERROR)
+                        .mapToInt(List::size)
+                        .sum();
+        return missed > 1 && missed >= Collections.frequency(recent, Obstacle.NONE)
+                ? Code.NOT_SERVED.of(
+                        seen + " A copy is stored. " + text, Change.of(advice.remedy()))
+                : followedBy(" " + seen);
     }
 
     private static boolean mayLeak(UrlReport report) {
@@ -201,14 +263,7 @@ public record Diagnosis(
     private Diagnosis withPersonalizationWarning() {
         String warning =
                 " Within the last hour, a check found that this page differs between visitors.";
-        return new Diagnosis(
-                verdict,
-                code,
-                decider,
-                field,
-                title,
-                text + warning,
-                Change.of(PersonalizedPage.ADVICE));
+        return followedBy(warning).with(Change.of(PersonalizedPage.ADVICE));
     }
 
     /**
@@ -222,16 +277,11 @@ public record Diagnosis(
         }
         Diagnosis observed = NotStored.explain(Storability.Reason.OBSERVED, report);
         Diagnosis otherwise = ofResponse(report, now);
-        if (otherwise.verdict == Verdict.CACHED) {
-            StoredCopy copy = report.copy();
-            boolean isForGuests = copy != null && !Storability.hasStatedLifetime(copy.freshness());
+        if (otherwise.verdict == Verdict.CACHED
+                || otherwise.code.equals(Storability.Reason.FIRST_VISIT.detail())) {
             return observed.followedBy(
-                    " Without observe mode, the response would be cacheable"
-                            + (isForGuests
-                                    ? ", but requests with a cookie or another credential would"
-                                          + " still go to the origin unless the route removes that"
-                                          + " credential."
-                                    : "."));
+                    " Without observe mode, the response would be cacheable for anonymous"
+                            + " visitors.");
         }
         return otherwise.verdict == Verdict.NOT_CACHED && !otherwise.code.equals(observed.code)
                 ? otherwise.followedBy(
@@ -337,7 +387,11 @@ public record Diagnosis(
         Diagnosis diagnosis = ofLifetime(report, freshness, now);
         return error == null
                 ? diagnosis.followedBy(StaleAdvice.explain(copy.changes()))
-                : diagnosis;
+                : diagnosis.with(Change.of("Check that the origin is running, and read its log."));
+    }
+
+    private Diagnosis with(Change other) {
+        return new Diagnosis(verdict, code, decider, field, title, text, other);
     }
 
     private Diagnosis followedBy(String more) {
@@ -383,8 +437,8 @@ public record Diagnosis(
                                     + " The origin does not specify a lifetime, so it is estimated"
                                     + " at "
                                     + (freshness.isSoftPurged() ? "" : lifetime + ", ")
-                                    + "a tenth of the page's age but at most a day. Visitors who"
-                                    + " may be signed in still get their page from the origin.",
+                                    + "a tenth of the page's age but at most a day. Such a guess is"
+                                    + " stored only from the node's own request.",
                             lifetime(
                                     report,
                                     "To choose the lifetime yourself, have the origin send this"
@@ -523,30 +577,14 @@ public record Diagnosis(
 
     /**
      * Suggests that the origin specify a lifetime. If the response sets a cookie, this method
-     * advises against any change instead, because visitors would end up sharing the cookie.
+     * advises against any change instead, because such a response is not stored anyway.
      */
     static Change lifetime(UrlReport report, String text) {
-        return header(report, text, LIFETIME);
-    }
 
-    /**
-     * Suggests that the origin send {@code Cache-Control: public}. The advice includes a warning,
-     * because the cache would then serve the page to everyone, even if it requires a login.
-     */
-    static Change markPublic(UrlReport report) {
-        return header(
-                report,
-                "This is correct if the page is personalized or requires a login. Have the origin"
-                        + " send this header only if anyone may see the page without signing in,"
-                        + " and it is the same for all visitors:",
-                "Cache-Control: public, max-age=60");
-    }
-
-    private static Change header(UrlReport report, String text, String line) {
         OriginResponse response = report.history().response();
         StoredCopy copy = report.copy();
         if (response != null && TEMPORARY_REDIRECTS.contains(response.status())) {
-            // A shared redirect to a login page would lock out visitors who are signed in.
+            // A redirect often depends on the visitor's address or language.
             return Change.of(
                     "This is correct for a redirect that depends on the visitor, such as one to a"
                             + " login page. Make it cacheable only if all visitors get the same"
@@ -561,11 +599,11 @@ public record Diagnosis(
                         || (copy != null && copy.fields().contains("Set-Cookie"));
         return setsCookie
                 ? Change.of(
-                        "Do not add a lifetime: the response also sets a cookie, which visitors"
-                            + " would then share. If all guests get the same page, have the origin"
-                            + " set the cookie only when it is needed, or see \"Other"
-                            + " applications\" in docs/guides/applications.md.")
-                : new Change(text, line, Target.RESPONSE);
+                        "A lifetime would not help, because the response also sets a cookie. If all"
+                                + " anonymous visitors get the same page, have the origin set the"
+                                + " cookie only when it is needed, or see \"Other applications\" in"
+                                + " docs/guides/applications.md.")
+                : new Change(text, LIFETIME, Target.RESPONSE);
     }
 
     private static boolean forbidsCaching(@Nullable OriginResponse response) {

@@ -5,12 +5,10 @@ import static java.util.stream.Collectors.groupingBy;
 import io.neurocache.cluster.admin.AdminReply.Finding;
 import io.neurocache.cluster.admin.AdminReply.Fix;
 import io.neurocache.cluster.admin.AdminReply.TopEntry;
-import io.neurocache.edge.http.TrackingParameters;
 import io.neurocache.edge.http.address.AddressRange;
 import io.neurocache.edge.model.config.Route;
 import io.neurocache.edge.model.config.RouteKey;
 import io.neurocache.edge.model.config.Routes;
-import io.neurocache.edge.model.config.Rule;
 import io.neurocache.edge.model.config.Site;
 import io.neurocache.edge.model.insight.UrlReport;
 import io.neurocache.neurod.monitoring.traffic.SampledRequest;
@@ -21,7 +19,6 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
@@ -38,8 +35,7 @@ import org.jspecify.annotations.Nullable;
  * always describes what it could break. The only visitor-supplied values that can appear in a
  * setting are IP addresses and paths without special characters.
  *
- * <p>No fix drops a cookie that a login or a form may need. Applications choose their own cookie
- * names, so this applies to every cookie that is not known to be harmless.
+ * <p>Findings are about load. {@link PageViews} reports what keeps pages out of the cache.
  */
 final class Findings {
     private static final int MAX_FINDINGS = 5;
@@ -79,7 +75,7 @@ final class Findings {
 
     /**
      * A kind of fix. In its settings and risk description, {@code %s} is a placeholder for the
-     * affected paths, address or parameters.
+     * affected paths or address.
      */
     private enum Remedy {
         LIMIT(
@@ -95,28 +91,6 @@ final class Findings {
                 """
                 Everyone at %s gets 403 on the whole site. The address may belong to a search \
                 engine, an office or a mobile network.\
-                """),
-        IGNORE(
-                "Ignore them",
-                "ignore-query+=%s",
-                """
-                The origin no longer gets %s for cached pages; scripts in the browser still do. \
-                All of the site's pages will be fetched again.\
-                """),
-        DROP(
-                "Drop cookies",
-                "set-cookie=strip pass-cookies=none",
-                """
-                The origin can no longer read or set cookies at %s, whatever the query. Signed-in \
-                visitors get the anonymous page, so logins, carts and forms there may break. \
-                Everyone receives the same copy, including any session ID or form token in it.\
-                """),
-        SHARE(
-                "Share for 1 h",
-                "ttl=1h",
-                """
-                Visitors who are signed in get the same copy of %s as everyone else, and it may \
-                be up to an hour old. You must purge these files whenever they change.\
                 """),
         KEEP(
                 "Keep 1 h",
@@ -155,9 +129,14 @@ final class Findings {
         for (Site site : routes.sites().values()) {
             var requests = bySite.getOrDefault(site.hosts().getFirst(), List.of());
             Findings of = new Findings(site, requests, traffic.seconds());
-            of.groups(SampledRequest::client, MIN_CLIENT_REQUESTS, MIN_CLIENT_PERCENT)
+            // The owner and other signed-in visitors cannot avoid the origin, so they are not
+            // blamed.
+            of.groups(
+                            each -> each.isPrivate() ? "" : each.client(),
+                            MIN_CLIENT_REQUESTS,
+                            MIN_CLIENT_PERCENT)
                     .forEach(own -> of.client(own, routes, causes));
-            of.groups(Findings::cause, MIN_REQUESTS, MIN_PERCENT).forEach(of::examine);
+            of.groups(Findings::cause, MIN_REQUESTS, MIN_PERCENT).forEach(of::shortLifetime);
             found.addAll(of.found);
         }
         found.sort(Comparator.comparingLong(Finding::requests).reversed());
@@ -182,9 +161,6 @@ final class Findings {
      * the request has no fix.
      */
     private static String cause(SampledRequest request) {
-        if (request.reason().startsWith(Causes.QUERY)) {
-            return Causes.QUERY;
-        }
 
         boolean hasFix = !request.reason().isEmpty() && isPlain(path(request.url()));
 
@@ -245,47 +221,9 @@ final class Findings {
         return address.isLoopbackAddress() || address.isSiteLocalAddress() || text.startsWith("fd");
     }
 
-    private void examine(List<SampledRequest> some) {
-        switch (some.getFirst().reason()) {
-            case Causes.SET_COOKIE, Causes.HARMLESS_COOKIE -> setCookie(some);
-            case Causes.COOKIE ->
-                    pages(
-                            some,
-                            Remedy.SHARE,
-                            "Visitors send a cookie, and the origin does not specify a lifetime.");
-            case Causes.LIFETIME ->
-                    pages(
-                            some,
-                            Remedy.KEEP,
-                            "The content is revalidated repeatedly but has not changed.");
-
-            default -> parameters(some);
-        }
-    }
-
-    private void setCookie(List<SampledRequest> some) {
-        // The fix also hides the visitors' cookies from the origin, so it is offered only if no
-        // visitor to the site has sent a cookie that could matter.
-        if (some.getFirst().reason().equals(Causes.HARMLESS_COOKIE)
-                && all.stream().noneMatch(SampledRequest::hasCookies)) {
-            pages(
-                    some,
-                    Remedy.DROP,
-                    "The origin specifies a lifetime, but also sets an analytics or consent"
-                            + " cookie.");
-        } else {
-            addPages(
-                    some,
-                    "The origin specifies a lifetime, but also sets a cookie, which only the"
-                        + " application can safely remove because logins or forms may depend on its"
-                        + " cookies.",
-                    List.of());
-        }
-    }
-
-    private void pages(List<SampledRequest> some, Remedy remedy, String text) {
+    private void shortLifetime(List<SampledRequest> some) {
         String folder = folder(some.getFirst());
-        // A page that receives writes probably contains a form, whose token must not be shared or
+        // A page that receives writes probably contains a form, whose token must not be
         // cached for longer.
         Set<String> written =
                 all.stream()
@@ -297,63 +235,22 @@ final class Findings {
         List<Fix> fixes = new ArrayList<>();
         if (!paths.isEmpty()) {
             var listed = where(some, each -> paths.contains(path(each.url())));
-            fixes.add(fix(remedy, listed, paths.stream().sorted().toList(), ""));
+            fixes.add(fix(Remedy.KEEP, listed, paths.stream().sorted().toList(), ""));
         }
-        // Only a longer lifetime can safely be applied to pages outside the sample, because it does
+        // A longer lifetime can safely be applied to pages outside the sample, because it does
         // not make any additional responses cacheable.
-        if (remedy == Remedy.KEEP
-                && paths.size() > 1
+        if (paths.size() > 1
                 && !folder.equals("/")
                 && written.stream().noneMatch(path -> path.startsWith(folder))) {
             String warning = " The change also affects pages in the folder that were not analyzed.";
-            fixes.add(fix(remedy, some, List.of(folder + "**"), warning));
+            fixes.add(fix(Remedy.KEEP, some, List.of(folder + "**"), warning));
         }
-        for (Rule rule : site.rules()) {
-            fixes.removeIf(fix -> remedy == Remedy.DROP && passesCookies(rule, fix));
-        }
-        addPages(some, text, fixes);
-    }
-
-    private void addPages(List<SampledRequest> some, String text, List<Fix> fixes) {
-        SampledRequest first = some.getFirst();
-        List<String> paths = top(some, each -> path(each.url()), 2);
-        String place = name() + (paths.size() == 1 ? paths.getFirst() : folder(first) + "*");
-        String title =
-                first.reason().equals(Causes.LIFETIME)
-                        ? "A short lifetime causes needless revalidation of " + place
-                        : "A cookie keeps " + place + " out of the cache";
-        add(cause(first), title, text, some, fixes);
-    }
-
-    /** Returns whether a rule would let cookies reach the origin despite pass-cookies: none. */
-    private static boolean passesCookies(Rule rule, Fix fix) {
-        RouteKey<?> key = RouteKey.PASS_COOKIES;
-        return rule.lifts(key)
-                || rule.has(RouteKey.KEY_COOKIES)
-                // The fix would be added to this route, where pass-cookies applies only to the
-                // route's own origin.
-                || (rule.has(RouteKey.ORIGIN) && fix.paths().contains(rule.pattern().pattern()))
-                || (rule.has(key) && !rule.show(key).equals("none"));
-    }
-
-    private void parameters(List<SampledRequest> some) {
-        // Suggest nothing if a route has its own ignore-query list, because that list would
-        // override the site's. Also suggest nothing if new patterns would cancel exceptions in the
-        // site's list.
-        RouteKey<?> key = RouteKey.IGNORE_QUERY;
-        if (site.rules().stream()
-                .filter(rule -> rule.has(key))
-                .anyMatch(rule -> !rule.source().isSite() || rule.show(key).contains("!"))) {
-            return;
-        }
-        Set<String> names = new TreeSet<>();
-        some.forEach(each -> names.addAll(TrackingParameters.in(each.reason())));
-        String text = "Each value of " + String.join(", ", names) + " is cached separately.";
-        List<Fix> fixes = List.of(fix(Remedy.IGNORE, some, List.copyOf(names), ""));
+        List<String> named = top(some, each -> path(each.url()), 2);
+        String place = name() + (named.size() == 1 ? named.getFirst() : folder + "*");
         add(
-                Causes.QUERY,
-                "Tracking parameters fragment the cache for " + name(),
-                text,
+                cause(some.getFirst()),
+                "A short lifetime causes needless revalidation of " + place,
+                "The content is revalidated repeatedly but has not changed.",
                 some,
                 fixes);
     }
@@ -377,10 +274,7 @@ final class Findings {
                 areValues
                         ? subjects.stream().map(remedy.settings::formatted).toList()
                         : List.of(remedy.settings.split(" "));
-        List<String> words = new ArrayList<>(List.of("neuroctl site set", name()));
-        words.addAll(settings);
-        paths.forEach(path -> words.add("--path=" + path));
-        words.replaceAll(word -> word.contains("*") ? "'" + word + "'" : word);
+
         String scope = paths.size() > 1 ? " for " + paths.size() + " URLs" : "";
         return new Fix(
                 remedy.label + (subjects.getFirst().endsWith("**") ? " for the folder" : scope),
@@ -388,7 +282,19 @@ final class Findings {
                 remedy.risk.formatted(String.join(", ", subjects)) + warning,
                 paths,
                 settings,
-                String.join(" ", words));
+                command(name(), settings, paths));
+    }
+
+    /**
+     * Returns the command that applies settings. No argument may need quoting except for an
+     * asterisk.
+     */
+    static String command(String site, List<String> settings, List<String> paths) {
+        List<String> words = new ArrayList<>(List.of("neuroctl site set", site));
+        words.addAll(settings);
+        paths.forEach(path -> words.add("--path=" + path));
+        words.replaceAll(word -> word.contains("*") ? "'" + word + "'" : word);
+        return String.join(" ", words);
     }
 
     private String cost(List<SampledRequest> some) {
@@ -406,7 +312,7 @@ final class Findings {
         return site.hosts().getFirst();
     }
 
-    private static List<String> top(
+    static List<String> top(
             List<SampledRequest> some, Function<SampledRequest, String> by, int limit) {
         return SampledRequest.top(some, by, TopEntry::requests, limit).stream()
                 .map(TopEntry::name)
@@ -418,7 +324,7 @@ final class Findings {
         return some.stream().filter(test).toList();
     }
 
-    private static long count(List<SampledRequest> some) {
+    static long count(List<SampledRequest> some) {
         return Math.round(some.stream().mapToDouble(SampledRequest::weight).sum());
     }
 
@@ -426,7 +332,7 @@ final class Findings {
         return 100 * count(part) / count(whole);
     }
 
-    private static String path(String url) {
+    static String path(String url) {
         return url.replaceFirst("^\\w+://[^/]*", "");
     }
 

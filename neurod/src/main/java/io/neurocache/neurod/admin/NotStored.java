@@ -6,11 +6,11 @@ import io.neurocache.edge.http.address.OriginAddress;
 import io.neurocache.edge.http.rules.CacheControl;
 import io.neurocache.edge.http.rules.CacheTag;
 import io.neurocache.edge.http.rules.Storability;
-import io.neurocache.edge.http.rules.StorePolicy;
 import io.neurocache.edge.model.config.AccessRules;
 import io.neurocache.edge.model.config.Route;
 import io.neurocache.edge.model.config.RouteKey;
 import io.neurocache.edge.model.config.Rule;
+import io.neurocache.edge.model.exchange.Obstacle;
 import io.neurocache.edge.model.insight.OriginError;
 import io.neurocache.edge.model.insight.OriginResponse;
 import io.neurocache.edge.model.insight.UrlReport;
@@ -166,10 +166,11 @@ final class NotStored {
             case SIGNED_IN ->
                     "The request had "
                             + (isCookie(field) ? "a cookie" : "the header " + field)
-                            + ", so the visitor counts as signed in.";
+                            + ", so the visitor counts as signed in, and their response is never"
+                            + " stored.";
             case FIRST_VISIT ->
-                    "The origin does not specify a lifetime, so the node stores the response only"
-                            + " from its own request.";
+                    "The node has to guess whether the response may be shared, so it stores it only"
+                            + " from its own anonymous request.";
             case TOKEN ->
                     "The origin does not specify a lifetime, and the URL seems to contain a token.";
             case SELECTOR ->
@@ -244,13 +245,26 @@ final class NotStored {
                     Change.of(
                             "Have the origin omit must-understand or use a standard status"
                                     + " code.");
-            case SIGNED_IN -> despiteCredential(report, field);
-            case AUTHORIZATION -> Diagnosis.markPublic(report);
-            case FIRST_VISIT, TOKEN ->
+            case SIGNED_IN, AUTHORIZATION ->
+                    Change.of(
+                            ObstacleAdvice.of(
+                                            new Obstacle(
+                                                    isCookie(field)
+                                                            ? Obstacle.Kind.COOKIE
+                                                            : Obstacle.Kind.HEADER,
+                                                    field),
+                                            null)
+                                    .remedy());
+            case FIRST_VISIT ->
+                    Change.of(
+                            "Request the page again, and the node will try to store it. If this"
+                                + " reason persists, the origin turns the node's own request away,"
+                                + " for example with an allow list.");
+            case TOKEN ->
                     Diagnosis.lifetime(
                             report,
-                            "This is correct if the origin has an allow list. If all visitors may"
-                                    + " see the page, have the origin specify a lifetime:");
+                            "This is correct for a secret or single-use link. Otherwise, have the"
+                                    + " origin specify a lifetime:");
             case NO_STORE, PRIVATE ->
                     Diagnosis.lifetime(
                             report,
@@ -273,7 +287,10 @@ final class NotStored {
                             "Have the origin list the header in Vary:",
                             "Vary: " + field,
                             Target.RESPONSE);
-            case SET_COOKIE -> withoutCookie(report);
+            case SET_COOKIE ->
+                    Change.of(
+                            ObstacleAdvice.of(new Obstacle(Obstacle.Kind.SET_COOKIE, ""), null)
+                                    .remedy());
             case TOO_LARGE -> larger(report);
             case NOT_READ ->
                     Change.of(
@@ -299,36 +316,6 @@ final class NotStored {
                 "If all visitors get the same page, "
                         + route
                         + "have the origin send this header:");
-    }
-
-    private static Change despiteCredential(UrlReport report, String field) {
-        OriginResponse response = report.history().response();
-        boolean isFile =
-                isCookie(field) && response != null && Causes.isStatic(response, report.copy());
-        return Diagnosis.lifetime(
-                report,
-                isFile
-                        ? "If the file is public, add a route with \"pass-cookies: none\" that"
-                                + " matches only your static files, or have the origin specify a"
-                                + " lifetime:"
-                        : "This is correct for a personalized page. If all visitors get the same"
-                                + " page, have the origin specify a lifetime:");
-    }
-
-    /**
-     * Returns the advice for a response that sets a cookie. It never suggests that the edge drop
-     * the cookie, because one response cannot show that no login or form depends on it.
-     */
-    private static Change withoutCookie(UrlReport report) {
-        Route route = report.route();
-        if (route != null && route.find(RouteKey.SET_COOKIE) == StorePolicy.SetCookie.STRIP) {
-            return Change.of(
-                    "The route has \"set-cookie: strip\", but that does not apply to requests that"
-                            + " may carry credentials.");
-        }
-        return Change.of(
-                "This is correct for a personalized page or a form. If all visitors get the same"
-                        + " page, have the origin stop setting the cookie on that page.");
     }
 
     private static Change enableCache(UrlReport report) {
@@ -469,8 +456,8 @@ final class NotStored {
                 + switch (route.storePolicy().caching()) {
                     case FIXED_TTL -> ".";
                     case DEFAULT_FOR_PAGES ->
-                            " unless they are JSON or plain text, or the origin specifies a"
-                                    + " lifetime.";
+                            " unless they are static files, JSON or plain text, or the origin"
+                                    + " specifies a lifetime.";
                     case AS_STATED, OFF -> " unless the origin specifies a lifetime.";
                 };
     }

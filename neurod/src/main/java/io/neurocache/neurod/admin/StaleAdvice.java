@@ -64,7 +64,7 @@ final class StaleAdvice {
             }
         }
         String name = site.hosts().getFirst();
-        String argument = name.contains("*") ? "'" + name + "'" : name;
+
         Fix fix =
                 new Fix(
                         "Serve stale content while revalidating",
@@ -76,7 +76,7 @@ final class StaleAdvice {
                             + " outdated.",
                         List.of(),
                         List.of(SETTING),
-                        "neuroctl site set " + argument + " " + SETTING);
+                        Findings.command(name, List.of(SETTING), List.of()));
         return Optional.of(
                 new Finding(
                         name + " unchanged",

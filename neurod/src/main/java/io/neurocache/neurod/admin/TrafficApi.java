@@ -29,6 +29,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -163,6 +164,14 @@ record TrafficApi(
         ClusterCounts details = charted.isEmpty() ? totals : collectCounts(query, charted, missing);
         Period period = period(query);
         long now = System.currentTimeMillis() / 1_000;
+        var samples =
+                traffic.requests().stream().collect(Collectors.groupingBy(SampledRequest::site));
+        Map<String, Site> configured = new HashMap<>();
+        origins.get()
+                .routes()
+                .sites()
+                .values()
+                .forEach(site -> configured.put(site.hosts().getFirst(), site));
         List<SiteTraffic> sites = new ArrayList<>();
         for (String name : names) {
             boolean isCharted = charted.contains(name);
@@ -170,6 +179,8 @@ record TrafficApi(
             sites.add(
                     new SiteTraffic(
                             name,
+                            PageViews.of(
+                                    configured.get(name), samples.getOrDefault(name, List.of())),
                             total.requests(),
                             total.cached(),
                             total.misses(),
@@ -257,7 +268,7 @@ record TrafficApi(
 
     private Causes causes() {
         RequestHead none = new RequestHead("GET", "https", "", "/", Fields.EMPTY);
-        return new Causes(url -> node.edge().explain(url, none), System.currentTimeMillis());
+        return new Causes(url -> node.edge().explain(url, none));
     }
 
     private Traffic read(String site, Window window, int size, boolean hasCauses) {

@@ -47,18 +47,17 @@ import org.junit.jupiter.params.provider.CsvSource;
 class ExplainTest {
     private static final Path GUIDE = Path.of("../docs/guides/explain.md");
     private static final Pattern CODE = Pattern.compile("\"code\":\"([^\"]+)\"");
-    private static final String PUBLIC = "Cache-Control: public, max-age=60";
+
     private static final String FRESH = "Cache-Control: max-age=60";
     private static final String OLD = "Last-Modified: Mon, 05 Jan 2015 10:00:00 GMT";
 
     /** Reasons that AuditTest, RecognizedSharingTest and the other tests of this class produce. */
     private static final Set<String> ELSEWHERE =
             Set.of(
-                    "address-check",
                     "checked",
                     "no-room",
                     "observed",
-                    "personalized",
+                    "not-served",
                     "not-read",
                     "over-allowance",
                     "not-admitted",
@@ -88,6 +87,7 @@ class ExplainTest {
             return switch (code) {
                 case "cache-off" -> "/off/page";
                 case "route-ttl" -> "/ttl/page";
+                case "token" -> "/reset?token=abc";
                 case "redirect" -> "/old/page";
                 case "query" -> "/query?page=2&utm_source=mail&fbclid=1";
                 default -> "/" + code;
@@ -122,19 +122,15 @@ class ExplainTest {
                             "Authorization",
                             List.of("Authorization", "Basic YTpi"),
                             "200\r\n" + FRESH,
-                            PUBLIC),
-                    new Case(
-                            "credential",
-                            "X-Acme-Pass",
-                            List.of("X-Acme-Pass", "secret"),
-                            "200\r\n" + OLD,
-                            FRESH),
-                    new Case(
-                            "not-public",
-                            "Cookie",
-                            List.of("Cookie", "session=1"),
-                            "302\r\nCache-Control: max-age=60",
                             ""),
+                    new Case(
+                            "signed-in",
+                            "X-Api-Key",
+                            List.of("X-Api-Key", "secret"),
+                            "200\r\n" + FRESH,
+                            ""),
+                    Case.of("first-visit", "", "200\r\n" + OLD, ""),
+                    Case.of("token", "", "200\r\n" + OLD, FRESH),
                     new Case(
                             "selector",
                             "HX-Request",
@@ -214,6 +210,8 @@ class ExplainTest {
                   - { pattern: "off/**", origin: ADDRESS, cache: off }
                   - { pattern: "ttl/**", origin: ADDRESS, default-ttl: 10m }
                   - { pattern: "old/**", redirect: "https://example.com/new" }
+                  - { pattern: authorization, sharing: as-stated }
+                  - { pattern: error-ttl, error-ttl: 1s }
                   - { pattern: respond, respond: 204 }
                   - { pattern: bypassed, request-headers: { X-Kind: $http_x_device } }
                   - { pattern: keyed, key-headers: X-Device, key-cookies: lang }
@@ -285,12 +283,13 @@ class ExplainTest {
             Origins origins = origins(origin);
             try (VirtualEdge rig = start(origins)) {
                 rig.get(path);
+                rig.get(path);
                 header.set(line(explain(rig, origins, path)));
 
                 rig.get("/changed", "Authorization", "Bearer alice");
                 String signedIn = explain(rig, origins, "/changed");
-                assertThat(code(signedIn)).isEqualTo("authorization");
-                assertThat(signedIn).contains(PUBLIC, "without signing in");
+                assertThat(code(signedIn)).isEqualTo("signed-in");
+                assertThat(signedIn).doesNotContain("public");
 
                 rig.get("/changed");
                 assertThat(code(explain(rig, origins, "/changed"))).isEqualTo("max-age");
@@ -299,14 +298,28 @@ class ExplainTest {
     }
 
     @Test
-    void explainsHowToCacheWithCookies() throws Exception {
+    void namesTheCookieThatKeepsVisitorsFromAGoodCopy() throws Exception {
         try (FakeOrigin origin = FakeOrigin.inMemory(FakeOrigin.each(ExplainTest::answer))) {
             Origins origins = origins(origin);
             try (VirtualEdge rig = start(origins)) {
-                rig.get("/credential", "Cookie", "lang=de");
-                String json = explain(rig, origins, "/credential");
-                assertThat(json).contains("had an unknown cookie");
-                assertThat(json).contains(FRESH).doesNotContain("pass-cookies");
+                rig.get("/page", "Cookie", "_ga=1; banner=secret");
+                assertThat(explain(rig, origins, "/page"))
+                        .contains("the cookie banner,", "pass-cookies")
+                        .doesNotContain("secret");
+
+                rig.get("/page");
+                assertThat(explain(rig, origins, "/page"))
+                        .contains("Served from cache", "the cookie banner,");
+
+                rig.get("/page", "Cookie", "banner=secret");
+                String json = explain(rig, origins, "/page");
+                assertThat(code(json)).isEqualTo("not-served");
+                assertThat(json).contains("banner, which affected 2 of the last 3", "pass-cookies");
+
+                rig.edge().addHits("http://127.0.0.1:" + rig.port() + "/page", 10);
+                assertThat(explain(rig, origins, "/page"))
+                        .contains("No change is needed")
+                        .doesNotContain("banner");
             }
         }
     }
@@ -354,6 +367,10 @@ class ExplainTest {
             try (VirtualEdge rig = start(origins)) {
                 for (Case each : CASES) {
                     rig.get(each.path(), each.request().toArray(String[]::new));
+                    if (Set.of("estimated", "no-cache", "no-lifetime").contains(each.code())) {
+                        // A guess is stored on the second visit.
+                        rig.get(each.path());
+                    }
                     String json = explain(rig, origins, each.path());
                     assertEquals(each.code(), code(json), json);
                     String line = line(json);
@@ -468,7 +485,7 @@ class ExplainTest {
             Origins origins = origins(origin);
             try (VirtualEdge rig = start(origins)) {
                 String file = folder.resolve("origins.yaml").toString();
-                for (Map.Entry<String, Integer> each : Map.of("/off/x", 2, "/x", 9).entrySet()) {
+                for (Map.Entry<String, Integer> each : Map.of("/off/x", 2, "/x", 11).entrySet()) {
                     String json = explain(rig, origins, each.getKey());
                     String line = "\"file\":\"" + file + "\",\"line\":" + each.getValue();
                     assertThat(json).contains(line);
@@ -796,7 +813,9 @@ class ExplainTest {
                 status.set(500);
 
                 assertThat(rig.get("/page").statusCode()).isEqualTo(result);
-                assertThat(explain(rig, origins, "/page")).contains(text, "status 500");
+                assertThat(explain(rig, origins, "/page"))
+                        .contains(text, "status 500")
+                        .doesNotContain("No change is needed");
             }
         }
     }
@@ -813,6 +832,7 @@ class ExplainTest {
         try (FakeOrigin origin = FakeOrigin.inMemory(FakeOrigin.always(old))) {
             Origins origins = origins(origin);
             try (VirtualEdge rig = start(origins)) {
+                rig.get("/page");
                 rig.get("/page");
                 rig.pass(Duration.ofSeconds(44));
                 String key = "http://127.0.0.1:" + rig.port() + "/page";
@@ -1006,10 +1026,10 @@ class ExplainTest {
             Origins origins = origins(origin);
             try (VirtualEdge rig = VirtualEdge.start(folder, observed(origin))) {
                 rig.get("/a.css", "Cookie", "session=1");
-                assertThat(explain(rig, origins, "/a.css")).contains("pass-cookies: none");
+                assertThat(explain(rig, origins, "/a.css")).contains("signed in");
                 rig.get("/a.css");
                 assertThat(explain(rig, origins, "/a.css"))
-                        .contains("cacheable, but requests with a cookie");
+                        .contains("cacheable for anonymous visitors");
             }
         }
     }
@@ -1152,5 +1172,45 @@ class ExplainTest {
                 "sites: { '*': { origin: '%s', http: serve, observe: on } }"
                         .formatted(origin.address());
         return OriginsFile.read(Files.writeString(folder.resolve("observed.yaml"), text)).routes();
+    }
+
+    @Test
+    void noticesErrorsAlthoughTheCopyIsFresh() throws Exception {
+        try (FakeOrigin origin =
+                FakeOrigin.inMemory(
+                        FakeOrigin.each((request, with) ->
+                                with.send(
+                                        FakeOrigin.lines(
+                                                request.field("Cookie") == null
+                                                        ? "HTTP/1.1 200 OK"
+                                                        : "HTTP/1.1 500 Down",
+                                                FRESH,
+                                                "Content-Length: 0",
+                                                "",
+                                                ""))))) {
+            Origins origins = origins(origin);
+            try (VirtualEdge rig = start(origins)) {
+                rig.get("/page");
+                rig.get("/page", "Cookie", "session=1");
+                assertThat(explain(rig, origins, "/page")).contains("origin-failed", "error 500");
+
+                rig.edge().addHits("http://127.0.0.1:" + rig.port() + "/page", 1);
+                assertThat(code(explain(rig, origins, "/page"))).isEqualTo("max-age");
+            }
+        }
+    }
+
+    @Test
+    void noticesThatACopyExpiresBetweenVisits() throws Exception {
+        try (FakeOrigin origin = FakeOrigin.inMemory(FakeOrigin.each(ExplainTest::answer))) {
+            Origins origins = origins(origin);
+            try (VirtualEdge rig = start(origins)) {
+                for (int i = 0; i < 3; i++) {
+                    rig.pass(Duration.ofMinutes(6));
+                    rig.get("/page");
+                }
+                assertThat(explain(rig, origins, "/page")).contains("not-served", "min-ttl: 1h");
+            }
+        }
     }
 }

@@ -3,6 +3,7 @@ package io.neurocache.neurod.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.neurocache.cluster.admin.AdminReply;
 import io.neurocache.cluster.admin.AdminReply.Finding;
 import io.neurocache.cluster.admin.AdminReply.Fix;
 import io.neurocache.edge.EdgeObservers;
@@ -25,6 +26,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
@@ -126,11 +128,21 @@ class FindingsTest {
 
     private List<Finding> findings() {
         RequestHead none = new RequestHead("GET", "https", "", "/", Fields.EMPTY);
-        Causes causes = new Causes(url -> rig.edge().explain(url, none), rig.now().toEpochMilli());
+        Causes causes = new Causes(url -> rig.edge().explain(url, none));
 
         Traffic traffic =
                 sampler.read("", TrafficSampler.Window.MINUTES, 4_096).withReasons(causes::of);
         return Findings.in(traffic.withChanges(rig.edge().changes()), routes, causes);
+    }
+
+    private AdminReply.Pages pages() {
+        return PageViews.of(
+                routes.sites().find("shop.example"),
+                sampler.read("", TrafficSampler.Window.HOUR, 4_096).requests());
+    }
+
+    private Finding obstacle() {
+        return Objects.requireNonNull(pages().obstacle());
     }
 
     private Finding only() {
@@ -190,22 +202,6 @@ class FindingsTest {
     }
 
     @Test
-    void reportsTrackingParametersOnARecognizedSite() throws Exception {
-        fields = _ -> "Content-Type: text/html";
-        start();
-        var origins = OriginsFile.read(folder.resolve("origins.yaml"));
-        var known =
-                Recognitions.NONE.with(
-                        origins.recognizableSites().getFirst(), Optional.of(Preset.WORDPRESS));
-        routes = origins.with(known).routes();
-        rig.edge().activate(routes);
-
-        repeat(30, VISITOR, "/?fbclid=0817bb31bb13cfc#");
-
-        assertThat(commands(only())).containsExactly("ignore-query+=fbclid");
-    }
-
-    @Test
     @Tag("long")
     void keepsAStricterLimitForAnUnexplainableHost() throws Exception {
         start("routes: [{ path: /login, rate-limit: 300/24h }]");
@@ -256,100 +252,6 @@ class FindingsTest {
     @ParameterizedTest
     @ValueSource(
             strings = {
-                "Set-Cookie: csrftoken=1",
-                "Set-Cookie: never_heard_of=1",
-                "Set-Cookie: nameless",
-                "Vary: Accept\r\nVary: cookie"
-            })
-    @Tag("long")
-    void offersNoFixIfTheResponseMayDependOnACookie(String header) throws Exception {
-        fields = _ -> SETS_COOKIE + "\r\n" + header;
-        start();
-        repeat(30, VISITOR, "/contact");
-        assertThat(findings()).flatMap(Finding::fixes).isEmpty();
-    }
-
-    @Test
-    void dropsNoCookiesOnASiteWithSessions() throws Exception {
-        fields = _ -> SETS_COOKIE;
-        start();
-        repeat(30, VISITOR, "/offers", "Cookie: _ga=1");
-        assertThat(only().fixes()).hasSize(1);
-
-        get(VISITOR, "/account", "Cookie: _ga=1; never_heard_of=alice");
-        assertThat(only().fixes()).isEmpty();
-    }
-
-    @Test
-    void offersNoFixForAPageThatReceivesWrites() throws Exception {
-        fields = _ -> SETS_COOKIE;
-        start();
-        repeat(30, VISITOR, "/contact");
-        rig.ask("POST", "shop.example", "/contact", "X-Forwarded-Proto: https");
-        assertThat(only().fixes()).isEmpty();
-    }
-
-    @Test
-    void cookieFixSharesOnlyAnonymousResponses() throws Exception {
-        fields = _ -> SETS_COOKIE;
-        start("routes: [{ path: /category/staff, allow: 10.0.0.0/8 }]");
-        repeat(15, VISITOR, "/category/a");
-        repeat(14, VISITOR, "/category/b");
-        assertEquals(List.of(), findings());
-        get(VISITOR, "/category/b");
-
-        assertEquals("A cookie keeps shop.example/category/* out of the cache", only().title());
-        assertEquals(
-                List.of("set-cookie=strip pass-cookies=none --path=/category/a --path=/category/b"),
-                commands(only()));
-
-        assertThat(only().fixes().getLast().risk()).contains("any session ID or form token");
-
-        apply(only().fixes().getLast());
-        assertEquals(List.of(), findings());
-        assertThat(get(VISITOR, "/category/a", "Cookie: session=alice")).endsWith("for null");
-        String shared = get(SCRAPER, "/category/a");
-        assertHit(shared);
-        assertThat(shared).doesNotContain("_fbp=1");
-        assertThat(get(VISITOR, "/category/staff")).startsWith("HTTP/1.1 403");
-        assertThat(get(VISITOR, "/cart", "Cookie: session=alice")).endsWith("for session=alice");
-    }
-
-    @ParameterizedTest
-    @ValueSource(
-            strings = {
-                "ETag: \"1\"",
-                "Cache-Control: private, max-age=60",
-                "Cache-Control: no-cache, max-age=60\r\nETag: \"1\""
-            })
-    @Tag("long")
-    void leavesPrivatePagesAlone(String field) throws Exception {
-        fields = _ -> field + "\r\nSet-Cookie: session=1";
-        start("ttl: 1h");
-        repeat(30, VISITOR, "/cart");
-        assertEquals(List.of(), findings());
-    }
-
-    @ParameterizedTest
-    @ValueSource(
-            strings = {
-                "pass-cookies: [session]",
-                "key-cookies: [lang]",
-                "routes: [{ path: /b/**, lift: pass-cookies }]",
-                "set-cookie: refuse"
-            })
-    @Tag("long")
-    void suggestsNoFixForConfiguredCookies(String key) throws Exception {
-        fields = _ -> SETS_COOKIE;
-        start(key);
-        repeat(30, VISITOR, "/a");
-        assertEquals(
-                List.of(), findings().stream().flatMap(each -> each.fixes().stream()).toList());
-    }
-
-    @ParameterizedTest
-    @ValueSource(
-            strings = {
                 "/**",
                 "/{a,cart}",
                 "/a%22,lift:allow",
@@ -370,35 +272,6 @@ class FindingsTest {
     }
 
     @Test
-    void cookieFixDoesNotShareAnotherOriginsPages() throws Exception {
-        fields = _ -> SETS_COOKIE;
-        start(
-                "routes:",
-                "  - { path: /app/account/**, origin: '" + origin.address() + "/accounts' }",
-                "  - { path: /app/**, origin: '" + origin.address() + "' }");
-        repeat(15, SCRAPER, "/app/a");
-        repeat(15, SCRAPER, "/app/b");
-
-        apply(only().fixes().getLast());
-        get(VISITOR, "/app/account/me", "Cookie: session=alice");
-        String ofGuest = get(SCRAPER, "/app/account/me");
-        assertThat(ofGuest).endsWith("for null");
-        get(VISITOR, "/app/a");
-        assertHit(get(VISITOR, "/app/a"));
-    }
-
-    @Test
-    void cookieFixDoesNotShareHeaderAuthenticatedPages() throws Exception {
-        fields = request -> SETS_COOKIE + "\r\nX-For: " + request.field("X-Api-Key");
-        start();
-        repeat(15, SCRAPER, "/api/a");
-        repeat(15, SCRAPER, "/api/b");
-        apply(only().fixes().getLast());
-        assertThat(get(VISITOR, "/api/a", "X-Api-Key: alice")).contains("alice");
-        assertThat(get(SCRAPER, "/api/a")).doesNotContain("alice");
-    }
-
-    @Test
     @Tag("long")
     void suggestsNoLimitIfAnExceptionHidesAStricterLimit() throws Exception {
         start(
@@ -411,52 +284,28 @@ class FindingsTest {
 
     @Test
     @Tag("long")
-    void staticFilesAreSharedWithoutDroppingCookies() throws Exception {
-        Map<String, String> types =
-                Map.of("css", "text/css", "png", "image/png", "htm", "text/html");
-        fields =
-                request ->
-                        "Last-Modified: Mon, 05 Jan 2015 10:00:00 GMT\r\nContent-Type: "
-                                + types.get(
-                                        request.target().substring(request.target().length() - 3));
-        start();
-        get(SCRAPER, "/s/logo.png");
-        for (String path : List.of("/s/a.css", "/s/logo.png", "/s/passport.png", "/s/me.htm")) {
-            repeat(30, VISITOR, path, "Cookie: session=alice");
-        }
-        assertEquals("ttl=1h --path=/s/a.css --path=/s/logo.png", commands(only()).getFirst());
-
-        apply(only().fixes().getFirst());
-        get(SCRAPER, "/s/a.css");
-        repeat(3, VISITOR, "/s/a.css", "Cookie: session=#");
-        assertHit(get(VISITOR, "/s/a.css", "Cookie: session=bob"));
-        assertEquals(List.of(), findings());
-    }
-
-    @Test
-    @Tag("long")
     void onlyKnownTrackingParametersAreIgnored() throws Exception {
         start("ignore-query: ref");
-        repeat(30, VISITOR, "/?page=#");
-        assertEquals(List.of(), findings());
-        repeat(30, VISITOR, "/?fbclid=#&utm_{a,b}]:=1&user=1");
-        assertEquals(List.of("ignore-query+=fbclid 'ignore-query+=utm_*'"), commands(only()));
+        repeat(3, VISITOR, "/?page=#");
+        assertThat(obstacle().fixes()).isEmpty();
+        repeat(4, VISITOR, "/?fbclid=#&utm_{a,b}]:=1&user=1");
+        assertEquals(List.of("ignore-query+=fbclid 'ignore-query+=utm_*'"), commands(obstacle()));
 
-        apply(only().fixes().getFirst());
+        apply(obstacle().fixes().getFirst());
         assertThat(text).endsWith("ignore-query: [ref, fbclid, utm_*]");
         get(VISITOR, "/?fbclid=a");
         assertHit(get(VISITOR, "/?utm_source=b&ref=c"));
-        assertEquals(List.of(), findings());
+        assertThat(obstacle().fixes()).isEmpty();
     }
 
     @ParameterizedTest
     @ValueSource(
             strings = {"ignore-query: ['*', '!gclid']", "routes: [{ path: /, ignore-query: a }]"})
     @Tag("long")
-    void doesNotFlagAnExplicitlyKeptParameter(String key) throws Exception {
+    void offersNoFixForAnExplicitlyKeptParameter(String key) throws Exception {
         start(key);
         repeat(30, VISITOR, "/?gclid=#");
-        assertEquals(List.of(), findings());
+        assertThat(obstacle().fixes()).isEmpty();
     }
 
     @Test
@@ -504,6 +353,12 @@ class FindingsTest {
             rig.pass(Duration.ofSeconds(61));
         }
         assertThat(only().title()).endsWith("needless revalidation of shop.example/plain/*");
+
+        rig.ask("POST", "shop.example", "/plain/0", "X-Forwarded-Proto: https");
+        assertThat(findings())
+                .flatMap(Finding::fixes)
+                .as("a form's token must not live longer")
+                .allMatch(fix -> fix.paths().equals(List.of("/plain/1")));
     }
 
     @Test
@@ -545,31 +400,6 @@ class FindingsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({
-        "WORDPRESS, Server: a, wordpress_logged_in_1",
-        "MEDIAWIKI, Cache-Control: s-maxage=60~Vary: Cookie, wiki_session"
-    })
-    @Tag("long")
-    void mentionsTheFullPresetIfUnknownCookiesCauseMisses(
-            Preset preset, String headers, String session) throws Exception {
-        startRecognized(preset);
-        fields = _ -> headers.replace("~", "\r\n");
-        get(VISITOR, "/");
-        repeat(40, VISITOR, "/", "Cookie: " + session + "=1");
-        assertThat(findings()).isEmpty();
-
-        repeat(40, VISITOR, "/", "Cookie: chat=#");
-        assertThat(only().text()).contains("preset: " + preset.label());
-        assertThat(only().fixes()).as("an unknown cookie may be a session").isEmpty();
-        text += "\n    preset: " + preset.label();
-        rig.edge().activate(parse());
-        get(VISITOR, "/", "Cookie: chat=a");
-        assertHit(get(VISITOR, "/", "Cookie: chat=b"));
-        assertThat(get(VISITOR, "/", "Cookie: " + session + "=1")).endsWith(session + "=1");
-        assertThat(findings()).isEmpty();
-    }
-
-    @ParameterizedTest
     @CsvSource({"MEDIAWIKI, /, $wgUseCdn", "WORDPRESS, /cart/, The preset for WordPress excludes"})
     void adviceTakesTheApplicationIntoAccount(Preset preset, String path, String advice)
             throws Exception {
@@ -591,7 +421,7 @@ class FindingsTest {
         start("observe: on");
         repeat(40, VISITOR, "/a");
 
-        assertThat(only().title()).startsWith("A cookie keeps");
+        assertThat(obstacle().title()).isEqualTo("The origin sets the cookie _fbp");
     }
 
     @Test
@@ -599,6 +429,97 @@ class FindingsTest {
         start("observe: on");
         repeat(40, VISITOR, "/a?fbclid=#");
 
-        assertThat(only().title()).startsWith("Tracking parameters");
+        assertThat(obstacle().title()).startsWith("Each value of fbclid");
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+                    Cache-Control: max-age=600                 | Cookie: _ga=1; banner=SECRET | 0 | the cookie banner         | pass-cookies
+                    Cache-Control: private                     | Cookie: b=SECRET; a=#        | 0 | the cookies a, b          | pass-cookies
+                    Cache-Control: max-age=600                 | Cookie: id#=SECRET           | 0 | the cookie id0            | of this kind
+                    Cache-Control: max-age=600                 | Cookie: $(a) `b`=1; SECRET   | 0 | (unnamed), ??a???b?       | pass-cookies
+                    Cache-Control: max-age=600                 | X-Api-Key: SECRET            | 0 | the header x-api-key      | request-headers
+                    Cache-Control: max-age=9~Set-Cookie: a=SECRET | Accept: text/html         | 0 | sets the cookie a         | stop setting
+                    Cache-Control: private, max-age=9          | Accept: text/html            | 0 | private, max-age=9        | max-age=60
+                    CDN-Cache-Control: no-store                | Accept: text/html            | 0 | no-store                  | CDN-Cache-Control: max
+                    Cache-Control: no-cache~ETag: "same"       | Accept: text/html            | 0 | Cache-Control: no-cache   | max-age=60
+                    ETag: "same"                               | Accept: text/html            | 0 | not specify a lifetime    | default-ttl
+                    Server: a                                  | Accept: text/html            | 0 | not specify a lifetime    | default-ttl
+                    Cache-Control: max-age=60                  | Accept: text/html            | 0 | (Cache-Control: max-age=60) | min-ttl
+                    Cache-Control: max-age=9000~Vary: *        | Accept: text/html            | 0 | (vary)                    | explain.md
+                    Cache-Control: max-age=9000~Vary: DNT      | DNT: #                       | 0 | different variants        | Vary
+                    Cache-Control: max-age=9000                | X-Preview: 1                 | 0 | header X-Preview bypasses | cache: on
+                    Cache-Control: max-age=9000                | Accept: text/html            | 9 | first visits              | cache fills
+                    """)
+    @Tag("long")
+    void namesTheLargestObstacleOfASiteWithTenVisitsAnHour(
+            String response, String request, int cached, String title, String remedy)
+            throws Exception {
+        fields =
+                asked ->
+                        asked.target().endsWith(".css")
+                                ? "Cache-Control: max-age=9000\r\nContent-Type: text/css"
+                                : response.replace("~", "\r\n");
+        start("routes: [{ header: X-Preview, cache: off }]");
+        for (int i = 0; i < 10; i++) {
+            get(VISITOR, "/shop/", request.replace("#", Integer.toString(i)));
+            repeat(2, VISITOR, "/#.css");
+            rig.pass(Duration.ofMinutes(5));
+            sampler.advance(Duration.ofMinutes(5L * (i + 1)).toNanos());
+        }
+        assertThat(pages().share()).isEqualTo("%d %% (%d of 10)", cached * 10, cached);
+        assertThat(obstacle().title()).contains(title).doesNotContain("SECRET");
+        assertThat(obstacle().text()).contains("/shop/", remedy).doesNotContain("SECRET");
+        assertThat(obstacle().fixes()).isEmpty();
+    }
+
+    @Test
+    void theAdviceForACookieBringsHitsAndKeepsLoginsApart() throws Exception {
+        start("pass-cookies: [session]");
+        repeat(3, VISITOR, "/", "Cookie: banner=1; session=alice");
+        repeat(2, VISITOR, "/", "Cookie: banner=#");
+        assertThat(get(VISITOR, "/", "Cookie: banner=3")).endsWith("for null");
+        assertThat(pages().share()).isEqualTo("33 % (2 of 6)");
+        assertThat(obstacle().title()).endsWith("the cookie session");
+        assertThat(obstacle().text()).endsWith("first visits, in 1 of 6.");
+    }
+
+    @Test
+    void errorsAreAnObstacle() throws Exception {
+        start();
+        text = text.replace(origin.address().toString(), "127.0.0.1:1");
+        rig.edge().activate(parse());
+        get(VISITOR, "/");
+        assertThat(obstacle().title()).isEqualTo("Visitors get error 502");
+    }
+
+    @Test
+    void filesScriptedRequestsAndWritesAreNotPageViews() throws Exception {
+        start();
+        get(VISITOR, "/a.js?v=1", "Accept: text/html,*/*");
+        get(VISITOR, "/robots.txt");
+        get(VISITOR, "/api", "Accept: application/json");
+        get(VISITOR, "/poll", "Accept: */*", "Sec-Fetch-Dest: empty");
+        rig.ask("POST", "shop.example", "/", "X-Forwarded-Proto: https");
+        assertThat(pages()).isEqualTo(new AdminReply.Pages(0, 0, false, null));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "/admin/#, Accept: */*",
+        "/page/#, Cookie: session=1",
+        "/#.css, Cookie: session=1",
+        "/api/#, Authorization: Bearer a"
+    })
+    @Tag("long")
+    void neverOffersToBlockAClientThatCannotAvoidTheOrigin(String target, String header)
+            throws Exception {
+        start("routes: [{ path: /admin/**, cache: off }]");
+        get(VISITOR, "/");
+        repeat(200, SCRAPER, target, header);
+        assertThat(findings()).isEmpty();
     }
 }

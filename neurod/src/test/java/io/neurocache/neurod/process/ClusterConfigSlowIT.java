@@ -83,7 +83,7 @@ class ClusterConfigSlowIT {
 
     private static void fixesWhatAnotherNodeHasSeen(
             NeurodCluster cluster, NeurodProcess visited, NeurodProcess asked) throws Exception {
-        String head = "HTTP/1.1 200 OK\r\nCache-Control: max-age=600\r\nSet-Cookie: _fbp=1\r\n";
+        String head = "HTTP/1.1 200 OK\r\nCache-Control: max-age=600\r\n";
         try (FakeOrigin shop =
                 FakeOrigin.start(FakeOrigin.always(head + "Content-Length: 0\r\n\r\n"))) {
             String file = "listen: []\nsites:\n  \"*\": " + shop.address() + " # the shop\n";
@@ -92,23 +92,21 @@ class ClusterConfigSlowIT {
                     () ->
                             assertDoesNotThrow(() -> {
                                 for (int i = 0; i < 30; i++) {
-                                    page(visited, "/offers");
+                                    page(visited, "/offers?fbclid=" + System.nanoTime());
                                 }
-                                return text(asked, "/admin/findings").contains("--path=/offers");
+                                return text(asked, "/admin/traffic")
+                                        .contains("ignore-query+=fbclid");
                             }),
-                    () -> "no finding");
+                    () -> "no fix is offered");
 
-            String fixed =
-                    text(
-                            asked,
-                            "/admin/config?site=*&path=/offers&set=set-cookie=strip%0Apass-cookies=none");
+            String fixed = text(asked, "/admin/config?site=*&set=ignore-query%2B=fbclid");
             assertThat(fixed).contains(" # the shop\n");
             apply(asked, fixed, 3, 200);
             cluster.await(
                     () ->
-                            !assertDoesNotThrow(() -> text(asked, "/admin/findings"))
-                                    .contains("/offers"),
-                    () -> "the finding stays");
+                            !assertDoesNotThrow(() -> text(asked, "/admin/traffic"))
+                                    .contains("ignore-query+=fbclid"),
+                    () -> "the fix is still offered");
             // Neither neuroctl nor the dashboard can roll back to the file that a node lacks.
             assertEquals(404, asked.get("/admin/config?version=0").statusCode());
             apply(asked, "listen: []\nsites: {}\n", 4, 200);

@@ -235,7 +235,12 @@ public interface Exchange {
      * Records why the request could not be served from the cache. A later call overwrites the
      * reason.
      */
-    default void missed(MissReason reason) {}
+    default void missed(MissReason reason, Obstacle obstacle) {}
+
+    /** Records a miss about which nothing but its reason is known. */
+    default void missed(MissReason reason) {
+        missed(reason, Obstacle.of(reason));
+    }
 
     /**
      * Reserves memory for this exchange from the client's share of the memory budget. The

@@ -2,6 +2,7 @@ package io.neurocache.edge.model.exchange;
 
 import io.neurocache.edge.http.HttpVersion;
 import io.neurocache.edge.http.RequestHead;
+import io.neurocache.edge.http.TrackingParameters;
 import io.neurocache.edge.model.config.Route;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -29,7 +30,7 @@ public class RequestRecord {
     protected long firstByteNanos;
     protected boolean isComplete;
     protected Outcome source = Outcome.LOCAL;
-    protected @Nullable MissReason missReason;
+    protected @Nullable Missed missed;
     protected @Nullable Route route;
     protected String upstream = "";
     protected String key = "";
@@ -37,6 +38,12 @@ public class RequestRecord {
     protected long lifetimeMillis;
     protected long staleMillis;
     protected Supplier<SelectedVariant> variant = () -> SelectedVariant.NONE;
+
+    /**
+     * Why a request was not a hit. Both facts share one field, which keeps the exchange of a hit
+     * small.
+     */
+    public record Missed(MissReason reason, Obstacle obstacle) {}
 
     /**
      * Creates the record for a new request, using the handler to filter its headers and identify
@@ -150,7 +157,23 @@ public class RequestRecord {
      * not use the cache.
      */
     public final @Nullable MissReason missReason() {
-        return missReason;
+        return missed == null ? null : missed.reason;
+    }
+
+    /** Returns what kept the visitor from getting a cached response, or {@link Obstacle#NONE}. */
+    public final Obstacle obstacle() {
+        if (outcome() == Outcome.ERROR) {
+            return new Obstacle(Obstacle.Kind.ERROR, Integer.toString(status));
+        }
+        if (missed == null || !source.group().equals(Outcome.MISS.group())) {
+            return Obstacle.NONE;
+        }
+        Obstacle known = missed.obstacle;
+        boolean isNew =
+                known.kind() == Obstacle.Kind.FIRST_VISIT || known.kind() == Obstacle.Kind.OBSERVED;
+        String tracking =
+                isNew && key.contains("?") ? String.join("&", TrackingParameters.in(key)) : "";
+        return tracking.isEmpty() ? known : new Obstacle(Obstacle.Kind.TRACKING, tracking);
     }
 
     /** Returns the request's route, or null if no route matched. */

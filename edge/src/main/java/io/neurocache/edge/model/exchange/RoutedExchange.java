@@ -49,8 +49,8 @@ public abstract class RoutedExchange extends RequestRecord implements Exchange {
     }
 
     @Override
-    public final void missed(MissReason reason) {
-        missReason = reason;
+    public final void missed(MissReason reason, Obstacle obstacle) {
+        missed = new Missed(reason, obstacle);
     }
 
     /**

@@ -1,5 +1,6 @@
 package io.neurocache.edge.model.insight;
 
+import io.neurocache.edge.model.exchange.Obstacle;
 import io.neurocache.edge.model.exchange.Outcome;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -12,17 +13,22 @@ import org.jspecify.annotations.Nullable;
  *     response
  * @param outcomes the outcomes of up to {@link RequestHistory#MAX_OUTCOMES} recent requests, oldest
  *     first
+ * @param obstacles the obstacle for each of the last few GET and HEAD requests, oldest first
  */
 public record KeyHistory(
-        @Nullable OriginResponse response, @Nullable OriginError error, List<Outcome> outcomes) {
-    public static final KeyHistory NONE = new KeyHistory(null, null, List.of());
+        @Nullable OriginResponse response,
+        @Nullable OriginError error,
+        List<Outcome> outcomes,
+        List<Obstacle> obstacles) {
+    public static final KeyHistory NONE = new KeyHistory(null, null, List.of(), List.of());
 
     public KeyHistory {
         outcomes = List.copyOf(outcomes);
+        obstacles = List.copyOf(obstacles);
     }
 
     public KeyHistory withoutError() {
-        return new KeyHistory(response, null, outcomes);
+        return new KeyHistory(response, null, outcomes, obstacles);
     }
 
     /**
@@ -44,7 +50,8 @@ public record KeyHistory(
                                 copy.fields(),
                                 ""),
                 error != null && error.timeMillis() >= time ? error : null,
-                outcomes);
+                outcomes,
+                obstacles);
     }
 
     /** Returns a copy with all times shifted by an offset, to convert them to another clock. */
@@ -58,6 +65,7 @@ public record KeyHistory(
                                 error.upstream(),
                                 error.detail(),
                                 error.stage()),
-                outcomes);
+                outcomes,
+                obstacles);
     }
 }

@@ -1,6 +1,6 @@
 package io.neurocache.edge.model.insight;
 
-import io.neurocache.edge.http.Credentials;
+import io.neurocache.edge.http.Cookies;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.ResponseHead;
 import io.neurocache.edge.http.rules.ResponseTimes;
@@ -98,15 +98,6 @@ public record OriginResponse(
         return shown.build();
     }
 
-    /**
-     * Returns whether the response sets cookies, and all of them are known analytics or consent
-     * cookies.
-     */
-    public boolean setsOnlyHarmlessCookies() {
-        String cookie = fields.first("Set-Cookie");
-        return cookie != null && isHarmless(cookie);
-    }
-
     /** Chooses the cookie to show, so that an analytics cookie never hides a session cookie. */
     private static String mostSensitive(List<String> cookies) {
         return cookies.stream()
@@ -116,7 +107,7 @@ public record OriginResponse(
     }
 
     private static boolean isHarmless(String cookie) {
-        return Credentials.withoutHarmlessCookies(cookie).isEmpty();
+        return Cookies.isHarmless(Cookies.name(cookie));
     }
 
     private static String withoutSecret(String cookie) {

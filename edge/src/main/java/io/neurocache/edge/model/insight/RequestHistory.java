@@ -3,10 +3,13 @@ package io.neurocache.edge.model.insight;
 import io.neurocache.edge.http.rules.CacheKey;
 import io.neurocache.edge.http.rules.Storability;
 import io.neurocache.edge.model.coherence.NameHashes;
+import io.neurocache.edge.model.exchange.Obstacle;
 import io.neurocache.edge.model.exchange.Outcome;
 import io.neurocache.edge.model.exchange.RequestRecord;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Deque;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -21,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * requests.
  *
  * <p>Keys are stored as hashes in small buckets. When a bucket is full, a new key replaces the
- * least frequently requested key. Each entry uses at most about 1 KB.
+ * least frequently requested key. Each entry uses at most about 3 KB.
  *
  * <p>This class is thread-safe. Each operation briefly locks a single bucket.
  */
@@ -29,6 +32,9 @@ public final class RequestHistory {
     public static final int MAX_KEYS = 5_000;
 
     public static final int MAX_OUTCOMES = 90;
+
+    /** The number of recent reads of a key whose obstacles are remembered. */
+    static final int MAX_OBSTACLES = 10;
 
     private static final int BUCKET_KEYS = 8;
 
@@ -73,6 +79,10 @@ public final class RequestHistory {
                 && outcome != Outcome.LOCAL
                 && !request.key().isEmpty()) {
             add(request.key(), outcome);
+            if (request.request().isRead()) {
+                Obstacle obstacle = request.obstacle();
+                update(request.key(), entry -> entry.addReads(obstacle, 1));
+            }
         }
     }
 
@@ -98,6 +108,7 @@ public final class RequestHistory {
                     int stale = Math.min(count, entry.staleHits);
                     entry.staleHits -= stale;
                     entry.add(Outcome.HIT, count - stale);
+                    entry.addReads(Obstacle.NONE, count - stale);
                 });
     }
 
@@ -108,6 +119,7 @@ public final class RequestHistory {
                 entry -> {
                     entry.staleHits++;
                     entry.add(Outcome.STALE, 1);
+                    entry.addReads(Obstacle.NONE, 1);
                 });
     }
 
@@ -181,7 +193,11 @@ public final class RequestHistory {
         synchronized KeyHistory find(long hash) {
             for (Entry entry : entries) {
                 if (entry != null && entry.hash == hash) {
-                    return new KeyHistory(entry.response, entry.error, entry.outcomes());
+                    return new KeyHistory(
+                            entry.response,
+                            entry.error,
+                            entry.outcomes(),
+                            List.copyOf(entry.obstacles));
                 }
             }
             return KeyHistory.NONE;
@@ -223,6 +239,7 @@ public final class RequestHistory {
          */
         private final byte[] ring = new byte[MAX_OUTCOMES];
 
+        private final Deque<Obstacle> obstacles = new ArrayDeque<>(MAX_OBSTACLES);
         private int next;
         private int length;
         private int requests;
@@ -241,6 +258,15 @@ public final class RequestHistory {
                 ring[next] = (byte) outcome.ordinal();
                 next = (next + 1) % MAX_OUTCOMES;
                 length = Math.min(length + 1, MAX_OUTCOMES);
+            }
+        }
+
+        void addReads(Obstacle obstacle, int count) {
+            for (int i = Math.min(count, MAX_OBSTACLES); i > 0; i--) {
+                if (obstacles.size() == MAX_OBSTACLES) {
+                    obstacles.removeFirst();
+                }
+                obstacles.addLast(obstacle);
             }
         }
 

@@ -5,11 +5,14 @@ import static java.util.stream.Collectors.groupingBy;
 import io.netty.util.NetUtil;
 import io.neurocache.cluster.admin.AdminReply.TopEntry;
 import io.neurocache.edge.http.Credentials;
+import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.Tokens;
 import io.neurocache.edge.http.UrlText;
+import io.neurocache.edge.http.rules.StaticFiles;
 import io.neurocache.edge.model.config.Route;
 import io.neurocache.edge.model.exchange.MissReason;
+import io.neurocache.edge.model.exchange.Obstacle;
 import io.neurocache.edge.model.exchange.Outcome;
 import io.neurocache.edge.model.exchange.RequestRecord;
 import java.net.Inet6Address;
@@ -21,6 +24,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.function.Function;
 import java.util.function.ToLongFunction;
+import java.util.regex.Pattern;
 
 /**
  * A request that {@link TrafficSampler} has selected for its sample. Its strings are printable
@@ -30,8 +34,9 @@ import java.util.function.ToLongFunction;
  * @param url the URL without its query string
  * @param client the client's IPv4 address or IPv6 /64 network. Rate limits identify clients in the
  *     same way.
- * @param hasCookies whether the request had a cookie that could belong to a login or a form
- * @param isCacheOff whether the request's route bypasses the cache
+ * @param isPageView whether a visitor asked for a page, and got either that page or a server error
+ * @param isPrivate whether the request missed and was signed in or on a route that bypasses the
+ *     cache
  * @param reason the lowercase name of the {@link MissReason} if the request reached an origin, or
  *     an empty string otherwise
  * @param originMicros the time that the request spent waiting for an origin
@@ -44,8 +49,9 @@ public record SampledRequest(
         String query,
         String client,
         String agent,
-        boolean hasCookies,
-        boolean isCacheOff,
+        boolean isPageView,
+        boolean isPrivate,
+        Obstacle obstacle,
         int status,
         Outcome source,
         String reason,
@@ -53,6 +59,10 @@ public record SampledRequest(
         long originMicros,
         double weight) {
     static final int MAX_CHARS = 200;
+
+    /** Matches a last path segment that has no extension, or the extension of a page. */
+    private static final Pattern PAGE_NAME =
+            Pattern.compile("[^.]*|.*\\.([sx]?html?|php|aspx?|jsp)");
 
     /**
      * Classifies requests by how they were served. Each kind is sampled separately, so that rare
@@ -92,14 +102,40 @@ public record SampledRequest(
                 mark < 0 ? "" : shown(target.substring(mark + 1)),
                 client(record.visitor().address()),
                 shown(Objects.requireNonNullElse(request.fields().first("User-Agent"), "")),
-                Credentials.withoutHarmlessCookies(request.fields()).contains("Cookie"),
-                route != null && !route.isCached(),
+                kind != Kind.LOCAL && isPageView(request, record.status()),
+                kind != Kind.CACHE && route != null && isPrivate(request, route),
+                record.obstacle(),
                 record.status(),
                 record.source(),
                 kind == Kind.ORIGIN && reason != null ? Tokens.lower(reason.name()).intern() : "",
                 record.bodyBytes(),
                 hasWaited ? waitMicros(record) : 0,
                 1);
+    }
+
+    /**
+     * Judges by the request, because a hit does not parse its response. Redirects and client errors
+     * do not count, so that scanners do not distort the figure.
+     */
+    private static boolean isPageView(RequestHead request, int status) {
+        if (!request.method().equals("GET")
+                || (status != 200 && status != 304 && status < 500)
+                || StaticFiles.hasExtension(request.target())) {
+            return false;
+        }
+        String accept = Objects.requireNonNullElse(request.fields().first("Accept"), "*/*");
+        if (!accept.equals("*/*") || request.fields().contains("Sec-Fetch-Dest")) {
+            return accept.contains("text/html");
+        }
+        // Crawlers and tools accept anything, so only the path shows what they want.
+        String path = request.target().split("\\?", 2)[0];
+        return PAGE_NAME.matcher(path.substring(path.lastIndexOf('/') + 1)).matches();
+    }
+
+    private static boolean isPrivate(RequestHead request, Route route) {
+        Fields counted =
+                route.storePolicy().keyFields().removeFrom(route.filterCookies(request.fields()));
+        return !route.isCached() || Credentials.find(counted) != null;
     }
 
     /** Returns how long a client waited until it received the response headers or disconnected. */
@@ -146,8 +182,9 @@ public record SampledRequest(
                 query,
                 client,
                 agent,
-                hasCookies,
-                isCacheOff,
+                isPageView,
+                isPrivate,
+                obstacle,
                 status,
                 source,
                 nextReason,

@@ -116,9 +116,24 @@ public record Traffic(
                             group.getFirst().kind,
                             group.stream().mapToLong(Part::requests).sum(),
                             group.stream().mapToLong(Part::bytes).sum(),
-                            shrink(samples.get(merged.size()), share)));
+                            shrinkByType(samples.get(merged.size()), share)));
         }
         return merged;
+    }
+
+    /**
+     * Shrinks the page views and the other requests separately. This preserves the number of page
+     * views, which the many files of each page would otherwise crowd out.
+     */
+    private static List<SampledRequest> shrinkByType(List<SampledRequest> sample, int size) {
+        if (size == 1) {
+            return shrink(sample, size);
+        }
+        var pages = sample.stream().filter(SampledRequest::isPageView).toList();
+        var others = sample.stream().filter(each -> !each.isPageView()).toList();
+        var kept = new ArrayList<>(shrink(pages, Math.max(size / 2, size - others.size())));
+        kept.addAll(shrink(others, size - kept.size()));
+        return kept;
     }
 
     private static int sizeWithin(int share, List<List<SampledRequest>> samples) {

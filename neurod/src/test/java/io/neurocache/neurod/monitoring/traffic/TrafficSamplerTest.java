@@ -30,6 +30,7 @@ import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
@@ -321,5 +322,20 @@ class TrafficSamplerTest {
         assertThat(drained.stream().reduce(SiteCounts.NONE, SiteCounts::plus))
                 .extracting(SiteCounts::requests, SiteCounts::cached, SiteCounts::waitMicros)
                 .containsExactly(40L, 30L, 1_000_000L);
+    }
+
+    @Test
+    void filesDoNotCrowdOutTheFewPageViewsOfADay() {
+        for (int hour = 1; hour <= 20; hour++) {
+            send(3, new Request("/" + hour, Outcome.HIT));
+            send(200, new Request("/" + hour + ".png", Outcome.HIT));
+            sampler.advance(TimeUnit.HOURS.toNanos(hour));
+        }
+        var sample = sampler.read("", Window.DAY, 128).requests();
+        assertThat(sample)
+                .hasSizeLessThanOrEqualTo(128)
+                .filteredOn(SampledRequest::isPageView)
+                .hasSize(60)
+                .allMatch(each -> each.weight() == 1);
     }
 }

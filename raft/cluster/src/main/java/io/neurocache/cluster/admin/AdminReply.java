@@ -144,7 +144,8 @@ public interface AdminReply {
             List<TopEntry> reasons) {}
 
     /**
-     * The traffic totals for one site. Unlike the top lists, these counts are never sampled.
+     * The traffic totals for one site. Unlike the top lists, these counts are never sampled, except
+     * for {@code pages}.
      *
      * @param requests the number of client requests
      * @param misses the number of client requests that waited for an origin, excluding errors
@@ -160,6 +161,7 @@ public interface AdminReply {
      */
     record SiteTraffic(
             String site,
+            Pages pages,
             long requests,
             long cached,
             long misses,
@@ -171,6 +173,30 @@ public interface AdminReply {
             long savedMs,
             List<Site> hosts,
             List<SitePoint> history) {}
+
+    /**
+     * How many of a site's page views were served from the cache. Requests for files do not count.
+     * The numbers cover the same time as the top lists.
+     *
+     * @param estimated whether the numbers are based on a sample of the page views
+     * @param obstacle the most common reason why a page was not served from the cache, or null if
+     *     all were
+     */
+    record Pages(long views, long cached, boolean estimated, @Nullable Finding obstacle) {
+
+        /** Formats the share for a terminal. It is rounded down, so that 100 % means every page. */
+        public String share() {
+            return views == 0
+                    ? "-"
+                    : (100 * cached / views)
+                            + " % ("
+                            + (estimated ? "about " : "")
+                            + cached
+                            + " of "
+                            + views
+                            + ")";
+        }
+    }
 
     /**
      * A site's traffic during one interval. The counts have the same meaning as in {@link
