@@ -586,7 +586,7 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
     public void askPeer(PeerAddress peer, RequestHead request, OriginListener listener) {
         EventLoop loop = (EventLoop) outside.loops().iterator().next();
         loop.execute(() -> {
-            var _ = outside.peers().fetch(loop, peer, request, Caller.EDGE.client(), listener);
+            var _ = outside.peers().fetch(loop, peer, request, Caller.EDGE, listener);
         });
     }
 

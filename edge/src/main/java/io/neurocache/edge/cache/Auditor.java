@@ -7,6 +7,7 @@ import io.neurocache.edge.cache.audit.Comparisons;
 import io.neurocache.edge.cache.audit.Network;
 import io.neurocache.edge.cache.upstream.RecordedResponse;
 import io.neurocache.edge.cache.upstream.UpstreamSelector;
+import io.neurocache.edge.client.Purpose;
 import io.neurocache.edge.http.Credentials;
 import io.neurocache.edge.http.FieldKind;
 import io.neurocache.edge.http.Fields;
@@ -70,14 +71,6 @@ final class Auditor {
      * most hits, but are rarely personalized.
      */
     private static final int FILE_ODDS = 8;
-
-    /**
-     * The user agent for anonymous samples. It resembles a browser's, because visitors' responses
-     * are compared with the samples, and many sites send bots a different page.
-     */
-    private static final String USER_AGENT =
-            "Mozilla/5.0 (Windows NT 10.0; Win64; x64) AppleWebKit/537.36 (KHTML, like Gecko)"
-                    + " Chrome/140.0.0.0 Safari/537.36 NeuroCache";
 
     private static final int MAX_QUEUED_BYTES = 8 << 20;
 
@@ -191,7 +184,7 @@ final class Auditor {
 
     /** Returns the anonymous request for the variant that the given response belongs to. */
     private static CacheRequest anonymize(CacheRequest request, Fields response) {
-        return request.ofEdge(response, Fields.of("User-Agent", USER_AGENT, "Accept", "*/*"));
+        return request.asOwn(Purpose.CHECK, Tokens.list(response, "Vary"));
     }
 
     private boolean isRoutineCheck(

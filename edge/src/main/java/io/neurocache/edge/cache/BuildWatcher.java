@@ -7,6 +7,8 @@ import io.neurocache.edge.cache.upstream.OriginProbe;
 import io.neurocache.edge.cache.upstream.SamplingListener;
 import io.neurocache.edge.cache.upstream.UpstreamSelector;
 import io.neurocache.edge.client.OriginListener;
+import io.neurocache.edge.client.OwnRequest;
+import io.neurocache.edge.client.Purpose;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.ResponseHead;
@@ -84,8 +86,7 @@ public final class BuildWatcher {
     private static final int FAILURES_BEFORE_WARNING = 12;
     private static final int MAX_BODY_BYTES = 4 << 20;
     private static final int MAX_REDIRECTS = 3;
-    private static final Fields HEADERS =
-            Fields.of("User-Agent", "NeuroCache build check", "Accept", "text/html,*/*");
+    private static final Fields HEADERS = OwnRequest.fields(Purpose.BUILD_CHECK, "/");
 
     private final Cluster cluster;
     private final Invalidator invalidator;
@@ -350,7 +351,12 @@ public final class BuildWatcher {
             try {
                 var _ =
                         OriginProbe.send(
-                                        upstreams, loop, application.route, request, MAX_BODY_BYTES)
+                                        upstreams,
+                                        loop,
+                                        application.route,
+                                        request,
+                                        Purpose.BUILD_CHECK,
+                                        MAX_BODY_BYTES)
                                 .thenAccept(result -> worker.execute(() -> done.accept(result)));
             } catch (RejectedExecutionException closed) {
                 LOG.debug("skipped a build check because the edge has been closed");

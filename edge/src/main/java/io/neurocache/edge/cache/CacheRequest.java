@@ -4,14 +4,13 @@ import io.neurocache.edge.cache.fill.FillRequest;
 import io.neurocache.edge.cache.fill.Outlook;
 import io.neurocache.edge.cache.upstream.ClientRequest;
 import io.neurocache.edge.cache.upstream.FetchPath.Hop;
-import io.neurocache.edge.cache.upstream.OwnRequest;
-import io.neurocache.edge.cache.upstream.Purpose;
+import io.neurocache.edge.client.OwnRequest;
+import io.neurocache.edge.client.Purpose;
 import io.neurocache.edge.http.AcceptEncoding;
 import io.neurocache.edge.http.Credentials;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.PeerRequestInfo;
 import io.neurocache.edge.http.RequestHead;
-import io.neurocache.edge.http.Tokens;
 import io.neurocache.edge.http.UpstreamFields;
 import io.neurocache.edge.http.UrlPath;
 import io.neurocache.edge.http.rules.CacheControl;
@@ -59,26 +58,6 @@ public record CacheRequest(
         @Nullable OwnRequest own) {
     private static final FieldChanges PASSWORD =
             new FieldChanges(List.of("Authorization"), Fields.EMPTY);
-
-    /**
-     * The {@code Sec-Purpose} value that lets origins and peers distinguish prefetches from client
-     * requests (Fetch Standard, §2.2).
-     */
-    static final String PURPOSE = "prefetch";
-
-    /**
-     * The headers of a prefetch request. They include {@code User-Agent} and {@code Accept} because
-     * some firewalls reject requests without these headers, and some sites respond to such requests
-     * with different content.
-     */
-    static final Fields OF_PREFETCH =
-            Fields.of(
-                    "Sec-Purpose",
-                    PURPOSE,
-                    "User-Agent",
-                    "Mozilla/5.0 (compatible; NeuroCache)",
-                    "Accept",
-                    "*/*");
 
     /** The path prefix for objects that are addressed by key rather than by URL. */
     public static final String CACHE_PATH = "/cache/";
@@ -312,9 +291,7 @@ public record CacheRequest(
      */
     CacheRequest forSlicesOf(StoredHead stored) {
         boolean isAllowed = stored.terms().allowStoringFrom(sender()) && !isForBucket();
-        return route == null || isAllowed || isOnlyIfCached()
-                ? this
-                : asOwn(Purpose.REPLACEMENT, stored);
+        return route == null || isAllowed || isOnlyIfCached() ? this : asOwn(Purpose.SLICE, stored);
     }
 
     /**
@@ -327,22 +304,9 @@ public record CacheRequest(
                 : with(head.with(AcceptEncoding.NAME, AcceptEncoding.UNENCODED));
     }
 
-    /**
-     * Returns a copy of this request that keeps only the client headers needed to select the given
-     * response. The remaining headers are replaced by the edge's defaults.
-     */
-    CacheRequest ofEdge(Fields response) {
-        return ofEdge(response, OF_PREFETCH.without(line -> line.isNamed("Sec-Purpose")));
-    }
-
-    /** Works like {@link #ofEdge(Fields)}, but with the given default headers. */
-    CacheRequest ofEdge(Fields response, Fields defaults) {
-        Fields.Builder own = defaults.toBuilder();
-        for (String name : Tokens.list(response, "Vary")) {
-            own.remove(name).addAll(head.fields().without(line -> !line.isNamed(name)));
-        }
-        own.set(AcceptEncoding.NAME, AcceptEncoding.toOrigin(head.fields()));
-        return with(head.withFields(own.build()));
+    /** Returns why the request would be sent to the origin. */
+    Purpose purpose() {
+        return own == null ? Purpose.VISITOR : own.purpose();
     }
 
     /**

@@ -9,6 +9,7 @@ import io.neurocache.edge.client.Caller;
 import io.neurocache.edge.client.OriginCall;
 import io.neurocache.edge.client.OriginFailure;
 import io.neurocache.edge.client.OriginListener;
+import io.neurocache.edge.client.Purpose;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.ResponseHead;
@@ -46,14 +47,9 @@ final class CheckRequest implements OriginListener {
             EventLoop loop,
             CacheRequest request,
             RequestHead toOrigin) {
-        // Send it as a prefetch, so that a failure does not mark the origin as unhealthy.
+
         Caller caller =
-                Caller.of(
-                        Caller.CHECKS,
-                        null,
-                        /* isPrefetch= */ true,
-                        request.urls(),
-                        request.route());
+                Caller.of(Caller.EDGE, null, Purpose.CHECK, request.urls(), request.route());
         timeout = loop.schedule(this::giveUp, TIMEOUT_SECONDS, TimeUnit.SECONDS);
         call = upstreams.askOrigin(loop, request.group(), toOrigin, 0, caller, this);
     }

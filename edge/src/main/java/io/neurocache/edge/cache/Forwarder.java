@@ -127,7 +127,7 @@ final class Forwarder {
                 Caller.of(
                         exchange.visitor().client(),
                         PassThrough.login(exchange, request),
-                        false,
+                        request.purpose(),
                         request.urls(),
                         request.route());
         return upstreams.askOrigin(

@@ -7,6 +7,8 @@ import io.neurocache.edge.cache.fill.ChangeTracker;
 import io.neurocache.edge.cache.fill.FillRequest;
 import io.neurocache.edge.cache.fill.StaleResponse;
 import io.neurocache.edge.cache.upstream.UpstreamSelector;
+import io.neurocache.edge.client.OwnRequest;
+import io.neurocache.edge.client.Purpose;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.Tokens;
@@ -273,7 +275,7 @@ public final class Refresher implements CacheRefresher {
      */
     private Stream<String> listedKey(URI playlist, String uri, CacheRequest current) {
         URI url = playlist.resolve(uri.strip());
-        CacheRequest request = named(url.toString(), CacheRequest.OF_PREFETCH);
+        CacheRequest request = named(url.toString(), VaryKey.ANY);
         return request != null
                         && request.routeIdentity() == current.routeIdentity()
                         && request.target().equals(UrlPath.withoutDotSegments(request.target()))
@@ -322,8 +324,10 @@ public final class Refresher implements CacheRefresher {
                 : StoredResponses.isRepeatable(vary) ? request(key, vary) : null;
     }
 
-    private @Nullable CacheRequest request(String key, VaryKey vary) {
-        Fields.Builder fields = CacheRequest.OF_PREFETCH.toBuilder();
+    /** Returns the headers with which to prefetch a variant. */
+    private static Fields fieldsFor(String key, VaryKey vary) {
+        Fields own = OwnRequest.fields(Purpose.PREFETCH, key);
+        Fields.Builder fields = own.toBuilder();
         for (int i = 0; i < vary.names().size(); i++) {
             String name = vary.names().get(i);
             String value = vary.values().get(i);
@@ -332,8 +336,11 @@ public final class Refresher implements CacheRefresher {
                 fields.add(name, value);
             }
         }
-        fields.set("Sec-Purpose", CacheRequest.PURPOSE);
-        CacheRequest request = named(key, fields.build());
+        return fields.setAll(own.without(line -> !line.isNamed("Sec-Purpose"))).build();
+    }
+
+    private @Nullable CacheRequest request(String key, VaryKey vary) {
+        CacheRequest request = named(key, vary);
         return request != null
                         && request.key().equals(key)
                         && mayAskOrigin(request)
@@ -346,12 +353,13 @@ public final class Refresher implements CacheRefresher {
      * Returns a request for the given name, or null if the name is neither a valid URL nor a valid
      * key under {@code /cache/}.
      */
-    private @Nullable CacheRequest named(String name, Fields fields) {
+    private @Nullable CacheRequest named(String name, VaryKey vary) {
         String key = CacheKey.canonical(name);
         if (!key.chars().allMatch(c -> Tokens.isVisible(c) && c != '#')
                 || key.equals(CacheKey.ALL_PAGES)) {
             return null;
         }
+        Fields fields = fieldsFor(key, vary);
         if (!CacheKey.isPage(key)) {
             var head =
                     new RequestHead("GET", "http", NO_SITE, CacheRequest.CACHE_PATH + key, fields);
@@ -526,7 +534,7 @@ public final class Refresher implements CacheRefresher {
     }
 
     private void prefetch(String name, EventLoop loop) {
-        CacheRequest request = named(name, CacheRequest.OF_PREFETCH);
+        CacheRequest request = named(name, VaryKey.ANY);
         if (request != null
                 && (request.route() == null ? upstreams.hasPeers() : mayAskOrigin(request))) {
             refresh(request, loop, (_, _) -> fetchSlices(request, stored.slices(request), 0));

@@ -71,21 +71,22 @@ final class SliceSource {
     /**
      * Requests a slice directly from the origin without storing it. The request counts toward the
      * limits of the exchange's client.
-     *
-     * @param visitor the client identity to present to the origin
      */
     OriginCall askOrigin(
-            Exchange exchange,
-            CacheRequest request,
-            Slice slice,
-            Visitor visitor,
-            OriginListener listener) {
+            Exchange exchange, CacheRequest request, Slice slice, OriginListener listener) {
+
+        Visitor visitor =
+                request.own() == null ? exchange.visitor() : exchange.visitor().asStranger();
         RequestHead shared = upstreams.requests().shared(request.ofSlice(slice).client(visitor));
         SliceTranslator translator = new SliceTranslator(slice, shared, listener);
         RequestHead head = translator.toOrigin();
         Caller caller =
                 Caller.of(
-                        exchange.visitor().client(), null, false, request.urls(), request.route());
+                        exchange.visitor().client(),
+                        null,
+                        request.purpose(),
+                        request.urls(),
+                        request.route());
         return upstreams.askOrigin(
                 exchange.eventLoop(), request.group(), head, 0, caller, translator);
     }

@@ -6,6 +6,7 @@ import io.neurocache.edge.cache.fill.FillResult;
 import io.neurocache.edge.client.OriginCall;
 import io.neurocache.edge.client.OriginFailure;
 import io.neurocache.edge.client.OriginListener;
+import io.neurocache.edge.client.Purpose;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.ResponseHead;
 import io.neurocache.edge.http.Signatures;
@@ -20,7 +21,6 @@ import io.neurocache.edge.model.environment.SteadyClock;
 import io.neurocache.edge.model.exchange.Exchange;
 import io.neurocache.edge.model.exchange.MissReason;
 import io.neurocache.edge.model.exchange.Outcome;
-import io.neurocache.edge.model.exchange.Visitor;
 import io.neurocache.edge.model.insight.EdgeCounters;
 import io.neurocache.edge.store.BodyReader;
 import io.neurocache.edge.store.Pins;
@@ -501,15 +501,8 @@ final class SlicedBody implements BodyReader {
         void start(@Nullable ResponseHead after) {
             suspect = after;
             attempts++;
-            call =
-                    sliceSource.askOrigin(
-                            exchange,
-                            toOrigin,
-                            range,
-                            toOrigin.own() == null
-                                    ? exchange.visitor()
-                                    : exchange.visitor().asStranger(),
-                            this);
+            call = sliceSource.askOrigin(exchange, toOrigin, range, this);
+
             call.waitForClient();
         }
 
@@ -626,7 +619,7 @@ final class SlicedBody implements BodyReader {
      * check continues even if the client disconnects.
      */
     private final class VersionCheck implements OriginListener {
-        private final CacheRequest own = toOrigin.ofEdge(whole.head().fields());
+        private final CacheRequest own = toOrigin.asOwn(Purpose.SLICE, whole.head());
         private final Slice slice;
         private final ResponseHead toClient;
         private final Consumer<Boolean> whenDone;
@@ -645,9 +638,7 @@ final class SlicedBody implements BodyReader {
         }
 
         void start() {
-            call =
-                    sliceSource.askOrigin(
-                            exchange, own, slice, Visitor.none(own.head().scheme()), this);
+            call = sliceSource.askOrigin(exchange, own, slice, this);
         }
 
         @Override

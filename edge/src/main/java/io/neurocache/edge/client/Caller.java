@@ -18,9 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param login a key for the client's connection if the client uses {@linkplain
  *     #authenticatesConnection connection-based authentication}, or null otherwise. Any origin
  *     connection that carries such a request is reserved for this key.
- * @param isPrefetch whether the request is a prefetch, which no client is waiting for. A prefetch
- *     is sent only once, and an origin that drops it is not marked as unhealthy, because that
- *     origin may still be serving visitors.
+ * @param purpose why the request is sent
  * @param urls rewrites the URLs in the request and response headers, or null to leave them
  *     unchanged
  * @param restartTimeout how long the request may wait for a restarting origin, or zero to fail
@@ -32,23 +30,17 @@ import org.jspecify.annotations.Nullable;
 public record Caller(
         Object client,
         @Nullable Object login,
-        boolean isPrefetch,
+        Purpose purpose,
         @Nullable UrlMap urls,
         Duration restartTimeout,
         List<RedirectHost> redirectHosts,
         long redirectTtlSeconds) {
-    /** The caller for requests that the edge makes on its own behalf, such as health checks. */
-    public static final Caller EDGE = new Caller("edge", null);
+    /** The client key for requests that no visitor has caused. */
+    public static final Object EDGE = "edge";
 
-    /**
-     * The client key for the extra requests that check cached responses. Under {@code
-     * max-requests}, these requests yield to all others.
-     */
-    public static final Object CHECKS = "checks";
-
-    /** Creates a caller for a request that is not a prefetch and does not belong to a route. */
+    /** Creates a caller for a request of a visitor that does not belong to a route. */
     public Caller(Object client, @Nullable Object login) {
-        this(client, login, false, null, Duration.ZERO, List.of(), 0);
+        this(client, login, Purpose.VISITOR, null, Duration.ZERO, List.of(), 0);
     }
 
     /**
@@ -58,20 +50,27 @@ public record Caller(
     public static Caller of(
             Object client,
             @Nullable Object login,
-            boolean isPrefetch,
+            Purpose purpose,
             @Nullable UrlMap urls,
             @Nullable Route route) {
         Duration restartTimeout =
-                route == null || isPrefetch ? Duration.ZERO : route.get(RouteKey.RESTART_TIMEOUT);
+                route == null || purpose.isOptional()
+                        ? Duration.ZERO
+                        : route.get(RouteKey.RESTART_TIMEOUT);
         List<RedirectHost> hosts = route == null ? List.of() : route.get(RouteKey.FOLLOW_REDIRECTS);
         long ttlSeconds = route == null ? 0 : route.storePolicy().configuredTtlSeconds();
-        return new Caller(client, login, isPrefetch, urls, restartTimeout, hosts, ttlSeconds);
+        return new Caller(client, login, purpose, urls, restartTimeout, hosts, ttlSeconds);
+    }
+
+    /** Creates a caller for a request that no visitor has caused, without a route's settings. */
+    public static Caller ofEdge(Purpose purpose) {
+        return of(EDGE, null, purpose, null, null);
     }
 
     /** Returns a copy of this caller that does not wait for a restarting origin. */
     public Caller withoutWaiting() {
         return new Caller(
-                client, login, isPrefetch, urls, Duration.ZERO, redirectHosts, redirectTtlSeconds);
+                client, login, purpose, urls, Duration.ZERO, redirectHosts, redirectTtlSeconds);
     }
 
     /**

@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 public final class OriginStats {
     private final Tally<Result> results = new Tally<>(Result.class);
 
+    private final Tally<Purpose> purposes = new Tally<>(Purpose.class);
     private final Histogram latencies = new Histogram();
     private final OriginClock clock = new OriginClock();
 
@@ -101,6 +102,16 @@ public final class OriginStats {
     /** Returns the clock skew detector for this origin. */
     public OriginClock clock() {
         return clock;
+    }
+
+    /** Counts a request that has reached the origin, even if it is a retry or a health check. */
+    public void sent(Purpose purpose) {
+        purposes.count(purpose);
+    }
+
+    /** Returns the number of requests with the given purpose that have reached the origin. */
+    public long requests(Purpose purpose) {
+        return purposes.of(purpose);
     }
 
     /** Counts a call that ended with the given result. */

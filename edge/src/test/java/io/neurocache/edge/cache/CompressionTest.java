@@ -386,16 +386,17 @@ class CompressionTest {
         }
     }
 
-    @Test
-    void rangesOfClientsWithoutGzipComeFromAnUnencodedCopy() throws Exception {
+    @ParameterizedTest
+    @CsvSource({"/", "/a.css"})
+    void rangesOfClientsWithoutGzipComeFromAnUnencodedCopy(String path) throws Exception {
         try (FakeOrigin origin = negotiating(SCRIPT, "max-age=600");
                 VirtualEdge rig = start(origin)) {
             for (int round = 0; round < 2; round++) {
-                assertEquals("gzip", field(get(rig, "/", BROWSER), "Content-Encoding"));
+                assertEquals("gzip", field(get(rig, path, BROWSER), "Content-Encoding"));
                 assertEquals(
                         SCRIPT.substring(5, 10),
-                        decoded(send(rig, "GET", "/", "Range", "bytes=5-9")));
-                assertEquals("\"v1\"", field(get(rig, "/", "gzip;q=0"), "ETag"));
+                        decoded(send(rig, "GET", path, "Range", "bytes=5-9")));
+                assertEquals("\"v1\"", field(get(rig, path, "gzip;q=0"), "ETag"));
             }
             assertEquals(2, origin.requests().size());
         }

@@ -1,8 +1,8 @@
 package io.neurocache.edge.cache.fill;
 
 import io.neurocache.edge.cache.upstream.ClientRequest;
-import io.neurocache.edge.cache.upstream.OwnRequest;
-import io.neurocache.edge.cache.upstream.Purpose;
+import io.neurocache.edge.client.OwnRequest;
+import io.neurocache.edge.client.Purpose;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.ResponseHead;
 import io.neurocache.edge.http.Tokens;

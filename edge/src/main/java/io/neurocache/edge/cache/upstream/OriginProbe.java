@@ -7,7 +7,8 @@ import io.neurocache.edge.client.OriginCall;
 import io.neurocache.edge.client.OriginClient;
 import io.neurocache.edge.client.OriginFailure;
 import io.neurocache.edge.client.OriginListener;
-import io.neurocache.edge.http.AcceptEncoding;
+import io.neurocache.edge.client.OwnRequest;
+import io.neurocache.edge.client.Purpose;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.ResponseHead;
@@ -33,25 +34,13 @@ import java.util.function.Consumer;
 public final class OriginProbe implements OriginListener {
     private static final int TIMEOUT_SECONDS = 10;
 
-    private static final Fields HEADERS =
-            Fields.of(
-                    "User-Agent",
-                    "Mozilla/5.0 (compatible; NeuroCache)",
-                    "Accept",
-                    "text/html,*/*");
-
-    /**
-     * The {@link Caller} for all probes. Probes are marked as prefetches, so that a failed probe
-     * does not mark the origin as unhealthy.
-     */
-    private static final Caller CALLER =
-            Caller.of(Caller.EDGE.client(), null, /* isPrefetch= */ true, null, null);
-
     private final CompletableFuture<Optional<OriginSample>> result = new CompletableFuture<>();
 
+    private final Purpose purpose;
     private final int maxBytes;
 
-    private OriginProbe(int maxBytes) {
+    private OriginProbe(Purpose purpose, int maxBytes) {
+        this.purpose = purpose;
         this.maxBytes = maxBytes;
     }
 
@@ -74,12 +63,12 @@ public final class OriginProbe implements OriginListener {
                         CacheKey.scheme(url),
                         CacheKey.authority(url),
                         CacheKey.target(url),
-                        HEADERS);
+                        OwnRequest.fields(Purpose.RECOGNITION, url));
         Route route = routes.match(head.authority(), UrlPath.of(head.target()), head);
         if (route == null || !route.origins().equals(origins)) {
             return CompletableFuture.completedFuture(Optional.empty());
         }
-        return send(upstreams, loop, route, head, OriginSample.MAX_BODY_BYTES);
+        return send(upstreams, loop, route, head, Purpose.RECOGNITION, OriginSample.MAX_BODY_BYTES);
     }
 
     /**
@@ -93,17 +82,13 @@ public final class OriginProbe implements OriginListener {
             EventLoop loop,
             Route route,
             RequestHead head,
+            Purpose purpose,
             int maxBytes) {
         String url = CacheKey.ofPage(head.scheme(), head.authority(), head.target());
         var client =
-                new ClientRequest(
-                        head.with(AcceptEncoding.NAME, AcceptEncoding.UNENCODED),
-                        url,
-                        head.target(),
-                        route,
-                        Visitor.none(head.scheme()));
+                new ClientRequest(head, url, head.target(), route, Visitor.none(head.scheme()));
         RequestHead request = upstreams.requests().shared(client);
-        OriginProbe probe = new OriginProbe(maxBytes);
+        OriginProbe probe = new OriginProbe(purpose, maxBytes);
         loop.execute(() -> probe.start(upstreams.origins(), loop, route.originGroup(), request));
         return probe.result;
     }
@@ -114,7 +99,7 @@ public final class OriginProbe implements OriginListener {
         Future<?> timeout = loop.schedule(giveUp, TIMEOUT_SECONDS, TimeUnit.SECONDS);
         Consumer<OriginSample> complete = sample -> result.complete(Optional.of(sample));
         var listener = new SamplingListener(group, (_, _) -> complete, this, maxBytes);
-        OriginCall call = client.send(loop, group, request, 0, CALLER, listener);
+        OriginCall call = client.send(loop, group, request, 0, Caller.ofEdge(purpose), listener);
         Runnable stop =
                 () -> {
                     timeout.cancel(false);

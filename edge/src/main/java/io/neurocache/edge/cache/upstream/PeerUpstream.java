@@ -104,7 +104,8 @@ final class PeerUpstream implements Upstream {
      */
     @Override
     public boolean allowsNext() {
-        return !isOriginSlow && !(mayFetch && mayHaveFetched && call.request.caller().isPrefetch());
+        return !isOriginSlow
+                && !(mayFetch && mayHaveFetched && call.request.caller().purpose().isOptional());
     }
 
     /**

@@ -94,7 +94,13 @@ final class RedirectingCall extends ForwardingCall {
                         "",
                         next.target,
                         RedirectFields.toTarget(request.fields()));
-        forwardTo(new Hop(next, service, head, new Caller(caller.client(), null)).call);
+        forwardTo(
+                new Hop(
+                                next,
+                                service,
+                                head,
+                                Caller.of(caller.client(), null, caller.purpose(), null, null))
+                        .call);
     }
 
     /**

@@ -89,9 +89,7 @@ public final class UpstreamRequestBuilder {
     /** Returns the visitor whose addresses the origin receives. */
     private Visitor shownVisitor(ClientRequest client) {
         Visitor visitor = client.visitor();
-        // The edge's own requests are not remembered, because one from a peer that has seen no
-        // proxy would displace what this edge knows.
-        if (visitor.isProxied() && !visitor.isEdge()) {
+        if (visitor.isProxied()) {
             if (lastProxied.size() > MAX_PROXIED_ORIGINS) {
                 lastProxied.clear();
             }

@@ -340,8 +340,7 @@ public final class UpstreamSelector {
      */
     public OriginCall ask(
             EventLoop loop, Peer peer, String key, UploadStep step, OriginListener listener) {
-        return peers.fetch(
-                loop, peer.address(), request(key, step), Caller.EDGE.client(), listener);
+        return peers.fetch(loop, peer.address(), request(key, step), Caller.EDGE, listener);
     }
 
     private RequestHead request(String key, UploadStep step) {

@@ -1,7 +1,7 @@
 package io.neurocache.edge.client.pool;
 
-import io.neurocache.edge.client.Caller;
 import io.neurocache.edge.client.OriginStats;
+import io.neurocache.edge.client.Purpose;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -74,9 +74,9 @@ final class AddressLoad {
 
     /**
      * Tries to admit a transfer under a {@code max-requests} limit. If the limit has been reached,
-     * this method makes room by revoking a {@linkplain Caller#CHECKS check}, or else a transfer
-     * from a client that has far more requests than this transfer's client. A check is admitted
-     * only if a slot is already free.
+     * this method makes room by revoking a transfer that {@linkplain Purpose.Limit#YIELDS yields},
+     * or else a transfer from a client that has far more requests than this transfer's client. A
+     * transfer that yields is admitted only if a slot is already free.
      *
      * @param max the limit, which must be positive
      * @return whether the transfer was admitted, in which case the caller must later call {@link
@@ -85,7 +85,7 @@ final class AddressLoad {
     boolean start(Transfer transfer, int max) {
         synchronized (limited) {
             if (limited.size() >= max) {
-                Transfer victim = isCheck(transfer) ? null : victimFor(transfer, max);
+                Transfer victim = yields(transfer) ? null : victimFor(transfer, max);
                 if (victim == null) {
                     return false;
                 }
@@ -99,12 +99,12 @@ final class AddressLoad {
     }
 
     private @Nullable Transfer victimFor(Transfer transfer, int max) {
-        Transfer check = limited.oldest(AddressLoad::isCheck);
-        return check != null ? check : limited.excess(transfer.client(), max, _ -> true);
+        Transfer yielding = limited.oldest(AddressLoad::yields);
+        return yielding != null ? yielding : limited.excess(transfer.client(), max, _ -> true);
     }
 
-    private static boolean isCheck(Transfer transfer) {
-        return transfer.client().equals(Caller.CHECKS);
+    private static boolean yields(Transfer transfer) {
+        return transfer.caller().purpose().limit() == Purpose.Limit.YIELDS;
     }
 
     /** Records that a call with a {@code max-requests} limit is using this address. */

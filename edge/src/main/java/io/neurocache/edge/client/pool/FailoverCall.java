@@ -7,6 +7,7 @@ import io.neurocache.edge.client.OriginFailure.Kind;
 import io.neurocache.edge.client.OriginListener;
 import io.neurocache.edge.client.OriginStats;
 import io.neurocache.edge.client.OriginWork;
+import io.neurocache.edge.client.Purpose;
 import io.neurocache.edge.client.message.RequestSection;
 import io.neurocache.edge.client.message.RequestWriter;
 import io.neurocache.edge.client.message.ResponseFraming;
@@ -132,7 +133,7 @@ final class FailoverCall extends PooledCall {
         super(loop, head, bodyLength, caller, listener);
         this.context = context;
         this.createdNanos = loop.ticker().nanoTime();
-        this.isProbe = listener instanceof HealthCheck;
+        this.isProbe = caller.purpose() == Purpose.HEALTH;
         this.isSilenceProbe = listener instanceof HealthCheck check && check.isForSilence();
         this.group = group;
         this.servers = servers;
@@ -209,7 +210,9 @@ final class FailoverCall extends PooledCall {
     }
 
     private int maxRequests() {
-        return isProbe ? 0 : group.rules().maxRequests();
+        return transfer.caller().purpose().limit() == Purpose.Limit.EXEMPT
+                ? 0
+                : group.rules().maxRequests();
     }
 
     private String serverName(String authority) {
@@ -241,7 +244,7 @@ final class FailoverCall extends PooledCall {
             server.requested(nanoTime());
         }
         stopWatching();
-        if (mayTryNext() && !transfer.caller().isPrefetch()) {
+        if (mayTryNext() && !transfer.caller().purpose().isOptional()) {
             long period = silenceNanos();
             watch =
                     loop.scheduleAtFixedRate(
@@ -282,10 +285,14 @@ final class FailoverCall extends PooledCall {
     }
 
     /**
-     * Counts the current attempt in the site's {@link OriginWork}, unless it has been counted
-     * already. Every request to an origin passes through this method, whatever its purpose.
+     * Counts the current attempt under its purpose and in the site's {@link OriginWork}, unless it
+     * has been counted already. Every request to an origin passes through this method, whatever its
+     * purpose.
      */
     private void countWork(boolean isError) {
+        if (isUncounted) {
+            stats().sent(transfer.caller().purpose());
+        }
         String site = group.site().name();
         if (isUncounted && !site.isEmpty()) {
             var work = new OriginWork(1, isError ? 1 : 0, transfer.connectedForNanos() / 1_000);
@@ -433,7 +440,7 @@ final class FailoverCall extends PooledCall {
         }
         // A bot filter may drop a prefetch's connection while still serving visitors.
         boolean mayBeFiltered =
-                transfer.caller().isPrefetch()
+                transfer.caller().purpose().isOptional()
                         && failedAttempt.requestSent()
                         && failedAttempt.kind() == Kind.CLOSED;
         return failedAttempt.blamesAddress()
@@ -454,7 +461,7 @@ final class FailoverCall extends PooledCall {
         if (!failedAttempt.requestSent()) {
             return !transfer.hasSentBody() || transfer.rewindBody();
         }
-        return !transfer.caller().isPrefetch()
+        return !transfer.caller().purpose().isOptional()
                 && !transfer.hasSentBody()
                 && (load == null || load.tryAcquireRetry());
     }

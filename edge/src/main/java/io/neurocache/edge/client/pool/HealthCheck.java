@@ -5,6 +5,8 @@ import io.netty.channel.EventLoop;
 import io.neurocache.edge.client.Caller;
 import io.neurocache.edge.client.OriginFailure;
 import io.neurocache.edge.client.OriginListener;
+import io.neurocache.edge.client.OwnRequest;
+import io.neurocache.edge.client.Purpose;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.ResponseHead;
@@ -20,7 +22,7 @@ import java.util.List;
  */
 final class HealthCheck implements OriginListener {
     /** The header that distinguishes health checks from client requests in the origin's log. */
-    private static final Fields SENDER = Fields.of("User-Agent", "neurocache-health");
+    private static final Fields SENDER = OwnRequest.fields(Purpose.HEALTH, "/");
 
     /**
      * The headers for checking a named site. They include {@code X-Forwarded-Proto}, because many
@@ -60,7 +62,15 @@ final class HealthCheck implements OriginListener {
         if (kind.start()) {
             var check = new HealthCheck(server, kind, group, context.failures());
             List<OriginServer> servers = new ArrayList<>(List.of(server));
-            new FailoverCall(context, loop, group, servers, check.request(), 0, Caller.EDGE, check)
+            new FailoverCall(
+                            context,
+                            loop,
+                            group,
+                            servers,
+                            check.request(),
+                            0,
+                            Caller.ofEdge(Purpose.HEALTH),
+                            check)
                     .start();
         }
     }

@@ -27,7 +27,7 @@ enum PeerLane {
     /** Returns the lane that a call should use. */
     static PeerLane of(RequestHead request, Object client, boolean isMainCrowded) {
         boolean isTransfer = transfersUpload(request);
-        if (client.equals(Caller.EDGE.client())) {
+        if (client.equals(Caller.EDGE)) {
             return isTransfer || isMainCrowded ? INTERNAL : MAIN;
         }
         return isTransfer ? UPLOAD_READS : MAIN;

@@ -224,7 +224,10 @@ final class Transfer implements Slots.Holder {
 
     /** Returns whether the request has no side effects and may be retried on another connection. */
     boolean isRepeatable() {
-        return head.isSafe() && bodyLength == 0 && caller.login() == null && !caller.isPrefetch();
+        return head.isSafe()
+                && bodyLength == 0
+                && caller.login() == null
+                && !caller.purpose().isOptional();
     }
 
     /** Returns whether the request may be retried and was sent less than a second ago. */

@@ -153,7 +153,7 @@ public record Visitor(
 
     /** Returns whether a trusted proxy has reported this visitor's address. */
     public boolean isProxied() {
-        return !proxies.isEmpty() || addressFields.count() > 0;
+        return !address.equals(NO_ADDRESS) && (!proxies.isEmpty() || addressFields.count() > 0);
     }
 
     /**

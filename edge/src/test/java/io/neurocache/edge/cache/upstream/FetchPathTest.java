@@ -215,7 +215,13 @@ class FetchPathTest {
         selector.fetch(
                 time.eventLoop(),
                 new FetchRequest(
-                        "http://a/p", 1, path(Hop.OWNER), head, head, origins, Caller.EDGE),
+                        "http://a/p",
+                        1,
+                        path(Hop.OWNER),
+                        head,
+                        head,
+                        origins,
+                        new Caller(Caller.EDGE, null)),
                 new RecordingListener());
         time.runPendingTasks();
 

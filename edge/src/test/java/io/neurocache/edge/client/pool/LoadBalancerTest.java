@@ -60,10 +60,10 @@ class LoadBalancerTest {
         balancer.load(A).start();
         balancer.load(B).start();
         RequestHead get = OriginRig.get("/");
-        assertEquals(List.of(C, B, A), balancer.order(group, get, Caller.EDGE));
+        assertEquals(List.of(C, B, A), balancer.order(group, get, new Caller(Caller.EDGE, null)));
         balancer.load(A).end();
         balancer.load(A).end();
-        assertEquals(B, balancer.order(group, get, Caller.EDGE).getLast());
+        assertEquals(B, balancer.order(group, get, new Caller(Caller.EDGE, null)).getLast());
     }
 
     @Test

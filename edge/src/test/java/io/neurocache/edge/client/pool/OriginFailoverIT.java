@@ -212,7 +212,7 @@ class OriginFailoverIT {
                     "the first address to be used",
                     () -> own.send(group, GET).await().text().equals("1"));
             assertEquals(
-                    Set.of("neurocache-health"),
+                    Set.of("NeuroCache health check"),
                     first.requests().stream()
                             .filter(r -> r.target().equals("/ping"))
                             .map(r -> r.field("User-Agent"))

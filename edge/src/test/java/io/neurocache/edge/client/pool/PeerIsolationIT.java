@@ -44,9 +44,8 @@ class PeerIsolationIT {
         String ping = new UploadStep(UploadStep.Kind.DROP, 0, 0).fieldValue();
 
         assertSucceeds(fetch().get("/bytes/1"));
-        assertSucceeds(
-                fetch().by(Caller.EDGE.client()).get("/bytes/1", PeerRequestInfo.NAME, ping));
-        assertSucceeds(fetch().by(Caller.EDGE.client()).get("/bytes/1"));
+        assertSucceeds(fetch().by(Caller.EDGE).get("/bytes/1", PeerRequestInfo.NAME, ping));
+        assertSucceeds(fetch().by(Caller.EDGE).get("/bytes/1"));
 
         assertThat(rig.pool().counters().connects.sum()).isEqualTo(1);
     }
@@ -62,7 +61,7 @@ class PeerIsolationIT {
     void slowReadersDoNotBlockHealthChecks() {
         congest();
 
-        assertSucceeds(fetch().by(Caller.EDGE.client()).get("/bytes/1"));
+        assertSucceeds(fetch().by(Caller.EDGE).get("/bytes/1"));
     }
 
     @Test
@@ -70,7 +69,7 @@ class PeerIsolationIT {
         congest();
         congest(UPLOAD_READ);
 
-        assertSucceeds(fetch().by(Caller.EDGE.client()).get("/bytes/1", UPLOAD_READ));
+        assertSucceeds(fetch().by(Caller.EDGE).get("/bytes/1", UPLOAD_READ));
     }
 
     @ParameterizedTest
@@ -78,7 +77,7 @@ class PeerIsolationIT {
     void slowReadersDoNotStallARunningTransferOfAnUpload(boolean isReplication) {
         int length = 4 << 20;
         PeerFetch running =
-                fetch().by(isReplication ? Caller.EDGE.client() : "another visitor")
+                fetch().by(isReplication ? Caller.EDGE : "another visitor")
                         .onData(OriginCall::pause)
                         .get("/bytes/" + length, UPLOAD_READ);
         PeerRig.await("some bytes", () -> running.received() > 0);

@@ -524,6 +524,11 @@ final class Metrics {
                         + " the type of failure: connect, timeout, reset, invalid, overloaded or"
                         + " canceled.",
                 Sample::originSeries);
+        node.counter(
+                "origin_received{origin,purpose}",
+                "Requests that reached origins, including retries and health checks, by the purpose"
+                        + " for which they were sent. The sum matches the origin's access log.",
+                Sample::purposeSeries);
         node.add(
                 Metric.Type.HISTOGRAM,
                 "origin_duration_seconds{origin}",

@@ -4,6 +4,7 @@ import io.neurocache.base.Histogram;
 import io.neurocache.cluster.protocol.NodeStatus;
 import io.neurocache.edge.Edge;
 import io.neurocache.edge.client.OriginStats;
+import io.neurocache.edge.client.Purpose;
 import io.neurocache.edge.http.address.OriginAddress;
 import io.neurocache.edge.model.config.Routes;
 import io.neurocache.edge.model.exchange.Outcome;
@@ -261,6 +262,19 @@ final class Sample {
                     for (OriginStats.Result result : OriginStats.Result.values()) {
                         if (stats.calls(result) > 0 || result == OriginStats.Result.SERVER_ERROR) {
                             series.put(List.of(origin, result.text()), stats.calls(result));
+                        }
+                    }
+                });
+        return series;
+    }
+
+    Map<List<String>, Long> purposeSeries() {
+        Map<List<String>, Long> series = new LinkedHashMap<>();
+        byOrigin(edge::originStats)
+                .forEach((origin, stats) -> {
+                    for (Purpose purpose : Purpose.values()) {
+                        if (stats.requests(purpose) > 0 || purpose == Purpose.VISITOR) {
+                            series.put(List.of(origin, purpose.label()), stats.requests(purpose));
                         }
                     }
                 });

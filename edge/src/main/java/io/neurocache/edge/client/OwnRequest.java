@@ -1,5 +1,6 @@
-package io.neurocache.edge.cache.upstream;
+package io.neurocache.edge.client;
 
+import io.neurocache.edge.http.AcceptEncoding;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.PeerRequestInfo;
 import io.neurocache.edge.http.RequestHead;
@@ -23,26 +24,57 @@ public record OwnRequest(Purpose purpose, List<String> varied) {
     /** Some firewalls reject requests without a User-Agent header. */
     private static final String USER_AGENT = "Mozilla/5.0 (compatible; NeuroCache)";
 
+    /** Checks pose as a browser, because many sites send bots a different page. */
+    private static final String BROWSER_USER_AGENT =
+            "Mozilla/5.0 (Windows NT 10.0; Win64; x64) AppleWebKit/537.36 (KHTML, like Gecko)"
+                    + " Chrome/140.0.0.0 Safari/537.36 NeuroCache";
+
     public OwnRequest {
         varied = List.copyOf(varied);
     }
 
+    /**
+     * Returns the headers that the node chooses for a request. The address headers are added when
+     * the request is sent.
+     *
+     * @param target the requested path or URL
+     * @throws IllegalArgumentException if the purpose is {@link Purpose#VISITOR}
+     */
+    public static Fields fields(Purpose purpose, String target) {
+        Fields.Builder fields = Fields.builder().add("User-Agent", userAgent(purpose));
+        if (purpose != Purpose.HEALTH) {
+            fields.add("Accept", StaticFiles.hasExtension(target) ? "*/*" : "text/html,*/*");
+        }
+        if (purpose == Purpose.PREFETCH) {
+            // Origins and peers recognize prefetches by this header (Fetch Standard, §2.2).
+            fields.add("Sec-Purpose", "prefetch");
+        }
+        if (purpose == Purpose.BUILD_CHECK || purpose == Purpose.RECOGNITION) {
+            fields.add(AcceptEncoding.NAME, AcceptEncoding.UNENCODED);
+        }
+        return fields.build();
+    }
+
+    private static String userAgent(Purpose purpose) {
+        return switch (purpose) {
+            case REPLACEMENT, REVALIDATION, PREFETCH, SLICE, RECOGNITION -> USER_AGENT;
+            case CHECK -> BROWSER_USER_AGENT;
+            case BUILD_CHECK -> "NeuroCache build check";
+            case HEALTH -> "NeuroCache health check";
+            case VISITOR -> throw new IllegalArgumentException("a visitor has its own headers");
+        };
+    }
+
     /** Returns the request to send in place of a visitor's request on the given route. */
     public RequestHead replacing(RequestHead visitors, Route route) {
-        Fields.Builder own =
-                Fields.builder()
-                        .add("User-Agent", USER_AGENT)
-                        .add(
-                                "Accept",
-                                StaticFiles.hasExtension(visitors.target())
-                                        ? "*/*"
-                                        : "text/html,*/*");
+        Fields.Builder own = fields(purpose, visitors.target()).toBuilder();
         List<String> kept = new ArrayList<>(varied);
         kept.addAll(route.selectingHeaders());
-        kept.add("Accept-Encoding");
+
         kept.forEach(own::remove);
         return visitors.withFields(
                 own.addAll(visitors.fields().without(line -> !Tokens.isAmong(line.name(), kept)))
+                        .set(AcceptEncoding.NAME, AcceptEncoding.toOrigin(visitors.fields()))
                         .build());
     }
 

@@ -1,0 +1,64 @@
+package io.neurocache.edge.client;
+
+import io.neurocache.edge.http.Tokens;
+
+/**
+ * The reason why a request is sent to an origin. All but {@link #VISITOR} are an {@link
+ * OwnRequest}. docs/reference/http.md has a row for each purpose.
+ */
+public enum Purpose {
+    /** A visitor's request is passed on. */
+    VISITOR,
+    /** The node asks in place of a visitor whose response could not be stored. */
+    REPLACEMENT,
+    /** The node revalidates a stale response that it has just served. */
+    REVALIDATION,
+    /** The node fetches a response that nobody has requested yet, or that is about to expire. */
+    PREFETCH,
+    /** The node fetches a part of a large response, or asks whether that response has changed. */
+    SLICE,
+    /** The node fetches a page to compare it with what visitors get. */
+    CHECK,
+    /** The node looks for a new build of the application. */
+    BUILD_CHECK,
+    /** The node finds out which application a site runs. */
+    RECOGNITION,
+    /** The node finds out whether a server is healthy. */
+    HEALTH;
+
+    /** The ways in which {@code max-requests} applies to a request. */
+    public enum Limit {
+        /** The request needs a slot, and competes for it like a visitor's request. */
+        COUNTS,
+        /** The request takes only a free slot, and loses it to any request that counts. */
+        YIELDS,
+        /** The request is sent regardless of the limit. */
+        EXEMPT
+    }
+
+    /** Returns the name that metrics and the documentation use. */
+    public String label() {
+        return Tokens.lower(name()).replace('_', '-');
+    }
+
+    /** Returns how {@code max-requests} applies to requests with this purpose. */
+    public Limit limit() {
+        return switch (this) {
+            case VISITOR, REPLACEMENT, REVALIDATION, PREFETCH, SLICE, BUILD_CHECK -> Limit.COUNTS;
+            case CHECK, RECOGNITION -> Limit.YIELDS;
+            case HEALTH -> Limit.EXEMPT;
+        };
+    }
+
+    /**
+     * Returns whether the node can do without the response. Such a request is sent only once, and
+     * an origin that drops it is not marked as unhealthy, because that origin may still be serving
+     * visitors.
+     */
+    public boolean isOptional() {
+        return switch (this) {
+            case PREFETCH, CHECK, BUILD_CHECK, RECOGNITION -> true;
+            case VISITOR, REPLACEMENT, REVALIDATION, SLICE, HEALTH -> false;
+        };
+    }
+}
