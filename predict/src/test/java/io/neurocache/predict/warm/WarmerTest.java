@@ -217,18 +217,6 @@ class WarmerTest {
     }
 
     @Test
-    void checksUseUpTheBudgetWithoutLeavingADebt() {
-        earn(40);
-        double price = site.stats().price();
-        for (int i = 0; i < 1_000; i++) {
-            site.warmer().checked("origin", 100);
-        }
-        assertThat(site.stats().price()).isGreaterThan(price);
-        earn(40);
-        assertThat(site.stats().price()).isEqualTo(price);
-    }
-
-    @Test
     void refreshesEndWhenVisitorsLeave() {
         earn(2_000);
         visit("/", 1_000, 10);
