@@ -58,8 +58,8 @@ class Observation:
     def finds_planted_pages(self, node):
         urls = {name: SITE + self.application.planted_page.format(name) for name in [*PERSONALIZATIONS, "nonce"]}
         expected = {url: "volatile" if name == "nonce" else "personalized" for name, url in urls.items()}
-        # A URL with a query is stored only on its second visit.
-        for number in (0, *range(4)):
+        # A page counts as personalized once its versions have followed their visitors several times.
+        for number in [*range(4)] * 8:
             headers = {"Accept-Language": "de", "User-Agent": "Mozilla/5.0 (iPhone) Mobile"} if number % 2 else {}
             for name, url in urls.items():
                 browser = visitor(number)

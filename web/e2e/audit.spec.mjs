@@ -39,8 +39,9 @@ test("the report tells leaks, edits and nonces apart", async ({ page, cluster, n
         for (const path of ["/offers", "/stock", "/form"]) {
             await node.visit(path, { client: `198.51.100.${visitor}`, agent: `Guest${visitor}` });
         }
-        expect((await node.json("/admin/audit")).sites[0].groups).toHaveLength(3);
-    }).toPass();
+        const { groups } = (await node.json("/admin/audit")).sites[0];
+        expect(groups.map((each) => each.result)).toEqual(["personalized", "outdated", "volatile"]);
+    }).toPass({ intervals: [50] });
 
     await page.goto("/ui/");
     const groups = page.locator(".audit details");

@@ -19,6 +19,7 @@ interface SiteAudit {
 }
 
 const POLL_MS = 10_000;
+const LEAKS = ["refused", "personalized"];
 
 /**
  * Polls the results of the checks against the origin, for one site or for all sites if `site` is
@@ -46,8 +47,8 @@ export function Audits({ audits, showsNames }: { audits: SiteAudit[]; showsNames
                 ))}
             </div>
             {each.groups.map(({ result, title, advice, pages }) => (
-                <details key={result} open={result === "personalized"}>
-                    <summary className={result === "personalized" ? "warn" : undefined}>
+                <details key={result} open={LEAKS.includes(result)}>
+                    <summary className={LEAKS.includes(result) ? "warn" : undefined}>
                         {title} ({pages.length})
                     </summary>
                     <p className="soft">{advice}</p>

@@ -11,6 +11,24 @@ enum Action {
     SERVE_STALE,
     /** Serve the response although it is stale, and validate it in the background. */
     SERVE_AND_REVALIDATE,
+
+    /** Do the same under {@code stale-while-revalidate: auto}, which has a budget. */
+    SERVE_AUTO_STALE,
+
+    /** Forward a hit to compare the origin's response with the stored one. Checks have a budget. */
+    CHECK,
+
+    /** Forward the request of a trial, and count it as a hit. */
+    OBSERVE_HIT,
+
+    /** Forward the request of a trial in place of {@link #SERVE_AND_REVALIDATE}. */
+    OBSERVE_STALE,
+
+    /** Forward the request of a trial in place of {@link #SERVE_AUTO_STALE}, on the same budget. */
+    OBSERVE_AUTO_STALE,
+
+    /** Forward the request of a trial, and count it as a miss. */
+    OBSERVE_MISS,
     /** Validate the response first. The stale response may still be served if the origin fails. */
     VALIDATE,
     /**
@@ -31,10 +49,5 @@ enum Action {
      * Respond with 502 immediately, so that the requesting peer can contact the origin directly or
      * serve its own copy.
      */
-    BAD_GATEWAY;
-
-    /** Returns whether this action serves the stored response without waiting for an upstream. */
-    boolean isHit() {
-        return this == SERVE || this == SERVE_STALE || this == SERVE_AND_REVALIDATE;
-    }
+    BAD_GATEWAY
 }

@@ -1,25 +1,22 @@
 package io.neurocache.edge.cache;
 
 import io.netty.channel.EventLoop;
+import io.neurocache.base.LruTable;
 import io.neurocache.base.Sha256;
 import io.neurocache.base.staleness.ContentKind;
-import io.neurocache.edge.cache.audit.Comparisons;
-import io.neurocache.edge.cache.audit.Network;
+import io.neurocache.edge.cache.audit.CheckedPage;
+import io.neurocache.edge.cache.audit.PageVersion;
 import io.neurocache.edge.cache.upstream.RecordedResponse;
 import io.neurocache.edge.cache.upstream.UpstreamSelector;
 import io.neurocache.edge.client.Purpose;
-import io.neurocache.edge.http.Credentials;
-import io.neurocache.edge.http.FieldKind;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.RequestHead;
-import io.neurocache.edge.http.ResponseHead;
 import io.neurocache.edge.http.Signatures;
 import io.neurocache.edge.http.Tokens;
 import io.neurocache.edge.http.UrlText;
 import io.neurocache.edge.http.rules.CacheKey;
-import io.neurocache.edge.http.rules.Freshness;
-import io.neurocache.edge.http.rules.ResponseTimes;
-import io.neurocache.edge.http.rules.Storability;
+import io.neurocache.edge.http.rules.Sender;
+import io.neurocache.edge.http.rules.SharingTerms;
 import io.neurocache.edge.model.coherence.ActivePurges;
 import io.neurocache.edge.model.config.Route;
 import io.neurocache.edge.model.config.RouteKey;
@@ -28,32 +25,31 @@ import io.neurocache.edge.model.environment.Worker;
 import io.neurocache.edge.model.exchange.Exchange;
 import io.neurocache.edge.model.exchange.Visitor;
 import io.neurocache.edge.model.insight.AuditLog;
-import io.neurocache.edge.model.insight.ErrorBarrier;
 import io.neurocache.edge.store.ObjectRef;
 import java.io.IOException;
-import java.util.HexFormat;
+import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.OptionalInt;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Checks cached responses against the origin and acts on the results.
+ * Checks cached responses against the origin. The results are only reported, and never change what
+ * is served or stored.
  *
- * <p>A check needs the origin's response to a visitor's unmodified request. For a small share of
- * hits, the auditor sends that request in the background. A request with credentials is forwarded
- * instead, because its response may contain something that is sent only once, such as a renewed
- * login cookie. A request for a stale response is also forwarded, because serving it would start a
- * revalidation that replaces the response before it can be compared. For all forwarded requests,
- * {@link Observer} supplies the response. In both cases, {@link Comparisons} classifies the
- * difference, {@link AuditLog} counts it.
+ * <p>A check needs the origin's response to a visitor's unmodified request, and the node never
+ * repeats such a request. The auditor therefore selects a small share of hits to be forwarded, and
+ * {@link Observer} supplies their responses, as it does for all hits of a trial. A {@link
+ * CheckedPage} judges them, for which it may want the answers to a few of the node's own requests.
  *
  * <p>This class is thread-safe. Responses are compared on a background worker.
  */
@@ -61,8 +57,8 @@ final class Auditor {
     private static final Logger LOG = LoggerFactory.getLogger(Auditor.class);
 
     /**
-     * The sampling interval for hits. Only one in this many hits updates the site's budget, so that
-     * event loops rarely contend for it.
+     * Only one in this many hits updates the site's budget, so that event loops rarely contend for
+     * it.
      */
     private static final int HITS_PER_DRAW = 16;
 
@@ -72,6 +68,9 @@ final class Auditor {
      */
     private static final int FILE_ODDS = 8;
 
+    private static final int FOLLOW_UPS = 16;
+    private static final int MAX_URL_CHARS = 2_048;
+    private static final int MAX_PAGE_BYTES = 8 << 20;
     private static final int MAX_QUEUED_BYTES = 8 << 20;
 
     /**
@@ -80,143 +79,87 @@ final class Auditor {
      */
     private static final int CHECK_OVERHEAD_BYTES = 32 << 10;
 
-    /** The estimated heap usage of a header line, not counting its text. */
-    private static final int LINE_OVERHEAD_BYTES = 128;
+    /**
+     * The errors for a malformed request, a precondition or a rate limit, which say nothing about a
+     * page.
+     */
+    private static final Set<Integer> REJECTIONS =
+            Set.of(400, 406, 408, 412, 413, 414, 416, 421, 425, 429, 431);
+
+    /** The headers that tell visitors apart, together with their addresses. */
+    private static final List<String> IDENTIFYING =
+            List.of("Cookie", "Authorization", "User-Agent", "Accept-Language");
 
     private final EdgeContext context;
-    private final ErrorBarrier barrier;
     private final StoredResponses stored;
     private final UpstreamSelector upstreams;
-    private final Forwarder forwarder;
     private final Worker worker;
-    private final Comparisons comparisons;
     private final Map<String, CheckBudget> budgets = new ConcurrentHashMap<>();
 
     /** Limits the responses that are waiting for the worker, with one permit per byte. */
     private final Semaphore queueSpace = new Semaphore(MAX_QUEUED_BYTES);
 
+    /** For each site, the page that most recently had an unexplained difference. */
+    private final Map<String, Suspect> suspects = new ConcurrentHashMap<>();
+
+    /** The evidence about each variant of a page. Confined to the worker. */
+    private LruTable<CheckedPage> pages = new LruTable<>(MAX_PAGE_BYTES);
+
+    /**
+     * A page whose next few hits are checked if they are signed in or come from the given network.
+     */
+    private record Suspect(String key, long network, AtomicInteger checksLeft) {}
+
     Auditor(
             EdgeContext context,
             StoredResponses stored,
             UpstreamSelector upstreams,
-            Forwarder forwarder,
             Worker worker) {
         this.context = context;
-        this.barrier = new ErrorBarrier("checking a hit", context.clock()::nanoTime);
         this.stored = stored;
         this.upstreams = upstreams;
-
-        this.forwarder = forwarder;
-
         this.worker = worker;
-        this.comparisons = new Comparisons(context.clock(), worker);
     }
 
     /**
-     * Counts a hit toward the next check, and occasionally selects it for that check. The caller
-     * remains responsible for closing {@code object}.
-     *
-     * @param isStale whether serving the hit would start a revalidation
-     * @return true if the caller must pass the request to {@link Observer#diverted} instead of
-     *     serving it
+     * Counts a request that has found a copy, and returns whether it should be checked if it is a
+     * hit. Call {@link #tryClaim} before forwarding it.
      */
-    boolean divertsHit(Exchange exchange, CacheRequest request, ObjectRef object, boolean isStale) {
-        try {
-            return startCheck(exchange, request, object, isStale);
-        } catch (RuntimeException | Error e) {
-            barrier.report(e);
-            return false;
-        }
-    }
-
-    private boolean startCheck(
-            Exchange exchange, CacheRequest request, ObjectRef object, boolean isStale) {
+    boolean isDue(Exchange exchange, CacheRequest request, ObjectRef copy) {
         Route route = request.route();
-        if (route == null || request.peer() != null) {
+        if (route == null
+                || request.peer() != null
+                || !route.allowsExtraRequest(RouteKey.CHECK_HITS, copy.head().terms())) {
             return false;
         }
-        if (isStale && request.head().fields().contains("Range")) {
-            // Forwarding this request would yield a partial response, which cannot be compared.
-            return false;
-        }
-        if (!isRoutineCheck(exchange, request, route, object)) {
-            return false;
-        }
-        if (isStale || sendsCredentials(exchange, request, route)) {
-            boolean isPaid = budgetOf(route, budgets).tryPay(route, network(exchange));
-            if (isPaid) {
-                charge(route, object.bodyLength());
-            }
-            return isPaid;
-        }
-        var check =
-                new PendingCheck(
-                        exchange,
-                        request,
-                        route,
-                        budgetOf(route, budgets),
-                        object.head().fields(),
-                        context.clock().nanoTime(),
-                        /* isRepeatable= */ true);
-        int checksum = object.checksum();
-        check.repeat(response -> response.ifPresent(own -> check.compareWithCache(own, checksum)));
-        return false;
-    }
-
-    /** Returns whether any of the visitor's credentials reach the origin if a hit is checked. */
-    private static boolean sendsCredentials(Exchange exchange, CacheRequest request, Route route) {
-        Fields sent =
-                route.requestFields().without(request.unshared(exchange.request()).head().fields());
-        return Credentials.areForwarded(sent);
-    }
-
-    private static Network network(Exchange exchange) {
-        return Network.of(exchange.visitor());
-    }
-
-    private static boolean isFile(Fields response) {
-        return ContentKind.ofMediaType(response.first("Content-Type")) == ContentKind.FILE;
-    }
-
-    private void charge(Route route, long bodyBytes) {
-        context.counters().checkRequests.increment();
-    }
-
-    /** Returns the anonymous request for the variant that the given response belongs to. */
-    private static CacheRequest anonymize(CacheRequest request, Fields response) {
-        return request.asOwn(Purpose.CHECK, Tokens.list(response, "Vary"));
-    }
-
-    private boolean isRoutineCheck(
-            Exchange exchange, CacheRequest request, Route route, ObjectRef object) {
-        RandomGenerator random = context.environment().random();
-        if (random.nextInt(HITS_PER_DRAW) != 0 || !route.get(RouteKey.CHECK_HITS)) {
-            return false;
-        }
-        CheckBudget budget = budgetOf(route, budgets);
-        budget.earnHits(HITS_PER_DRAW);
-        Network network = network(exchange);
-
-        return budget.isCheckDue(network)
-                && maySample(exchange, request, route, object)
-                && (random.nextInt(FILE_ODDS) == 0 || !isFile(object.head().fields()))
-                && budget.tryStartCheck(network);
-    }
-
-    private boolean maySample(
-            Exchange exchange, CacheRequest request, Route route, ObjectRef object) {
-        return route.get(RouteKey.CHECK_HITS)
-                && isComparable(object)
+        return (isFollowUp(exchange, request, route) || isDrawn(route, copy))
+                && isComparable(copy)
                 && isComparable(exchange, request)
                 && !request.isOnlyIfCached()
-                && !(request.head().fields().contains("Range")
-                        && sendsCredentials(exchange, request, route))
+                && !request.head().fields().contains("Range")
                 && !upstreams.origins().isFailing(request.group())
                 && !upstreams.origins().isLimited(request.group());
     }
 
-    private static boolean isComparable(ObjectRef object) {
-        return !object.head().isSliced() && object.bodyLength() <= RecordedResponse.MAX_BYTES;
+    private boolean isFollowUp(Exchange exchange, CacheRequest request, Route route) {
+        Suspect suspect = suspects.get(route.site());
+        return suspect != null
+                && suspect.checksLeft.get() > 0
+                && suspect.key.equals(request.key())
+                && (suspect.network == exchange.visitor().network() || request.isSignedIn());
+    }
+
+    private boolean isDrawn(Route route, ObjectRef copy) {
+        RandomGenerator random = context.environment().random();
+        return random.nextInt(HITS_PER_DRAW) == 0
+                && budgetOf(route).countHits(HITS_PER_DRAW)
+                && (random.nextInt(FILE_ODDS) == 0
+                        || ContentKind.ofMediaType(copy.head().fields().first("Content-Type"))
+                                != ContentKind.FILE);
+    }
+
+    private static boolean isComparable(ObjectRef copy) {
+        return !copy.head().isSliced() && copy.bodyLength() <= RecordedResponse.MAX_BYTES;
     }
 
     /**
@@ -225,305 +168,248 @@ final class Auditor {
      */
     private static boolean isComparable(Exchange exchange, CacheRequest request) {
         return CacheKey.isPage(request.key())
-                && request.key().length() <= 2048
+                && request.key().length() <= MAX_URL_CHARS
                 && !request.differsFromKey()
                 && request.head().method().equals("GET")
                 && !Signatures.isSigned(request.head())
                 && !PassThrough.hasLogin(exchange, request);
     }
 
-    private CheckBudget budgetOf(Route route, Map<String, CheckBudget> bySite) {
-        CheckBudget known = bySite.get(route.site());
+    /**
+     * Pays for a check that {@link #isDue}, or returns false if the site's rate limit forbids it.
+     */
+    boolean tryClaim(Exchange exchange, CacheRequest request) {
+        Route route = Objects.requireNonNull(request.route());
+        Suspect suspect = suspects.get(route.site());
+        if (suspect != null && isFollowUp(exchange, request, route)) {
+            suspect.checksLeft.decrementAndGet();
+        }
+        boolean isPaid = budgetOf(route).tryCheck();
+        if (isPaid) {
+            context.counters().checkRequests.increment();
+        }
+        return isPaid;
+    }
+
+    /** Counts a page view of a trial, which earns part of a request. */
+    void viewed(Route route) {
+        budgetOf(route).countView();
+    }
+
+    /**
+     * Starts one of the node's own requests, if the route and the site's budget allow it.
+     *
+     * @param send sends the request, and runs its argument when the request has ended
+     */
+    void ifAllowed(CacheRequest own, SharingTerms terms, Consumer<Runnable> send) {
+        Route route = Objects.requireNonNull(own.route());
+        CheckBudget budget = budgetOf(route);
+        // The request still has a visitor's credentials if the response varies by them.
+        if (route.allowsExtraRequest(RouteKey.CHECK_HITS, terms)
+                && !own.isSignedIn()
+                && !upstreams.origins().isFailing(own.group())
+                && budget.tryStartRequest(route)) {
+            context.counters().checkRequests.increment();
+            send.accept(budget::requestEnded);
+        }
+    }
+
+    private CheckBudget budgetOf(Route route) {
+        CheckBudget known = budgets.get(route.site());
         return known != null
                 ? known
-                : bySite.computeIfAbsent(
-                        route.site(), _ -> new CheckBudget(context.clock(), context.observer()));
+                : budgets.computeIfAbsent(route.site(), _ -> new CheckBudget(context.clock()));
     }
 
-    /**
-     * Discards the state for each site, because the new routes may have different sites and
-     * origins.
-     */
+    /** Discards all state, because the new routes may have different sites and origins. */
     void routesReplaced() {
         budgets.clear();
+        suspects.clear();
+        worker.execute(() -> pages = new LruTable<>(MAX_PAGE_BYTES));
     }
 
     /**
-     * Checks a response that a client has received from the origin. Must be called on the
-     * exchange's event loop.
+     * A hit that the origin has answered instead of the cache.
      *
-     * @param cachedChecksum the checksum of the stored body that the cache would have served, or
-     *     empty if the client is {@linkplain #excludes excluded}
-     * @param then runs on the event loop once the stored response is no longer needed
+     * @param copyChecksum the checksum of the stored body that the cache would have served
+     * @param saved what a trial has counted as saved by this hit
      */
-    void forwarded(
-            Exchange exchange,
-            CacheRequest request,
-            RecordedResponse own,
-            long requestedNanos,
-            OptionalInt cachedChecksum,
-            Runnable then) {
-        Route route = Objects.requireNonNull(request.route());
-        boolean isExcluded = cachedChecksum.isEmpty();
-        CheckBudget budget = budgetOf(route, budgets);
-        if (route.isObserved()) {
-            budget.earnObserved(network(exchange));
+    record Forwarded(RecordedResponse response, int copyChecksum, AuditLog.Load saved) {}
+
+    /**
+     * Compares a visitor's response with the copy, unless that has been replaced in the meantime.
+     * Must be called on the exchange's event loop.
+     *
+     * @param then runs on the event loop once the copy is no longer needed
+     */
+    void check(Exchange exchange, CacheRequest request, Forwarded hit, Runnable then) {
+        if (!isComparable(exchange, request) || isFailure(hit.response)) {
+            then.run();
+            return;
         }
+        var check = new PendingCheck(exchange, request);
         int bytes =
-                CHECK_OVERHEAD_BYTES + own.length() + (int) exchange.request().fields().sizeBytes();
-        if (!isComparable(exchange, request)
-                || (isExcluded && !budget.tryCompare(network(exchange)))) {
-            then.run();
-            return;
-        }
+                CHECK_OVERHEAD_BYTES
+                        + hit.response.length()
+                        + (int) exchange.request().fields().sizeBytes();
         if (!queueSpace.tryAcquire(bytes)) {
-            if (!isExcluded) {
-                context.counters()
-                        .audit
-                        .checked(route.site(), request.key(), AuditLog.Result.INCONCLUSIVE, 1);
-            }
+            check.giveUp();
             then.run();
             return;
         }
-        // The origin has already acted on this request, and must not do so twice for a signed-in
-        // visitor.
-        var check =
-                new PendingCheck(
-                        exchange,
-                        request,
-                        route,
-                        budget,
-                        own.head().fields(),
-                        requestedNanos,
-                        !sendsCredentials(exchange, request, route));
         worker.execute(() -> {
             queueSpace.release(bytes);
-            if (cachedChecksum.isPresent()) {
-                check.compareWithCache(own, cachedChecksum.getAsInt());
-            }
+            check.compare(hit);
             exchange.execute(then);
         });
     }
 
-    /**
-     * A check in progress. It is created on an event loop and continues on the worker. The
-     * visitor's headers are kept only until it ends.
-     */
-    private final class PendingCheck implements Comparisons.Subject {
+    private static boolean isFailure(RecordedResponse response) {
+        int status = response.head().status();
+        return status >= 500 || REJECTIONS.contains(status);
+    }
+
+    /** A check in progress. It is created on an event loop and continues on the worker. */
+    private final class PendingCheck {
         private final EventLoop loop;
         private final CacheRequest request;
         private final Route route;
-        private final CheckBudget budget;
         private final Visitor visitor;
-        private final RequestHead original;
-        private final long requestedNanos;
-        private final boolean isRepeatable;
+        private final Fields sent;
 
-        /**
-         * The request with all visitor-specific information removed, except for the headers that
-         * select the variant.
-         */
-        private CacheRequest anonymous;
-
-        private boolean isOfCachedResponse;
-        private boolean mayOwnCopy;
-
-        /** Whether the budget has allowed this check to start sending requests. */
-        private boolean isAdmitted;
-
-        private int prepaidRequests;
-
-        PendingCheck(
-                Exchange exchange,
-                CacheRequest request,
-                Route route,
-                CheckBudget budget,
-                Fields response,
-                long requestedNanos,
-                boolean isRepeatable) {
+        PendingCheck(Exchange exchange, CacheRequest request) {
             this.loop = exchange.eventLoop();
             this.request = request;
-            this.route = route;
-            this.budget = budget;
+            this.route = Objects.requireNonNull(request.route());
             this.visitor = exchange.visitor();
-
-            RequestHead sent = Observer.withKnownCodings(forwarder.toOrigin(exchange, request));
-            this.original =
-                    sent.withFields(
-                            sent.fields()
-                                    .without(line ->
-                                            line.is(FieldKind.NOT_SHARED)
-                                                    && !line.isNamed("Host")));
-            this.requestedNanos = requestedNanos;
-            this.isRepeatable = isRepeatable;
-            this.isAdmitted = !route.isObserved();
-            this.anonymous =
-                    anonymize(request, route.storePolicy().keyFields().addToVary(response));
+            this.sent = exchange.request().fields();
         }
 
-        /**
-         * Compares a response with the stored response, unless the stored response has been
-         * replaced in the meantime.
-         */
-        void compareWithCache(RecordedResponse own, int checksum) {
-            try (ObjectRef object = stored.acquire(request)) {
-                if (object != null
-                        && object.checksum() == checksum
-                        && isComparable(object)
-                        && object.head().verdict(context.cluster().activePurges(), request.key())
+        void compare(Forwarded hit) {
+            try (ObjectRef copy = stored.acquire(request)) {
+                if (copy != null
+                        && copy.checksum() == hit.copyChecksum
+                        && isComparable(copy)
+                        && copy.head().verdict(context.cluster().activePurges(), request.key())
                                 != ActivePurges.Verdict.PURGED) {
-                    // The stored Vary header decides who shares this response, even if the
-                    // visitor's response lists more headers.
-                    anonymous = anonymize(request, object.head().fields());
-                    isOfCachedResponse = true;
-                    mayOwnCopy =
-                            !isFile(object.head().fields())
-                                    && Credentials.find(request.unkeyedFields()) != null;
-                    comparisons.compare(this, own, HeapCopy.of(object));
+                    compare(hit, copy);
                 }
             } catch (IOException e) {
-                LOG.debug(
-                        "cannot read {} for a check: {}",
-                        UrlText.of(request.key()),
-                        e.getMessage());
+                LOG.debug("cannot compare {}: {}", UrlText.of(request.key()), e.getMessage());
+                giveUp();
             }
         }
 
-        /** Returns whether {@code Vary} already keeps other visitors from getting this response. */
-        private boolean variesByCredentials() {
-            // A header such as HX-Request selects a page fragment, which all visitors share.
-            Fields identifying =
-                    anonymous
-                            .unkeyedFields()
-                            .without(line ->
-                                    line.is(FieldKind.SELECTOR) && !line.is(FieldKind.SECRET));
-            return !isRepeatable && Credentials.find(identifying) != null;
+        private void compare(Forwarded hit, ObjectRef copy) throws IOException {
+            CacheRequest own = request.asOwn(Purpose.CHECK, copy.head());
+            SharingTerms terms = copy.head().terms();
+            CheckedPage page = pageOf(own);
+            if (route.isObserved() && terms.storedFrom() == Sender.NODE) {
+                page.usedStandIn(hit.saved);
+            }
+            RecordedResponse cached = HeapCopy.of(copy);
+            PageVersion received = PageVersion.of(hit.response);
+            String identity =
+                    visitor.address() + " " + IDENTIFYING.stream().map(sent::all).toList();
+            page.compare(
+                    ByteBuffer.wrap(Sha256.of(identity)).getLong(),
+                    received,
+                    hit.response.isSameAs(cached) ? received : PageVersion.of(cached),
+                    context.clock().millis());
+            updateSuspect(page);
+            if (page.wantsSample()) {
+                sample(page, own, terms);
+            }
         }
 
-        @Override
-        public String variant() {
-            StringBuilder text =
-                    new StringBuilder(request.key()).append('\n').append(route.identity());
-            anonymous
-                    .head()
+        void giveUp() {
+            context.counters()
+                    .audit
+                    .checked(route.site(), request.key(), AuditLog.Result.INCONCLUSIVE, 1);
+        }
+
+        private CheckedPage pageOf(CacheRequest own) {
+            var text = new StringBuilder(own.key()).append('\n').append(route.identity());
+            own.head()
                     .without("Accept-Encoding")
                     .fields()
                     .forEach((name, value) ->
                             text.append('\n').append(Tokens.lower(name)).append(':').append(value));
-            return HexFormat.of().formatHex(Sha256.of(text.toString()));
-        }
-
-        @Override
-        public long requestedNanos() {
-            return requestedNanos;
-        }
-
-        @Override
-        public boolean hasCredentials() {
-            return !isRepeatable;
-        }
-
-        @Override
-        public boolean mayOwnCopy() {
-            return mayOwnCopy && !variesByCredentials();
-        }
-
-        @Override
-        public int bytes() {
-            return bytesOf(original.fields()) + bytesOf(request.head().fields());
-        }
-
-        private static int bytesOf(Fields fields) {
-            return (int) fields.sizeBytes() + fields.count() * LINE_OVERHEAD_BYTES;
-        }
-
-        @Override
-        public Freshness.Source lifetimeSource(ResponseHead response) {
+            String variant = Sha256.hex(text.toString());
             long now = context.clock().millis();
-            var times = new ResponseTimes(now, now, context.clock().wallMillis());
-            return Storability.decide(anonymous.head(), response, times, request.storePolicy())
-                                    instanceof Storability.Store(_, Freshness freshness)
-                            && (freshness.isServable(now)
-                                    || freshness.staleWhileRevalidateSeconds() > 0)
-                    ? freshness.source()
-                    : Freshness.Source.NONE;
+            CheckedPage page = pages.get(variant);
+            if (page == null || page.isExpired(now)) {
+                page = new CheckedPage(context.counters().audit, route.site(), own.key(), now);
+                pages.put(variant, page, CheckedPage.BYTES + own.key().length());
+            }
+            return page;
         }
 
-        @Override
-        public void repeat(Consumer<Optional<RecordedResponse>> callback) {
-            send(
-                    isRepeatable
-                            ? original
-                            : upstreams
-                                    .requests()
-                                    .shared(request.withCredentialsOf(anonymous).client(visitor)),
-                    callback);
-        }
-
-        @Override
-        public void sample(Consumer<Optional<RecordedResponse>> callback) {
-            Visitor stranger = Visitor.none(CacheKey.scheme(request.key())).asStranger();
-            send(upstreams.requests().shared(anonymous.client(stranger)), callback);
-        }
-
-        private void send(RequestHead toOrigin, Consumer<Optional<RecordedResponse>> callback) {
-            var extra =
-                    new CheckRequest((response, bytes) -> {
-                        budget.ended();
-                        charge(route, bytes);
-                        worker.execute(() -> callback.accept(response));
-                    });
-            Runnable start =
-                    () -> {
-                        try {
-                            loop.execute(() -> extra.send(upstreams, loop, request, toOrigin));
-                        } catch (RejectedExecutionException closed) {
-                            LOG.debug("skipped a check because the edge has been closed");
-                        }
-                    };
-            if (variesByCredentials()
-                    || upstreams.origins().isFailing(request.group())
-                    || !tryPay()
-                    || !budget.trySend(upstreams.origins().isLimited(request.group()), start)) {
-                worker.execute(() -> callback.accept(Optional.empty()));
+        private void updateSuspect(CheckedPage page) {
+            Suspect known = suspects.get(route.site());
+            boolean isKnown = known != null && known.key.equals(request.key());
+            if (page.isUnexplained() && !isKnown) {
+                suspects.put(
+                        route.site(),
+                        new Suspect(
+                                request.key(), visitor.network(), new AtomicInteger(FOLLOW_UPS)));
+            } else if (!page.isUnexplained() && isKnown) {
+                suspects.remove(route.site());
             }
         }
 
-        private boolean tryPay() {
-            if (!isAdmitted && budget.allowsInvestigation(route, network())) {
-                isAdmitted = true;
-                prepaidRequests = route.isObserved() ? budget.prepay(network()) : 0;
+        private void sample(CheckedPage page, CacheRequest own, SharingTerms terms) {
+            ifAllowed(
+                    own,
+                    terms,
+                    ended ->
+                            send(
+                                    own,
+                                    response -> {
+                                        ended.run();
+                                        // The evidence is discarded if the routes change during the
+                                        // request.
+                                        if (page.equals(pageOf(own))
+                                                && response.isPresent()
+                                                && tryAdd(page, response.get())
+                                                // In a trial, the next visitors confirm an edit at
+                                                // no cost.
+                                                && page.mayBeEdited()
+                                                && !route.isObserved()) {
+                                            sample(page, own, terms);
+                                        }
+                                    }));
+        }
+
+        private boolean tryAdd(CheckedPage page, RecordedResponse sample) {
+            if (isFailure(sample)) {
+                return false;
             }
-            if (prepaidRequests > 0) {
-                prepaidRequests--;
+            try {
+                page.sampled(PageVersion.of(sample), context.clock().millis());
+                updateSuspect(page);
                 return true;
-            }
-            return isAdmitted && budget.tryPay(route, network());
-        }
-
-        @Override
-        public void stoppedRequesting() {
-            budget.addToAllowance(network(), prepaidRequests);
-            prepaidRequests = 0;
-        }
-
-        @Override
-        public void concluded(AuditLog.Result result, boolean isCopyWrong) {
-            if (isOfCachedResponse) {
-                context.counters().audit.checked(route.site(), request.key(), result, 1);
+            } catch (IOException e) {
+                LOG.debug(
+                        "cannot read a sample of {}: {}",
+                        UrlText.of(request.key()),
+                        e.getMessage());
+                return false;
             }
         }
 
-        @Override
-        public void differed() {
-            context.counters()
-                    .audit
-                    .raiseAlarm(route.site(), request.key(), context.clock().millis());
-        }
-
-        @Override
-        public Network network() {
-            return Network.of(visitor);
+        /** Sends the node's own request, and passes the response to a callback on the worker. */
+        private void send(CacheRequest own, Consumer<Optional<RecordedResponse>> callback) {
+            Visitor stranger = Visitor.none(CacheKey.scheme(own.key())).asStranger();
+            RequestHead toOrigin = upstreams.requests().shared(own.client(stranger));
+            var extra =
+                    new CheckRequest(
+                            (response, _) -> worker.execute(() -> callback.accept(response)));
+            try {
+                loop.execute(() -> extra.send(upstreams, loop, own, toOrigin));
+            } catch (RejectedExecutionException closed) {
+                LOG.debug("skipped a check because the edge has been closed");
+            }
         }
     }
 }

@@ -220,7 +220,7 @@ public final class Cache {
                                 exchange,
                                 request,
                                 attempt);
-        this.auditor = new Auditor(context, stored, upstreams, forwarder, comparisons);
+        this.auditor = new Auditor(context, stored, upstreams, comparisons);
         this.observer =
                 new Observer(context, stored, fills, hints, invalidator, forwarder, auditor);
         this.lookup =

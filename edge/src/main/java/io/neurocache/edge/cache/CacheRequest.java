@@ -342,23 +342,6 @@ public record CacheRequest(
         return route != null && route.isObserved() && peer == null && CacheKey.isPage(key);
     }
 
-    /** Returns a copy of this request without any header that could be a credential. */
-    CacheRequest withoutCredentials() {
-        return with(head.withFields(head.fields().without(line -> Credentials.isCredential(line))));
-    }
-
-    /**
-     * Returns a copy of this request whose credentials are replaced by those of another request.
-     */
-    CacheRequest withCredentialsOf(CacheRequest other) {
-        Fields credentials = other.head.fields().without(line -> !Credentials.isCredential(line));
-        return with(
-                head.withFields(
-                        withoutCredentials().head.fields().toBuilder()
-                                .addAll(credentials)
-                                .build()));
-    }
-
     OriginGroup group() {
         return Objects.requireNonNull(route, "no route").originGroup();
     }

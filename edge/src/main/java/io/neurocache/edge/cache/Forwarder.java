@@ -102,7 +102,7 @@ final class Forwarder {
                 create(
                         exchange,
                         request,
-                        CacheStatus.Reason.BYPASS,
+                        CacheStatus.Reason.REQUEST,
                         Storability.Reason.CHECKED,
                         context.clock().nanoTime());
         var hit =

@@ -1,7 +1,9 @@
 package io.neurocache.edge.cache;
 
 import io.neurocache.base.InvariantViolation;
+import io.neurocache.edge.cache.RequestRules.AutoStale;
 import io.neurocache.edge.cache.RequestRules.LeaseRule;
+import io.neurocache.edge.cache.RequestRules.Mode;
 import io.neurocache.edge.cache.RequestRules.OriginState;
 import io.neurocache.edge.cache.RequestRules.Requester;
 import io.neurocache.edge.cache.RequestRules.Source;
@@ -60,7 +62,7 @@ final class Lookup {
     private final SteadyClock clock;
     private final Cluster cluster;
     private final EdgeCounters counters;
-    private final CacheObserver observer;
+    private final CacheObserver cacheEvents;
     private final StoredResponses stored;
     private final Scrubber scrubber;
     private final Compressor compressor;
@@ -73,7 +75,7 @@ final class Lookup {
     private final SlicedBody.Factory slicedBodies;
     private final CacheErrors errors;
     private final Auditor auditor;
-    private final Observer observations;
+    private final Observer observer;
     private final Miss.Factory misses;
 
     Lookup(
@@ -90,12 +92,12 @@ final class Lookup {
             SlicedBody.Factory slicedBodies,
             CacheErrors errors,
             Auditor auditor,
-            Observer observations,
+            Observer observer,
             Miss.Factory misses) {
         this.clock = context.clock();
         this.cluster = context.cluster();
         this.counters = context.counters();
-        this.observer = context.observer();
+        this.cacheEvents = context.observer();
         this.stored = stored;
         this.scrubber = scrubber;
         this.compressor = compressor;
@@ -108,7 +110,7 @@ final class Lookup {
         this.slicedBodies = slicedBodies;
         this.errors = errors;
         this.auditor = auditor;
-        this.observations = observations;
+        this.observer = observer;
         this.misses = misses;
     }
 
@@ -133,7 +135,7 @@ final class Lookup {
     private void absent(
             Exchange exchange, CacheRequest request, Attempt attempt, Consumer<Miss> start) {
         if (request.isObserved()) {
-            observations.absent(exchange, request);
+            observer.miss(exchange, request);
             return;
         }
         if (attempt.isFirst()) {
@@ -194,11 +196,11 @@ final class Lookup {
             start(exchange, request, attempt);
             return;
         }
-        boolean isMatchedByPurge = mayServe || isRecentlyFilled(request, object);
-        count(verdict, isMatchedByPurge);
+        boolean leasePermits = mayServe || isRecentlyFilled(request, object);
+        count(verdict, leasePermits);
         scrubber.served(object);
 
-        LeaseRule leaseRule = isMatchedByPurge ? LeaseRule.SERVE : request.withoutLease();
+        LeaseRule leaseRule = leasePermits ? LeaseRule.SERVE : request.withoutLease();
         Source source = sourceOf(request, head);
         Action action =
                 RequestRules.forResponse(
@@ -208,70 +210,56 @@ final class Lookup {
             action = adjust(action, requester, request);
         }
 
-        boolean isAutoStale =
+        AutoStale auto =
                 RequestRules.isMerelyExpired(action, reuse, verdict, leased)
-                        && stalePolicy.allowsAutoStale(exchange, request, directives, object);
-        if (tryDivert(
-                exchange,
-                request,
-                attempt,
-                isAutoStale ? Action.SERVE_AND_REVALIDATE : action,
-                object)) {
-            return;
-        }
-        if (isAutoStale && stalePolicy.tryCountAutoStale(exchange, request, object)) {
-            perform(
-                    exchange,
-                    request,
-                    attempt,
-                    Action.SERVE_AND_REVALIDATE,
-                    object,
-                    verdict,
-                    AUTO_STALE);
-        } else {
-            perform(
-                    exchange,
-                    request,
-                    attempt,
-                    action,
-                    object,
-                    verdict,
-                    leaseDetail(leased, mayServe));
-        }
+                                && stalePolicy.allowsAutoStale(
+                                        exchange, request, directives, object)
+                        ? AutoStale.ALLOWED
+                        : AutoStale.DENIED;
+        action =
+                decide(
+                        exchange,
+                        request,
+                        object,
+                        action,
+                        auto,
+                        modeOf(exchange, request, attempt, object));
+        perform(exchange, request, attempt, action, object, verdict, leaseDetail(leased, mayServe));
     }
 
-    private static String leaseDetail(boolean isLeased, boolean mayServe) {
-        return mayServe && !isLeased ? LEASE_LOST : "";
+    private Mode modeOf(
+            Exchange exchange, CacheRequest request, Attempt attempt, ObjectRef object) {
+        if (request.isObserved()) {
+            return Mode.OBSERVING;
+        }
+        return attempt.mayBeChecked() && auditor.isDue(exchange, request, object)
+                ? Mode.CHECKING
+                : Mode.SERVING;
     }
 
     /**
-     * Lets the {@link Auditor} check a hit. Stale hits qualify too, because a page with a short
-     * lifetime may have no other hits.
-     *
-     * @return true if the request was forwarded to the origin for the check, in which case the
-     *     reference has been closed
+     * Asks the rules for the final action and claims its budget. If that fails, the rules decide
+     * again without that option.
      */
-    private boolean tryDivert(
+    private Action decide(
             Exchange exchange,
             CacheRequest request,
-            Attempt attempt,
-            Action action,
-            ObjectRef object) {
-        boolean isStale = action == Action.SERVE_AND_REVALIDATE;
-        boolean isDiverted =
-                (action == Action.SERVE || isStale)
-                        && attempt.mayBeChecked()
-                        && !request.isObserved()
-                        && auditor.divertsHit(exchange, request, object, isStale);
-        if (isDiverted) {
-            // The fallback repeats the lookup, because the response may be purged in the meantime.
-            observations.diverted(
-                    exchange,
-                    request,
-                    object,
-                    () -> start(exchange, request, Attempt.AFTER_FAILED_CHECK));
-        }
-        return isDiverted;
+            ObjectRef object,
+            Action base,
+            AutoStale auto,
+            Mode mode) {
+        Action action = RequestRules.forMode(base, auto, mode);
+        return switch (action) {
+            case CHECK ->
+                    auditor.tryClaim(exchange, request)
+                            ? action
+                            : decide(exchange, request, object, base, auto, Mode.SERVING);
+            case SERVE_AUTO_STALE, OBSERVE_AUTO_STALE ->
+                    stalePolicy.tryCountAutoStale(exchange, request, object)
+                            ? action
+                            : RequestRules.forMode(base, AutoStale.DENIED, mode);
+            default -> action;
+        };
     }
 
     /**
@@ -287,19 +275,37 @@ final class Lookup {
             ObjectRef object,
             Verdict verdict,
             String detail) {
-        if (request.isObserved()) {
-            observations.found(exchange, request, action, object);
-        } else if (action.isHit()) {
-            hit(exchange, request, attempt, action, object, detail);
-        } else {
-            countMiss(exchange, request, attempt, whyUnusable(verdict));
-            if (verdict == Verdict.CURRENT) {
-                StoredHead head = object.head();
-                exchange.missed(
-                        MissReason.EXPIRED, Obstacle.ofStale(head.fields(), head.freshness()));
+        switch (action) {
+            case SERVE, SERVE_STALE, SERVE_AND_REVALIDATE ->
+                    hit(exchange, request, attempt, action, object, detail);
+            case SERVE_AUTO_STALE -> hit(exchange, request, attempt, action, object, AUTO_STALE);
+            // The fallback repeats the lookup, because the response may be purged in the meantime.
+            case CHECK ->
+                    observer.check(
+                            exchange,
+                            request,
+                            object,
+                            () -> start(exchange, request, Attempt.AFTER_FAILED_CHECK));
+            case OBSERVE_HIT -> observer.hit(exchange, request, object);
+            case OBSERVE_STALE, OBSERVE_AUTO_STALE -> observer.staleHit(exchange, request, object);
+            case OBSERVE_MISS -> {
+                object.close();
+                observer.miss(exchange, request);
             }
-            replace(exchange, request, attempt, action, object);
+            case VALIDATE, REFETCH, REMOVE, REJECT, GATEWAY_TIMEOUT, BAD_GATEWAY -> {
+                countMiss(exchange, request, attempt, whyUnusable(verdict));
+                if (verdict == Verdict.CURRENT) {
+                    StoredHead head = object.head();
+                    exchange.missed(
+                            MissReason.EXPIRED, Obstacle.ofStale(head.fields(), head.freshness()));
+                }
+                replace(exchange, request, attempt, action, object);
+            }
         }
+    }
+
+    private static String leaseDetail(boolean isLeased, boolean mayServe) {
+        return mayServe && !isLeased ? LEASE_LOST : "";
     }
 
     /**
@@ -394,7 +400,7 @@ final class Lookup {
             ObjectRef object,
             String detail) {
         StoredHead head = object.head();
-        if (action == Action.SERVE_AND_REVALIDATE) {
+        if (action == Action.SERVE_AND_REVALIDATE || action == Action.SERVE_AUTO_STALE) {
             fills.refresh(
                     request.asOwn(Purpose.REVALIDATION, head)
                             .toFetch(exchange.visitor(), invalidator),
@@ -455,8 +461,7 @@ final class Lookup {
             case REJECT -> errors.partitioned(exchange);
             case GATEWAY_TIMEOUT -> errors.onlyIfCached(exchange);
             case BAD_GATEWAY -> errors.originDown(exchange);
-            case SERVE, SERVE_STALE, SERVE_AND_REVALIDATE, VALIDATE, REFETCH ->
-                    throw new InvariantViolation("a response was released while still in use");
+            default -> throw new InvariantViolation("a response was released while still in use");
         }
     }
 
@@ -470,8 +475,8 @@ final class Lookup {
                 || isSwept(object);
     }
 
-    private void count(Verdict verdict, boolean isMatchedByPurge) {
-        if (!isMatchedByPurge) {
+    private void count(Verdict verdict, boolean leasePermits) {
+        if (!leasePermits) {
             counters.unleased.increment();
         }
         if (verdict != Verdict.CURRENT) {
@@ -484,7 +489,7 @@ final class Lookup {
             Exchange exchange, CacheRequest request, Attempt attempt, MissReason reason) {
         if (attempt.isFirst() && request.peer() == null) {
             exchange.missed(reason);
-            observer.missed(request.key(), request.route(), request.head(), exchange.visitor());
+            cacheEvents.missed(request.key(), request.route(), request.head(), exchange.visitor());
         }
     }
 

@@ -4,32 +4,31 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.neurocache.base.staleness.ContentKind;
 import io.neurocache.edge.cache.fill.ActiveFills;
-import io.neurocache.edge.cache.fill.FillRequest;
 import io.neurocache.edge.cache.fill.KeyHints;
 import io.neurocache.edge.cache.fill.KeyHints.Hint;
+import io.neurocache.edge.cache.fill.Outlook;
 import io.neurocache.edge.cache.fill.StaleResponse;
 import io.neurocache.edge.cache.upstream.RecordedResponse;
 import io.neurocache.edge.client.OriginFailure;
 import io.neurocache.edge.client.OriginListener;
+import io.neurocache.edge.client.Purpose;
 import io.neurocache.edge.http.AcceptEncoding;
-import io.neurocache.edge.http.Credentials;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.ResponseHead;
 import io.neurocache.edge.http.Signatures;
-import io.neurocache.edge.http.Tokens;
 import io.neurocache.edge.http.rules.CacheStatus;
 import io.neurocache.edge.http.rules.ResponseTimes;
+import io.neurocache.edge.http.rules.SharingRules;
+import io.neurocache.edge.http.rules.StaticFiles;
 import io.neurocache.edge.http.rules.Storability;
-import io.neurocache.edge.http.rules.VaryKey;
-import io.neurocache.edge.model.coherence.ActivePurges;
+import io.neurocache.edge.model.coherence.ActivePurges.Verdict;
+import io.neurocache.edge.model.config.Route;
 import io.neurocache.edge.model.environment.EdgeContext;
 import io.neurocache.edge.model.exchange.Exchange;
-import io.neurocache.edge.model.exchange.Outcome;
 import io.neurocache.edge.model.insight.AuditLog;
 import io.neurocache.edge.store.Acquired;
 import io.neurocache.edge.store.ObjectRef;
-import io.neurocache.edge.store.StoredHead;
 import java.io.ByteArrayOutputStream;
 import java.util.Objects;
 import java.util.OptionalInt;
@@ -38,12 +37,13 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Forwards requests to the origin and records the responses, so that the {@link Auditor} can check
- * them. This class handles requests on routes with {@code observe: on}, requests for pages that
- * differ between visitors, and hits that the auditor has diverted for a check.
+ * them. This class handles the requests of sites with {@code observe: on}, and the hits that the
+ * auditor has selected.
  *
- * <p>On an observed route, the cache is updated after the client's response has arrived, so nothing
- * that the cache does can delay or change that response. Where possible, the client's response is
- * reused for this. Otherwise, the page is fetched again, but never with credentials.
+ * <p>In a trial, the cache is updated after the visitor's response has arrived, so nothing that the
+ * cache does can delay or change that response. The ordinary fill runs on the recorded response.
+ * Where the node would have sent its own request, an anonymous visitor's response stands in for the
+ * answer, which is safe because a trial's copies are never served.
  *
  * <p>This class is thread-safe. Each request is handled on its exchange's event loop.
  */
@@ -59,6 +59,7 @@ final class Observer {
     private final StoredResponses stored;
     private final ActiveFills fills;
     private final KeyHints hints;
+    private final FetchPlanner planner;
     private final Invalidator invalidator;
     private final Forwarder forwarder;
     private final Auditor auditor;
@@ -75,12 +76,7 @@ final class Observer {
         BYPASS,
 
         /** Forward a hit, in order to compare the origin's response with the stored one. */
-        CHECK;
-
-        /** Returns whether the response may be personalized even if its headers allow sharing. */
-        boolean isPrivate() {
-            return this == CHECK;
-        }
+        CHECK
     }
 
     Observer(
@@ -95,49 +91,42 @@ final class Observer {
         this.stored = stored;
         this.fills = fills;
         this.hints = hints;
+        this.planner = new FetchPlanner(hints);
         this.invalidator = invalidator;
         this.forwarder = forwarder;
         this.auditor = auditor;
     }
 
     /**
-     * Forwards an observed request for which the lookup found a response. This method takes
-     * ownership of the reference.
+     * Forwards an observed request that would have been a hit, and takes ownership of the
+     * reference.
      */
-    void found(Exchange exchange, CacheRequest request, Action action, ObjectRef object) {
-        Plan plan =
-                action == Action.SERVE_AND_REVALIDATE
-                        ? Plan.HIT_AND_FETCH
-                        : action.isHit() ? Plan.HIT : Plan.FETCH;
-        OptionalInt checksum =
-                action.isHit() ? OptionalInt.of(object.checksum()) : OptionalInt.empty();
-        if (action == Action.REMOVE) {
-            object.discard();
-        } else if (action.isHit()) {
-            object.recordHit();
-        }
-        object.close();
-        forward(exchange, request, plan, checksum);
+    void hit(Exchange exchange, CacheRequest request, ObjectRef object) {
+        forward(exchange, request, Plan.HIT, release(object));
     }
 
-    /** Forwards an observed request for which nothing is stored. */
-    void absent(Exchange exchange, CacheRequest request) {
+    /** Works like {@link #hit} for a stale hit that would have started a revalidation. */
+    void staleHit(Exchange exchange, CacheRequest request, ObjectRef object) {
+        forward(exchange, request, Plan.HIT_AND_FETCH, release(object));
+    }
+
+    /** Forwards an observed request that would have missed the cache. */
+    void miss(Exchange exchange, CacheRequest request) {
         forward(exchange, request, Plan.FETCH, OptionalInt.empty());
     }
 
     /**
-     * Forwards a hit that the auditor has {@linkplain Auditor#divertsHit diverted}. This method
-     * takes ownership of the reference.
+     * Forwards a hit that the auditor has selected, and takes ownership of the reference. The
+     * request's validators are left out, because a 304 response cannot be compared.
      *
      * @param fallback serves the request if the origin fails or is slow to respond
      */
-    void diverted(Exchange exchange, CacheRequest request, ObjectRef object, Runnable fallback) {
-        OptionalInt checksum = OptionalInt.of(object.checksum());
-        object.close();
+    void check(Exchange exchange, CacheRequest request, ObjectRef object, Runnable fallback) {
+        OptionalInt checksum = release(object);
         forwarder.forwardHit(
                 exchange,
                 request,
-                toOrigin(exchange, request, Plan.CHECK),
+                toOrigin(exchange, request).without("If-None-Match").without("If-Modified-Since"),
                 next -> new Observation(exchange, request, Plan.CHECK, checksum, next),
                 fallback);
     }
@@ -155,49 +144,48 @@ final class Observer {
                 next -> new Observation(exchange, request, Plan.BYPASS, OptionalInt.empty(), next));
     }
 
+    /**
+     * Counts a hit for the eviction policy, closes the reference and returns the body's checksum.
+     */
+    private static OptionalInt release(ObjectRef object) {
+        try (object) {
+            object.recordHit();
+            return OptionalInt.of(object.checksum());
+        }
+    }
+
     private void forward(Exchange exchange, CacheRequest request, Plan plan, OptionalInt checksum) {
-        Storability.Reason why = Storability.Reason.OBSERVED;
         forwarder.forward(
                 exchange,
                 request,
                 CacheStatus.Reason.BYPASS,
-                why,
-                toOrigin(exchange, request, plan),
+                Storability.Reason.OBSERVED,
+                toOrigin(exchange, request),
                 next -> new Observation(exchange, request, plan, checksum, next));
     }
 
     /**
-     * Returns the request to forward. A page that may be personalized is requested without
-     * validators, because all its versions may have the same ETag. A 304 response would then let
-     * the client keep another visitor's version.
+     * Returns the request to forward, restricted to a coding that the edge can decode unless it is
+     * signed.
      */
-    private RequestHead toOrigin(Exchange exchange, CacheRequest request, Plan plan) {
-        RequestHead head = withKnownCodings(forwarder.toOrigin(exchange, request));
-        return plan.isPrivate() && !Signatures.isSigned(head)
-                ? head.without("If-None-Match").without("If-Modified-Since")
-                : head;
-    }
-
-    /**
-     * Restricts a request to the content codings that the edge can decode. A signed request is
-     * returned unchanged.
-     */
-    static RequestHead withKnownCodings(RequestHead request) {
-        if (!request.fields().contains("Accept-Encoding") || Signatures.isSigned(request)) {
-            return request;
+    private RequestHead toOrigin(Exchange exchange, CacheRequest request) {
+        RequestHead head = forwarder.toOrigin(exchange, request);
+        if (!head.fields().contains(AcceptEncoding.NAME) || Signatures.isSigned(head)) {
+            return head;
         }
-        boolean acceptsGzip = AcceptEncoding.weight(request.fields(), AcceptEncoding.GZIP) > 0;
-        return request.with(AcceptEncoding.NAME, acceptsGzip ? AcceptEncoding.GZIP : "identity");
+        boolean acceptsGzip = AcceptEncoding.weight(head.fields(), AcceptEncoding.GZIP) > 0;
+        return head.with(AcceptEncoding.NAME, acceptsGzip ? AcceptEncoding.GZIP : "identity");
     }
 
     /** Measures and records one response on its way to the client. */
     private final class Observation implements OriginListener {
         private final Exchange exchange;
         private final CacheRequest request;
+        private final Route route;
         private final Plan plan;
         private final OptionalInt cachedChecksum;
         private final OriginListener next;
-        private final long startNanos = context.clock().nanoTime();
+
         private final long purgeIndex = context.cluster().lastPurgeIndex();
 
         private @Nullable ResponseHead head;
@@ -207,7 +195,8 @@ final class Observer {
 
         private long bodyBytes;
         private boolean isHtml;
-        private long countedUntilNanos = startNanos;
+        private long countedUntilNanos = context.clock().nanoTime();
+        private AuditLog.Load saved = AuditLog.Load.NONE;
 
         Observation(
                 Exchange exchange,
@@ -217,6 +206,7 @@ final class Observer {
                 OriginListener next) {
             this.exchange = exchange;
             this.request = request;
+            this.route = Objects.requireNonNull(request.route());
             this.plan = plan;
             this.cachedChecksum = cachedChecksum;
             this.next = next;
@@ -225,9 +215,13 @@ final class Observer {
         @Override
         public void head(ResponseHead received, long bodyLength) {
             head = received;
-            isHtml =
-                    ContentKind.ofMediaType(received.fields().first("Content-Type"))
-                            == ContentKind.PAGE;
+            ContentKind kind = ContentKind.ofMediaType(received.fields().first("Content-Type"));
+            isHtml = kind == ContentKind.PAGE;
+            if (route.isObserved()
+                    && plan != Plan.BYPASS
+                    && !StaticFiles.hasExtension(request.key())) {
+                auditor.viewed(route);
+            }
             if (plan != Plan.BYPASS
                     && request.head().method().equals("GET")
                     && !isPartial(received)
@@ -236,9 +230,8 @@ final class Observer {
             }
             count(new AuditLog.Load(1, 0, takeWaitMicros()));
             next.head(
-                    plan.isPrivate()
-                            ? PrivateResponses.mark(
-                                    exchange, Objects.requireNonNull(request.route()), received)
+                    plan == Plan.CHECK
+                            ? PrivateResponses.mark(exchange, route, received)
                             : received,
                     bodyLength);
         }
@@ -283,173 +276,134 @@ final class Observer {
             }
         }
 
-        private void report(AuditLog.Load load, AuditLog.Load saved) {
-            context.counters()
-                    .audit
-                    .observed(Objects.requireNonNull(request.route()).site(), load, saved);
+        private void report(AuditLog.Load load, AuditLog.Load avoided) {
+            saved = saved.plus(avoided);
+            context.counters().audit.observed(route.site(), load, avoided);
         }
 
         @Override
         public void end(Fields trailers) {
-            RecordedResponse own =
+            RecordedResponse response =
                     body == null
                             ? null
                             : new RecordedResponse(
                                     Objects.requireNonNull(head), body.toByteArray());
             body = null;
             next.end(trailers);
-            Runnable update =
-                    () -> {
-                        if ((plan == Plan.FETCH || plan == Plan.HIT_AND_FETCH) && isFillable()) {
-                            updateCache(own);
-                        }
-                    };
-            if (own == null || plan == Plan.FETCH) {
-                update.run();
+            Runnable update = wouldFill() ? () -> updateCache(response) : () -> {};
+            cachedChecksum.ifPresentOrElse(checksum -> compare(response, checksum, update), update);
+        }
+
+        private void compare(@Nullable RecordedResponse response, int checksum, Runnable then) {
+            if (response == null) {
+                then.run();
             } else {
-                auditor.forwarded(exchange, request, own, startNanos, cachedChecksum, update);
+                auditor.check(
+                        exchange, request, new Auditor.Forwarded(response, checksum, saved), then);
             }
         }
 
-        private boolean isFillable() {
-            return request.head().method().equals("GET")
+        private boolean wouldFill() {
+            return (plan == Plan.FETCH || plan == Plan.HIT_AND_FETCH)
+                    && request.head().method().equals("GET")
                     && !request.isOnlyIfCached()
                     && !Signatures.isSigned(request.head())
                     && !PassThrough.hasLogin(exchange, request);
         }
 
-        /** Runs the fill that this request would have started. */
-        private void updateCache(@Nullable RecordedResponse own) {
+        private void updateCache(@Nullable RecordedResponse response) {
             Acquired found = stored.tryAcquire(request);
             if (found == Acquired.Nothing.ON_DISK) {
-                stored.load(request, exchange.eventLoop(), () -> updateCache(own));
-                return;
+                stored.load(request, exchange.eventLoop(), () -> updateCache(response));
+            } else if (found instanceof ObjectRef copy) {
+                try (copy) {
+                    if (request.mayGet(copy.head())) {
+                        updateCopy(response, copy);
+                    }
+                }
+            } else {
+                fill(response, null);
             }
-            try (ObjectRef object = found instanceof ObjectRef acquired ? acquired : null) {
-                StaleResponse stale =
-                        object == null
-                                ? null
-                                : new StaleResponse(object, StaleResponse.Fallback.FORBIDDEN);
-                FillRequest fill = request.toFetch(exchange.visitor(), invalidator);
-                if (object != null && isUsable(object)) {
-                    filled(Outcome.HIT, own);
-                } else if (own != null && isReusable()) {
-                    // A response to a request with credentials is checked as soon as it is stored,
-                    // because it may be personalized for a visitor who never requests the page
-                    // again.
-                    fills.replay(
-                            fill,
-                            own,
-                            exchange.eventLoop(),
-                            stale,
-                            outcome ->
-                                    exchange.onLoop(() ->
-                                            filled(
-                                                    outcome,
-                                                    outcome == Outcome.HIT || hasCredentials()
-                                                            ? own
-                                                            : null)));
-                } else if (isWorthFetching()) {
-                    fetch(stale, own);
+        }
+
+        private void updateCopy(@Nullable RecordedResponse response, ObjectRef copy) {
+            Verdict verdict = copy.head().verdict(context.cluster().activePurges(), request.key());
+            if (verdict == Verdict.PURGED) {
+                copy.discard();
+                fill(response, null);
+            } else if (verdict != Verdict.CURRENT
+                    || !copy.head().freshness().isServable(context.clock().millis())) {
+                fill(response, new StaleResponse(copy, StaleResponse.Fallback.FORBIDDEN));
+            } else {
+                // The request would have shared the fetch that has just stored this copy.
+                report(AuditLog.Load.NONE, new AuditLog.Load(1, bodyBytes, 0));
+                if (plan == Plan.FETCH) {
+                    compare(response, copy.checksum(), () -> {});
                 }
             }
         }
 
-        private void fetch(@Nullable StaleResponse stale, @Nullable RecordedResponse own) {
-            CacheRequest guest = hasCredentials() ? request.withoutCredentials() : request;
-            // Without credentials, the request may select a different variant than the one that was
-            // found.
-            boolean mayValidate =
-                    stale != null
-                            && (!hasCredentials()
-                                    || (!stale.head()
-                                                    .freshness()
-                                                    .isServable(context.clock().millis())
-                                            && StoredResponses.isRepeatable(
-                                                    VaryKey.of(
-                                                            stale.head().fields(),
-                                                            request.head().fields()))));
-            fills.refresh(
-                    guest.toFetch(exchange.visitor(), invalidator),
-                    exchange.eventLoop(),
-                    mayValidate ? stale : null,
-                    (outcome, _) -> {
-                        exchange.onLoop(() -> filled(outcome, own));
-                    });
-        }
-
-        private boolean isUsable(ObjectRef object) {
-            StoredHead cached = object.head();
-            return cached.verdict(context.cluster().activePurges(), request.key())
-                            == ActivePurges.Verdict.CURRENT
-                    && cached.freshness().isServable(context.clock().millis())
-                    && request.mayGet(cached);
-        }
-
-        private boolean hasCredentials() {
-            return Credentials.find(request.unkeyedFields()) != null;
-        }
-
-        /**
-         * Returns whether the client's response can stand in for the response that a fill would
-         * have received.
-         */
-        private boolean isReusable() {
-            Fields sent = exchange.request().fields();
-            Fields compared = hasCredentials() ? Credentials.withoutHarmlessCookies(sent) : sent;
-            return context.cluster().lastPurgeIndex() == purgeIndex
+        /** Runs the fill that this request would have started. */
+        private void fill(@Nullable RecordedResponse response, @Nullable StaleResponse stale) {
+            CacheRequest own = planner.replacement(request, stale == null ? null : stale.head());
+            if (response != null
+                    && request.storePolicy().mayStoreFrom(request.sender())
                     && !request.differsFromKey()
-                    && Tokens.cookies(compared).equals(Tokens.cookies(request.head().fields()));
+                    && context.cluster().lastPurgeIndex() == purgeIndex) {
+                CacheRequest sent = own == null || request.isSignedIn() ? request : own;
+                fills.replay(
+                        sent.toFetch(exchange.visitor(), invalidator),
+                        response,
+                        exchange.eventLoop(),
+                        stale);
+            } else {
+                fetchIfKnown(stale);
+            }
+            learn(Objects.requireNonNull(head));
         }
 
         /**
-         * Returns whether a second request is safe and is likely to yield a response that can be
-         * stored.
+         * Sends the node's own request, but only for a URL that has looked cacheable on an earlier
+         * visit.
          */
-        private boolean isWorthFetching() {
-            ResponseHead received = Objects.requireNonNull(head);
-            ResponseHead whole =
-                    isPartial(received) ? new ResponseHead(200, received.fields()) : received;
-            long now = context.clock().millis();
-            var times = new ResponseTimes(now, now, context.clock().wallMillis());
-            return !hints.has(request.key(), Hint.NOT_STORED)
-                    && !hints.has(request.key(), Hint.TOO_LARGE)
-                    && Storability.decide(
-                                    request.withoutCredentials().head(),
-                                    whole,
-                                    times,
-                                    request.storePolicy())
-                            instanceof Storability.Store store
-                    && store.freshness().isServable(now);
-        }
-
-        /**
-         * Records the outcome of the fill.
-         *
-         * @param own the client's response if it should be compared with the newly stored response,
-         *     otherwise null
-         */
-        private void filled(Outcome outcome, @Nullable RecordedResponse own) {
-            if (!(stored.tryAcquire(request) instanceof ObjectRef object)) {
+        private void fetchIfKnown(@Nullable StaleResponse stale) {
+            Outlook outlook = hints.outlook(request.key());
+            if (outlook == null
+                    || !outlook.terms().allowServingTo(request.sender())
+                    || hints.has(request.key(), Hint.TOO_LARGE)) {
                 return;
             }
-            try (object) {
-                if (!isUsable(object)) {
-                    return;
-                }
-                if (outcome != Outcome.MISS) {
-                    // The request would have shared another request's fetch or a peer's copy.
-                    report(AuditLog.Load.NONE, new AuditLog.Load(1, bodyBytes, 0));
-                }
-                if (own != null && plan == Plan.FETCH) {
-                    auditor.forwarded(
-                            exchange,
-                            request,
-                            own,
-                            startNanos,
-                            OptionalInt.of(object.checksum()),
-                            () -> {});
-                }
+            CacheRequest own = request.asOwn(Purpose.CHECK, outlook.varied());
+            if (!hints.isRefused(own.key(), own.head().fields())) {
+                auditor.ifAllowed(
+                        own,
+                        outlook.terms(),
+                        ended ->
+                                fills.refresh(
+                                        own.toFetch(exchange.visitor(), invalidator),
+                                        exchange.eventLoop(),
+                                        stale,
+                                        (_, _) -> ended.run()));
+            }
+        }
+
+        /**
+         * Remembers whether the response looks cacheable, as the node does after a forwarded miss.
+         */
+        private void learn(ResponseHead received) {
+            ResponseHead whole =
+                    received.status() == 206 ? new ResponseHead(200, received.fields()) : received;
+            long now = context.clock().millis();
+            SharingRules.Decision decision =
+                    SharingRules.decide(
+                            request.sender(),
+                            request.head(),
+                            whole,
+                            new ResponseTimes(now, now, context.clock().wallMillis()),
+                            request.storePolicy());
+            hints.responded(request.client(exchange.visitor()), request.sender(), whole, decision);
+            if (isHtml && decision.terms() != null) {
+                context.counters().audit.visited(route.site(), request.key());
             }
         }
 

@@ -56,13 +56,6 @@ public final class Credentials {
     }
 
     /**
-     * Returns whether a request has credentials, given all of the cookies that the visitor sent.
-     */
-    public static boolean areForwarded(Fields request) {
-        return find(withoutHarmlessCookies(request)) != null;
-    }
-
-    /**
      * Returns whether a header is a credential. Headers that never reach the origin do not count.
      */
     public static boolean isCredential(Field line) {

@@ -37,7 +37,7 @@ public final class AuditCommand implements Action.OnEdge {
         } else {
             io.out()
                     .table(
-                            "SITE,CHECKED,WRONG,OUTDATED,PERSONALIZED",
+                            "SITE,CHECKED,WRONG,OUTDATED,PERSONALIZED,REFUSED",
                             audit.sites(),
                             each ->
                                     List.of(
@@ -45,7 +45,8 @@ public final class AuditCommand implements Action.OnEdge {
                                             each.checked(),
                                             each.wrong(),
                                             each.outdated(),
-                                            each.personalized()));
+                                            each.personalized(),
+                                            each.refused()));
             for (AdminReply.SiteAudit each : audit.sites()) {
                 if (each.observing() || each.checked() > 0 || !each.groups().isEmpty()) {
                     io.out().lines(List.of("", each.site()));

@@ -6,6 +6,7 @@ import io.neurocache.edge.model.config.Route;
 import io.neurocache.edge.model.config.Routes;
 import io.neurocache.edge.model.config.Units;
 import io.neurocache.edge.model.insight.AuditLog;
+import io.neurocache.edge.model.insight.AuditLog.Result;
 import io.neurocache.edge.model.insight.PersonalizedPage;
 import io.neurocache.neurod.common.http.NodeReplies;
 import java.util.ArrayList;
@@ -16,7 +17,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -26,28 +26,21 @@ import java.util.stream.Stream;
  *
  * @param personalized the pages that the node knows to differ between visitors
  * @param observed the sites that the node is observing
- * @param cached the sites for which the node serves at least one route from its cache
  */
 record Audits(
         Map<String, AuditLog.Report> sites,
         List<PersonalizedPage> personalized,
-        Set<String> observed,
-        Set<String> cached) {
+        Set<String> observed) {
     /** Returns the results of the local node. */
     static Audits of(EdgeCore edge) {
         return new Audits(
                 edge.counters().audit.reports(),
                 edge.personalizedPages(),
-                sitesWith(edge.routes(), Route::isObserved),
-                sitesWith(edge.routes(), Route::servesFromCache));
-    }
-
-    private static Set<String> sitesWith(Routes routes, Predicate<Route> condition) {
-        return routes.all().stream()
-                .map(Routes.Listed::route)
-                .filter(condition)
-                .map(Route::site)
-                .collect(Collectors.toCollection(TreeSet::new));
+                edge.routes().all().stream()
+                        .map(Routes.Listed::route)
+                        .filter(Route::isObserved)
+                        .map(Route::site)
+                        .collect(Collectors.toCollection(TreeSet::new)));
     }
 
     /** Combines the replies of a cluster's nodes into a report for each of the given sites. */
@@ -70,66 +63,44 @@ record Audits(
                         .map(node -> node.sites.getOrDefault(site, AuditLog.Report.EMPTY))
                         .reduce(AuditLog.Report.EMPTY, AuditLog.Report::plus);
 
-        boolean isObserving = nodes.stream().anyMatch(node -> node.observed.contains(site));
-        boolean isCaching = nodes.stream().anyMatch(node -> node.cached.contains(site));
-        boolean isHypothetical = isObserving && !isCaching;
-        // Leaving observe mode resets the counts, but must not hide the pages that can now leak.
-        Set<String> stillShared = new TreeSet<>();
-        if (isCaching) {
-            nodes.forEach(node -> stillShared.addAll(node.urls(site)));
-        }
+        // If nodes have their own configuration files and disagree, visitors may get wrong
+        // responses.
+        boolean isObserving =
+                !nodes.isEmpty() && nodes.stream().allMatch(node -> node.observed.contains(site));
         AuditLog.Counts counts = sum.counts();
+        long unjudged =
+                sum.uncomparedPages()
+                        + sum.pages().values().stream()
+                                .filter(page -> page.worst() == Result.INCONCLUSIVE)
+                                .count();
         List<String> summary = new ArrayList<>(isObserving ? savings(sum) : List.of());
-        summary.add(checks(counts, isHypothetical));
+        summary.add(checks(counts, isObserving));
+        if (isObserving || unjudged > 0) {
+            summary.add(unjudged(unjudged, sum));
+        }
         if (!isComplete) {
             summary.add("The report is incomplete, because some nodes did not reply.");
         }
-        if (isCaching && counts.checked() > 0 && counts.personalized() == 0) {
-            summary.add(
-                    "These results do not rule out personalized pages. The checks cover only a"
-                        + " sample, and the count may include revalidations, which cannot detect"
-                        + " such pages.");
-        }
-        if (isObserving && isCaching) {
-            summary.add(
-                    "Some routes or nodes are not in observe mode, so the results may include"
-                            + " responses that visitors received from the cache.");
-        }
-        if (isObserving && 2 * sum.saved().requests() < sum.observed().requests()) {
-            summary.add(
-                    "Uncacheable pages are not checked. To see if a page is cacheable, run neuroctl"
-                            + " explain URL.");
-        }
-        if (counts.inconclusive() > 0) {
-            summary.add(
-                    "The report may be incomplete, because "
-                            + responses(counts.inconclusive())
-                            + " could not be checked.");
-        }
-        AuditLog.Counts listed =
-                sum.pages().values().stream().reduce(AuditLog.Counts.NONE, AuditLog.Counts::plus);
-        if (listed.personalized() < counts.personalized()
-                || listed.outdated() < counts.outdated()) {
-            summary.add("Too many pages are affected to list them all.");
-        }
+        summary.addAll(caveats(sum, isObserving));
+        // Leaving observe mode resets the counts, but must not hide the pages that can now leak.
+        Map<String, AuditLog.Counts> pages = new TreeMap<>(sum.pages());
+        nodes.stream()
+                .flatMap(node -> node.personalized.stream())
+                .filter(page -> !isObserving && page.site().equals(site))
+                .forEach(page -> pages.putIfAbsent(page.url(), AuditLog.Counts.NONE));
         return new AdminReply.SiteAudit(
                 site,
                 isObserving,
                 counts.checked(),
-                counts.outdated() + counts.personalized(),
+                counts.wrong(),
                 counts.outdated(),
                 counts.personalized(),
+                counts.refused(),
+                unjudged,
                 load(sum.observed()),
                 load(sum.saved()),
                 summary,
-                groups(sum.pages(), stillShared, isHypothetical));
-    }
-
-    private Set<String> urls(String site) {
-        return personalized.stream()
-                .filter(page -> page.site().equals(site))
-                .map(PersonalizedPage::url)
-                .collect(Collectors.toSet());
+                groups(pages, isObserving));
     }
 
     private static AdminReply.AuditedLoad load(AuditLog.Load load) {
@@ -139,9 +110,7 @@ record Audits(
     private static List<String> savings(AuditLog.Report report) {
         AuditLog.Load all = report.observed();
         AuditLog.Load saved = report.saved();
-        String state =
-                "Observe mode is on. Requests on the observed routes go to the origin instead of"
-                        + " the cache.";
+        String state = "Observe mode is on. Every request goes to the origin instead of the cache.";
         // A request that was in progress when the log was cleared can be included in the savings
         // but missing from the total.
         if (all.requests() == 0 || (saved.requests() <= 0 && saved.waitMicros() == 0)) {
@@ -169,101 +138,124 @@ record Audits(
                 : String.format(Locale.ROOT, "%,.1f MiB", bytes / 1024.0 / 1024);
     }
 
-    private static String checks(AuditLog.Counts counts, boolean isHypothetical) {
+    private static String checks(AuditLog.Counts counts, boolean isObserving) {
         if (counts.checked() == 0) {
             return "No cached response has been checked against the origin yet.";
         }
-        long wrong = counts.outdated() + counts.personalized();
-        String verb = wrong == 1 ? "was" : "were";
+        String verb = counts.wrong() == 1 ? "was" : "were";
         return String.format(
                 Locale.ROOT,
-                "Of %s checked against the origin, %,d %s wrong.",
-                responses(counts.checked()),
-                wrong,
-                isHypothetical ? "would have been" : verb);
+                "Of %s checked against the origin, %,d %s wrong%s.",
+                count(counts.checked(), "response"),
+                counts.wrong(),
+                isObserving ? "would have been" : verb,
+                counts.inconclusive() > 0
+                        ? String.format(
+                                Locale.ROOT, " and %,d could not be judged", counts.inconclusive())
+                        : "");
     }
 
-    private static String responses(long count) {
-        return String.format(Locale.ROOT, "%,d response%s", count, count == 1 ? "" : "s");
+    private static String unjudged(long pages, AuditLog.Report report) {
+        return (report.pages().size() < AuditLog.MAX_PAGES ? "" : "At least ")
+                + count(pages, "cacheable page")
+                + " could not be judged"
+                + (report.uncomparedPages() > 0
+                        ? ", including "
+                                + count(report.uncomparedPages(), "page")
+                                + " with too few visits."
+                        : ".");
+    }
+
+    private static List<String> caveats(AuditLog.Report report, boolean isObserving) {
+        List<String> caveats = new ArrayList<>();
+        AuditLog.Counts counts = report.counts();
+        if (!isObserving && counts.checked() > 0 && counts.personalized() == 0) {
+            caveats.add(
+                    "These results do not rule out personalized pages. The checks cover only a"
+                        + " sample, and the count may include revalidations, which cannot detect"
+                        + " such pages.");
+        }
+        if (isObserving) {
+            caveats.add(
+                    "Uncacheable pages are not checked. To see if a page is cacheable, run neuroctl"
+                            + " explain URL.");
+        }
+        if (report.pages().values().stream().mapToLong(AuditLog.Counts::wrong).sum()
+                < counts.wrong()) {
+            caveats.add("Too many pages are affected to list them all.");
+        }
+        return caveats;
+    }
+
+    private static String count(long number, String noun) {
+        return String.format(Locale.ROOT, "%,d %s%s", number, noun, number == 1 ? "" : "s");
     }
 
     private static List<AdminReply.AuditedGroup> groups(
-            Map<String, AuditLog.Counts> checked, Set<String> stillShared, boolean isHypothetical) {
-
-        Map<String, AuditLog.Counts> pages = new TreeMap<>(checked);
-        stillShared.forEach(url -> pages.putIfAbsent(url, AuditLog.Counts.NONE));
-        List<AdminReply.AuditedPage> personalized = new ArrayList<>();
-        List<AdminReply.AuditedPage> outdated = new ArrayList<>();
-        List<AdminReply.AuditedPage> inconclusive = new ArrayList<>();
-        List<AdminReply.AuditedPage> volatiles = new ArrayList<>();
-        pages.forEach((url, counts) -> {
-            long wrong = counts.personalized() + counts.outdated();
-            if (counts.personalized() > 0) {
-                personalized.add(page(url, wrong));
-            } else if (stillShared.contains(url)) {
-                personalized.add(
-                        new AdminReply.AuditedPage(url, wrong, true, "found within the last hour"));
-            } else if (counts.outdated() > 0) {
-                outdated.add(page(url, counts.outdated()));
-            } else if (counts.inconclusive() > 0) {
-                inconclusive.add(page(url, counts.inconclusive()));
-            } else {
-                volatiles.add(page(url, counts.volatiles()));
-            }
-        });
+            Map<String, AuditLog.Counts> pages, boolean isObserving) {
         return Stream.of(
                         group(
-                                AuditLog.Result.PERSONALIZED,
-                                isHypothetical
-                                        ? "Pages that differ between visitors and would have leaked"
-                                        : "Pages that differ between visitors",
-                                isHypothetical
-                                        ? "Fix these pages before you turn off observe mode, or"
-                                                + " they may be served to the wrong visitors. "
-                                                + PersonalizedPage.ADVICE
-                                        : PersonalizedPage.ADVICE,
-                                personalized),
+                                Result.REFUSED,
+                                isObserving
+                                        ? "Pages that would have leaked to visitors whom the origin"
+                                                + " refused"
+                                        : "Pages that the cache serves to visitors whom the origin"
+                                                + " refuses",
+                                "The cache does not know the origin's access rules. Set \"cache:"
+                                    + " off\" for these pages, or repeat those rules with allow and"
+                                    + " deny. No change is needed if the origin only blocks bots,"
+                                    + " or if it gives the page no lifetime and refuses all outside"
+                                    + " addresses.",
+                                pages),
                         group(
-                                AuditLog.Result.OUTDATED,
-                                isHypothetical
+                                Result.PERSONALIZED,
+                                "Pages that differ between visitors"
+                                        + (isObserving ? " and could have leaked" : ""),
+                                PersonalizedPage.ADVICE,
+                                pages),
+                        group(
+                                Result.OUTDATED,
+                                isObserving
                                         ? "Pages that would have been outdated"
                                         : "Pages that were outdated",
                                 "Purge these pages when they change, or give them a shorter"
-                                    + " lifetime. If a page has not changed, check whether it is"
-                                    + " personalized, because a cached personal version can also"
-                                    + " look outdated.",
-                                outdated),
+                                        + " lifetime.",
+                                pages),
                         group(
-                                AuditLog.Result.INCONCLUSIVE,
-                                "Pages with inconclusive checks",
-                                "These pages may be personalized or outdated, but the node could"
-                                    + " not complete the checks. Compare them yourself while signed"
-                                    + " in and signed out.",
-                                inconclusive),
+                                Result.INCONCLUSIVE,
+                                "Pages that could not be judged",
+                                "These pages may have random or shuffled content, or need more"
+                                    + " visits to show why they differ. Compare them yourself in"
+                                    + " two browsers, signed in and signed out.",
+                                pages),
                         group(
-                                AuditLog.Result.VOLATILE,
+                                Result.VOLATILE,
                                 "Pages that differ every time",
-                                "These pages contain a timestamp, a nonce or random content. They"
-                                    + " can be cached unless the changing parts contain personal"
-                                    + " data, which the checks cannot detect, or each visitor needs"
-                                    + " a unique value. Do not cache a form that contains a CSRF"
-                                    + " token, such as a login form, because visitors could no"
-                                    + " longer submit it.",
-                                volatiles))
+                                "These pages differ only in timestamps or tokens. They can be"
+                                    + " cached unless each visitor needs their own value. Do not"
+                                    + " cache a form that contains a CSRF token, such as a login"
+                                    + " form, because visitors could no longer submit it.",
+                                pages))
                 .filter(group -> !group.pages().isEmpty())
                 .toList();
     }
 
-    private static AdminReply.AuditedPage page(String url, long responses) {
-        return new AdminReply.AuditedPage(url, responses, true, responses(responses));
-    }
-
+    /**
+     * Lists the pages whose worst result is the given one. A page without counts has an open alarm.
+     */
     private static AdminReply.AuditedGroup group(
-            AuditLog.Result result,
-            String title,
-            String advice,
-            List<AdminReply.AuditedPage> pages) {
-        pages.sort(Comparator.comparingLong(AdminReply.AuditedPage::responses).reversed());
-        return new AdminReply.AuditedGroup(Units.label(result), title, advice, pages);
+            Result result, String title, String advice, Map<String, AuditLog.Counts> pages) {
+        List<AdminReply.AuditedPage> listed = new ArrayList<>();
+        pages.forEach((url, counts) -> {
+            if (counts.worst() == result) {
+                listed.add(
+                        new AdminReply.AuditedPage(
+                                url, counts.of(result), count(counts.of(result), "response")));
+            } else if (result == Result.PERSONALIZED && counts.equals(AuditLog.Counts.NONE)) {
+                listed.add(new AdminReply.AuditedPage(url, 0, "found within the last hour"));
+            }
+        });
+        listed.sort(Comparator.comparingLong(AdminReply.AuditedPage::responses).reversed());
+        return new AdminReply.AuditedGroup(Units.label(result), title, advice, listed);
     }
 }

@@ -18,7 +18,7 @@ class AuditsTest {
     void aReportWithFewSavingsSaysThatUncacheablePagesAreNotChecked() {
         var log = new AuditLog();
         log.observed("*", new AuditLog.Load(10, 0, 0), new AuditLog.Load(3, 0, 0));
-        var node = new Audits(log.reports(), List.of(), Set.of("*"), Set.of());
+        var node = new Audits(log.reports(), List.of(), Set.of("*"));
         assertThat(Audits.report("*", List.of(node)).summary())
                 .anyMatch(line -> line.startsWith("Uncacheable pages are not checked."));
     }
@@ -27,23 +27,23 @@ class AuditsTest {
     void aRequestThatBeganBeforeAResetDoesNotBreakTheReport() {
         var log = new AuditLog();
         log.observed("*", AuditLog.Load.NONE, new AuditLog.Load(1, 100, 0));
-        var node = new Audits(log.reports(), List.of(), Set.of("*"), Set.of());
+        var node = new Audits(log.reports(), List.of(), Set.of("*"));
         assertThat(Audits.report("*", List.of(node)).summary())
                 .contains("So far, caching would not have saved any requests.");
     }
 
     @ParameterizedTest
     @CsvSource({
-        "*, 1 was wrong., differ between visitors:",
-        "example.com, 1 would have been wrong., would have leaked:"
+        "example.com, 1 was wrong., differ between visitors:",
+        "*, 1 would have been wrong., could have leaked:"
     })
     void aLeakIsReportedAsHypotheticalOnlyIfNoNodeCachesTheSite(
-            String cachedSite, String count, String title) {
+            String observedByOther, String count, String title) {
         var log = new AuditLog();
         log.checked("*", "https://example.com/", AuditLog.Result.PERSONALIZED, 1);
-        var observing = new Audits(log.reports(), List.of(), Set.of("*"), Set.of());
-        var caching = new Audits(Map.of(), List.of(), Set.of(), Set.of(cachedSite));
-        assertThat(Audits.report("*", List.of(observing, caching)).lines(10))
+        var observing = new Audits(log.reports(), List.of(), Set.of("*"));
+        var other = new Audits(Map.of(), List.of(), Set.of(observedByOther));
+        assertThat(Audits.report("*", List.of(observing, other)).lines(10))
                 .anyMatch(line -> line.endsWith(count))
                 .anyMatch(line -> line.endsWith(title));
     }
@@ -52,7 +52,7 @@ class AuditsTest {
     void aCleanSampleIsNotPresentedAsProof() {
         var log = new AuditLog();
         log.checked("*", "https://example.com/", AuditLog.Result.SAME, 500);
-        var node = new Audits(log.reports(), List.of(), Set.of(), Set.of("*"));
+        var node = new Audits(log.reports(), List.of(), Set.of());
         assertThat(Audits.report("*", List.of(node)).summary())
                 .anyMatch(line -> line.contains("do not rule out personalized pages"));
     }
@@ -64,7 +64,7 @@ class AuditsTest {
         for (int i = 0; i < pages; i++) {
             log.checked("*", "https://example.com/" + i, AuditLog.Result.PERSONALIZED, 1);
         }
-        var node = new Audits(log.reports(), List.of(), Set.of(), Set.of());
+        var node = new Audits(log.reports(), List.of(), Set.of());
         assertThat(Audits.report("*", List.of(node)).summary())
                 .filteredOn(line -> line.startsWith("Too many pages"))
                 .hasSize(isIncomplete ? 1 : 0);
@@ -74,7 +74,7 @@ class AuditsTest {
     void theAdviceForPagesThatAlwaysDifferWarnsAboutForms() {
         var log = new AuditLog();
         log.checked("*", "https://example.com/login", AuditLog.Result.VOLATILE, 1);
-        var node = new Audits(log.reports(), List.of(), Set.of("*"), Set.of());
+        var node = new Audits(log.reports(), List.of(), Set.of("*"));
         assertThat(Audits.report("*", List.of(node)).lines(10))
                 .anyMatch(line -> line.contains("CSRF token"));
     }
@@ -84,13 +84,29 @@ class AuditsTest {
         var log = new AuditLog();
         log.checked("*", "https://example.com/", AuditLog.Result.VOLATILE, 5);
         log.checked("*", "https://example.com/", AuditLog.Result.INCONCLUSIVE, 1);
-        var node = new Audits(log.reports(), List.of(), Set.of(), Set.of());
+        var node = new Audits(log.reports(), List.of(), Set.of());
         assertThat(Audits.report("*", List.of(node, node)).lines(10))
                 .containsSubsequence(
-                        "Of 10 responses checked against the origin, 0 were wrong.",
-                        "The report may be incomplete, because 2 responses could not be checked.",
-                        "Pages with inconclusive checks:",
+                        "Of 12 responses checked against the origin, 0 were wrong and 2 could not"
+                                + " be judged.",
+                        "1 cacheable page could not be judged.",
+                        "Pages that could not be judged:",
                         "  https://example.com/ (2 responses)")
                 .noneMatch(line -> line.contains("can be cached"));
+    }
+
+    @Test
+    void aTrialCountsThePagesThatItNeverComparedAndNamesRefusals() {
+        var log = new AuditLog();
+        log.visited("*", "https://example.com/once");
+        log.visited("*", "https://example.com/staff");
+        log.checked("*", "https://example.com/staff", AuditLog.Result.REFUSED, 1);
+        var node = new Audits(log.reports(), List.of(), Set.of("*"));
+        assertThat(Audits.report("*", List.of(node)).lines(10))
+                .containsSubsequence(
+                        "1 cacheable page could not be judged, including 1 page with too few"
+                                + " visits.",
+                        "Pages that would have leaked to visitors whom the origin refused:",
+                        "  https://example.com/staff (1 response)");
     }
 }

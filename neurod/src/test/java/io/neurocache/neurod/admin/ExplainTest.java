@@ -912,7 +912,7 @@ class ExplainTest {
     }
 
     @Test
-    void aPersonalizedPageThatIsStillSharedIsReportedAfterObserveModeEnds() throws Exception {
+    void aPersonalizedPageIsReportedAfterObserveModeEnds() throws Exception {
         FakeOrigin.Script script =
                 FakeOrigin.each((request, with) -> {
                     String name = request.field("Cookie") == null ? "guest" : "alice";
@@ -927,8 +927,10 @@ class ExplainTest {
         try (FakeOrigin origin = FakeOrigin.inMemory(script)) {
             Origins origins = origins(origin);
             try (VirtualEdge rig = VirtualEdge.start(folder, observed(origin))) {
-                rig.get("/page");
-                rig.get("/page", "Cookie", "user=alice");
+                for (int i = 0; i < 8; i++) {
+                    rig.get("/page");
+                    rig.get("/page", "Cookie", "user=alice");
+                }
                 rig.pass(Duration.ofSeconds(10));
 
                 rig.edge().activate(origins.routes());

@@ -151,11 +151,16 @@ class AutoStaleTest {
         assertThat(origin.requests()).hasSize(4);
         body = "new";
         assertThat(get()).contains("detail=observed", "new");
+        // One difference could be random content, so the next visits have to confirm the edit.
+        for (int i = 0; i < 6; i++) {
+            rig.pass(Duration.ofMillis(10));
+            get();
+        }
         rig.pass(Duration.ofSeconds(2));
         var audit =
                 Objects.requireNonNull(rig.edge().counters().audit.reports().get("example.com"));
         assertThat(audit.counts().outdated()).isOne();
-        assertThat(audit.saved().requests()).isZero();
+        assertThat(audit.saved().requests()).as("only the fresh hits").isEqualTo(6);
         assertThat(outdated()).isZero();
     }
 

@@ -1,7 +1,6 @@
 /**
  * Compares cached responses with the responses that the origin sends to individual visitors, and
- * keeps track of the pages that turn out to differ between visitors. Start with {@link
- * io.neurocache.edge.cache.audit.Comparisons}.
+ * works out why they differ. Start with {@link io.neurocache.edge.cache.audit.CheckedPage}.
  *
  * <p>Unless documented otherwise, the classes in this package are confined to one background
  * worker.

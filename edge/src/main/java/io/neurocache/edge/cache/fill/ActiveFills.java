@@ -266,13 +266,12 @@ public final class ActiveFills {
             FillRequest request,
             RecordedResponse response,
             EventLoop loop,
-            @Nullable StaleResponse stale,
-            Consumer<Outcome> whenClosed) {
+            @Nullable StaleResponse stale) {
         Route route = request.client().route();
         Check.argument(
                 route != null && route.isObserved(),
                 "only an observed route may store a recorded response");
-        runUnattended(request, loop, stale, response, end -> whenClosed.accept(end.outcome()));
+        runUnattended(request, loop, stale, response, _ -> {});
     }
 
     private void runUnattended(

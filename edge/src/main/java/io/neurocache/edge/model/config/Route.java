@@ -522,11 +522,6 @@ public final class Route {
         return get(RouteKey.OBSERVE);
     }
 
-    /** Returns whether clients may get an origin's responses from the cache on this route. */
-    public boolean servesFromCache() {
-        return isCached() && !isObserved() && !origins.isEmpty();
-    }
-
     public boolean isCached() {
         return storePolicy.caching() != Caching.OFF;
     }

@@ -12,13 +12,11 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.SequencedMap;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
@@ -35,8 +33,9 @@ public final class AuditLog {
     /**
      * The maximum number of pages to list for a site. The least serious entries are dropped first.
      */
-    private static final int MAX_PAGES = 100;
+    public static final int MAX_PAGES = 100;
 
+    private static final int MAX_VISITED_PAGES = 10_000;
     private static final int MAX_URL_CHARS = 300;
 
     private static final long ALARM_MILLIS = Duration.ofHours(1).toMillis();
@@ -45,9 +44,6 @@ public final class AuditLog {
 
     /** The settings of each site's observed routes. Guarded by this. */
     private Map<String, List<RouteSettings>> observedRoutes = Map.of();
-
-    /** The sites that serve at least one route from the cache. Guarded by this. */
-    private Set<String> cachedSites = Set.of();
 
     /** The latest alarm for each cache key, oldest first. Guarded by this. */
     private final SequencedMap<String, Alarm> alarms = new LinkedHashMap<>();
@@ -64,21 +60,31 @@ public final class AuditLog {
         SAME,
         /** The responses differ only in parts that change with every request, such as a nonce. */
         VOLATILE,
-        /** The check could not be completed, so the cached response may or may not be wrong. */
+        /**
+         * The responses could not be compared, or differ for an unknown reason such as random
+         * content.
+         */
         INCONCLUSIVE,
         /** The page has changed for all visitors since it was cached. */
         OUTDATED,
         /** The page differs between visitors. */
-        PERSONALIZED
+        PERSONALIZED,
+        /** The origin refused the visitor a page that the cache would have served. */
+        REFUSED
     }
 
     /**
      * The results of the checks for a page or a site. All values are numbers of responses.
-     * Inconclusive checks are not included in {@code checked}.
+     * Inconclusive checks are included in {@code checked}.
      */
     public record Counts(
-            long checked, long volatiles, long outdated, long personalized, long inconclusive) {
-        public static final Counts NONE = new Counts(0, 0, 0, 0, 0);
+            long checked,
+            long volatiles,
+            long outdated,
+            long personalized,
+            long refused,
+            long inconclusive) {
+        public static final Counts NONE = new Counts(0, 0, 0, 0, 0, 0);
 
         /** Returns the sum of these counts and {@code other}. */
         public Counts plus(Counts other) {
@@ -87,11 +93,32 @@ public final class AuditLog {
                     volatiles + other.volatiles,
                     outdated + other.outdated,
                     personalized + other.personalized,
+                    refused + other.refused,
                     inconclusive + other.inconclusive);
+        }
+
+        /** Returns how many responses the cache got wrong. */
+        public long wrong() {
+            return outdated + personalized + refused;
+        }
+
+        /** Returns how many responses had the given result. */
+        public long of(Result result) {
+            return switch (result) {
+                case SAME -> checked - volatiles - inconclusive - wrong();
+                case VOLATILE -> volatiles;
+                case INCONCLUSIVE -> inconclusive;
+                case OUTDATED -> outdated;
+                case PERSONALIZED -> personalized;
+                case REFUSED -> refused;
+            };
         }
 
         /** Returns the most serious result that has occurred. */
         public Result worst() {
+            if (refused > 0) {
+                return Result.REFUSED;
+            }
             if (personalized > 0) {
                 return Result.PERSONALIZED;
             }
@@ -115,6 +142,11 @@ public final class AuditLog {
     public record Load(long requests, long bytes, long waitMicros) {
         public static final Load NONE = new Load(0, 0, 0);
 
+        /** Returns the load that cancels this one. */
+        public Load negated() {
+            return new Load(-requests, -bytes, -waitMicros);
+        }
+
         /** Returns the sum of this load and {@code other}. */
         public Load plus(Load other) {
             return new Load(
@@ -130,9 +162,16 @@ public final class AuditLog {
      *     requests that caching itself needs. It can therefore be negative.
      * @param pages the counts for each URL, accumulated since a difference was first found for that
      *     URL
+     * @param uncomparedPages the number of cacheable pages that a trial has seen but not compared
      */
-    public record Report(Counts counts, Load observed, Load saved, Map<String, Counts> pages) {
-        public static final Report EMPTY = new Report(Counts.NONE, Load.NONE, Load.NONE, Map.of());
+    public record Report(
+            Counts counts,
+            Load observed,
+            Load saved,
+            Map<String, Counts> pages,
+            long uncomparedPages) {
+        public static final Report EMPTY =
+                new Report(Counts.NONE, Load.NONE, Load.NONE, Map.of(), 0);
 
         /** Combines this report with another node's report for the same site. */
         public Report plus(Report other) {
@@ -142,23 +181,33 @@ public final class AuditLog {
                     counts.plus(other.counts),
                     observed.plus(other.observed),
                     saved.plus(other.saved),
-                    all);
+                    all,
+                    uncomparedPages + other.uncomparedPages);
         }
     }
 
     /**
      * Records that the given number of responses for a cache key were checked, all with the same
-     * result.
+     * result. A negative number withdraws earlier results.
      */
     public void checked(String site, String key, Result result, long responses) {
         var counts =
                 new Counts(
-                        result == Result.INCONCLUSIVE ? 0 : responses,
+                        responses,
                         result == Result.VOLATILE ? responses : 0,
                         result == Result.OUTDATED ? responses : 0,
                         result == Result.PERSONALIZED ? responses : 0,
+                        result == Result.REFUSED ? responses : 0,
                         result == Result.INCONCLUSIVE ? responses : 0);
-        logOf(site).checked(urlOf(key), counts);
+        logOf(site).checked(key, counts);
+    }
+
+    /**
+     * Records a visit to a cacheable page of an observed site, which is unjudged until it is
+     * checked.
+     */
+    public void visited(String site, String key) {
+        logOf(site).visited(key);
     }
 
     /**
@@ -172,7 +221,7 @@ public final class AuditLog {
      * Returns the URL under which a cache key is reported. Secrets are redacted, and long URLs are
      * truncated.
      */
-    public static String urlOf(String key) {
+    private static String urlOf(String key) {
         String url = UrlText.withoutTokens(CacheKey.unconditional(key));
         return url.length() > MAX_URL_CHARS ? url.substring(0, MAX_URL_CHARS) + "..." : url;
     }
@@ -181,13 +230,10 @@ public final class AuditLog {
      * Clears the log of each site whose observed routes have changed, which includes turning
      * observe mode on or off. Otherwise, the report would still show the mistakes of the old rules,
      * and would count responses that no visitor received as having been served.
-     *
-     * <p>The log is also cleared when a partly observed site stops serving from the cache, because
-     * the report would then describe real mistakes as hypothetical.
      */
     public synchronized void routesReplaced(Routes routes) {
         Map<String, List<RouteSettings>> next = new HashMap<>();
-        Set<String> nextCached = new HashSet<>();
+
         for (Routes.Listed listed : routes.all()) {
             Route route = listed.route();
             if (route.isObserved()) {
@@ -197,18 +243,11 @@ public final class AuditLog {
                                         route.identity(),
                                         route.storePolicy(),
                                         route.find(RouteKey.STALE_WHILE_REVALIDATE)));
-            } else if (route.servesFromCache()) {
-                nextCached.add(route.site());
             }
         }
         sites.keySet().removeIf(site -> !Objects.equals(observedRoutes.get(site), next.get(site)));
-        for (String site : next.keySet()) {
-            if (cachedSites.contains(site) && !nextCached.contains(site)) {
-                sites.remove(site);
-            }
-        }
+
         observedRoutes = next;
-        cachedSites = nextCached;
     }
 
     /** Records that a page differs between visitors. The alarm outlasts the end of a trial. */
@@ -251,10 +290,21 @@ public final class AuditLog {
         private Load observed = Load.NONE;
         private Load saved = Load.NONE;
 
-        synchronized void checked(String url, Counts more) {
+        /** Whether each visited page has been compared, by the hash of its key. */
+        private final Map<Integer, Boolean> visited = new HashMap<>();
+
+        synchronized void visited(String key) {
+            if (visited.size() < MAX_VISITED_PAGES) {
+                visited.putIfAbsent(key.hashCode(), false);
+            }
+        }
+
+        synchronized void checked(String key, Counts more) {
             counts = counts.plus(more);
-            if (more.worst() != Result.SAME || pages.containsKey(url)) {
-                pages.merge(url, more, Counts::plus);
+            visited.replace(key.hashCode(), true);
+            String url = urlOf(key);
+            if (pages.merge(url, more, Counts::plus).worst() == Result.SAME) {
+                pages.remove(url);
             }
             if (pages.size() > MAX_PAGES) {
                 Comparator<Counts> importance =
@@ -271,7 +321,12 @@ public final class AuditLog {
         }
 
         synchronized Report report() {
-            return new Report(counts, observed, saved, Map.copyOf(pages));
+            return new Report(
+                    counts,
+                    observed,
+                    saved,
+                    Map.copyOf(pages),
+                    Collections.frequency(visited.values(), false));
         }
     }
 }

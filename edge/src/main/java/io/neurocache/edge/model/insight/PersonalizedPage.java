@@ -8,8 +8,8 @@ package io.neurocache.edge.model.insight;
 public record PersonalizedPage(String site, String url) {
     /** Tells an operator what to do about such a page. */
     public static final String ADVICE =
-            "Have the origin mark personalized pages as private, or set \"cache: off\" for them. If"
-                + " a page has only a few versions, list the cookies or headers that select them in"
+            "Set \"cache: off\" for these pages, or have the origin mark them as private. If a page"
+                + " has only a few versions, list the cookies or headers that select them in"
                 + " key-cookies or key-headers. Then purge the pages to remove the copies that are"
                 + " already cached.";
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.neurocache.edge.client.OriginStats;
 import io.neurocache.edge.http.address.OriginAddress;
+import io.neurocache.edge.model.insight.PersonalizedPage;
 import io.neurocache.edge.testing.EdgeRig;
 import io.neurocache.edge.testing.FakeOrigin;
 import java.io.IOException;
@@ -73,5 +74,17 @@ class TrafficCheckTest {
                 .map(Finding::hint)
                 .findAny()
                 .orElse("");
+    }
+
+    @Test
+    void theProblemForPersonalizedPagesOffersToTurnOffTheCache() {
+        Finding finding =
+                TrafficCheck.personalized(
+                        "*",
+                        List.of(
+                                new PersonalizedPage("*", "https://example.com/a"),
+                                new PersonalizedPage("*", "https://example.com/b")));
+        assertThat(finding.message()).startsWith("https://example.com/a").contains("Other pages");
+        assertThat(finding.hint()).contains("cache: off");
     }
 }

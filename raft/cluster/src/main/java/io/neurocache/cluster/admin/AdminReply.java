@@ -327,8 +327,9 @@ public interface AdminReply {
     /**
      * The results of the checks for one site.
      *
-     * @param observing whether any of the site's routes has {@code observe: on}
-     * @param wrong the number of checked responses that were outdated or personalized
+     * @param observing whether the site has {@code observe: on}
+     * @param wrong the number of checked responses that were outdated, personalized or refused
+     * @param unjudgedPages the number of pages that had too few visits or inconclusive checks
      * @param observed the traffic that was forwarded while the site was being observed
      * @param saved the part of the observed traffic that caching would have avoided
      * @param summary a human-readable summary of these results
@@ -341,6 +342,8 @@ public interface AdminReply {
             long wrong,
             long outdated,
             long personalized,
+            long refused,
+            long unjudgedPages,
             AuditedLoad observed,
             AuditedLoad saved,
             List<String> summary,
@@ -374,7 +377,7 @@ public interface AdminReply {
     /**
      * The pages that have the same kind of difference.
      *
-     * @param result "personalized", "outdated", "inconclusive" or "volatile"
+     * @param result "refused", "personalized", "outdated", "inconclusive" or "volatile"
      */
     record AuditedGroup(String result, String title, String advice, List<AuditedPage> pages) {}
 
@@ -382,10 +385,9 @@ public interface AdminReply {
      * A page for which a check has found a difference.
      *
      * @param responses the number of checked responses that had this kind of difference
-     * @param shared false if all nodes in the report have stopped serving the page from the cache
      * @param text a human-readable description of this result
      */
-    record AuditedPage(String url, long responses, boolean shared, String text) {}
+    record AuditedPage(String url, long responses, String text) {}
 
     /**
      * A reason why requests go to an origin instead of being served from the cache.
