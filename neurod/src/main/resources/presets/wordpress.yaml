@@ -17,6 +17,8 @@ check-hits: on
 login-cookies:
   - "{wordpress_{[0-9a-f],logged_in,sec,rec}*,wp-{post,reset}pass*,comment_author*}"
   - "{PHPSESSID,{wp_woocommerce,edd}_session_*,{woocommerce,edd}_*cart*}"
+# Polylang sets its language cookie on the first page that each visitor opens.
+set-cookie: store-language
 routes:
   # Plugins such as ActivityPub serve other formats at the URL of a post, often without Vary.
   - { header: "Accept=*{json,markdown}*", key-headers: [Accept] }

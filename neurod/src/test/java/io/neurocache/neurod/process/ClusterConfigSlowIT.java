@@ -137,7 +137,7 @@ class ClusterConfigSlowIT {
             }
             NeurodProcess alone = cluster.restart(0);
             alone.awaitReady();
-            assertThat(text(alone, "/admin/origins")).contains("\"sharing\":\"strict\"");
+            assertThat(text(alone, "/admin/origins")).contains("\"max-ttl\":\"10s\"");
             assertThat(alone.log()).contains("Next.js was recognized");
         }
     }

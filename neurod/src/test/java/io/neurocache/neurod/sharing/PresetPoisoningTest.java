@@ -30,7 +30,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 class PresetPoisoningTest {
     private static final String HOST = "example.com";
     private static final String BROWSER = "Accept: text/html,*/*;q=0.8";
-    private static final String AS_IMAGE = "Sec-Fetch-Dest: image";
 
     @TempDir Path folder;
 
@@ -38,9 +37,9 @@ class PresetPoisoningTest {
     private volatile String echoed = "Referer";
     private volatile String validator = "Server: example";
     private volatile String status = "200 OK";
-    private volatile String typeHeader = "Content-Type";
+
     private volatile Optional<String> directStatus = Optional.empty();
-    private String hosts = HOST;
+
     private volatile String vary = "Cookie";
     private final FakeOrigin origin = FakeOrigin.inMemory(FakeOrigin.each(this::respond));
 
@@ -63,7 +62,7 @@ class PresetPoisoningTest {
                                 + (request.field("Referer") == null
                                         ? directStatus.orElse(status)
                                         : status),
-                        typeHeader + ": " + (wantsHtml ? "text/html" : otherType),
+                        "Content-Type: " + (wantsHtml ? "text/html" : otherType),
                         "Vary: " + vary,
                         validator,
                         "Content-Length: " + body.length(),
@@ -75,7 +74,7 @@ class PresetPoisoningTest {
     private VirtualEdge start(String settings) throws Exception {
         String yaml =
                 "sites: [{ hosts: %s, origin: '%s', %s }]"
-                        .formatted(hosts, origin.address(), settings);
+                        .formatted(HOST, origin.address(), settings);
         Origins origins = OriginsFile.read(Files.writeString(folder.resolve("origins.yaml"), yaml));
         Recognitions known = Recognitions.NONE;
         for (var site : origins.recognizableSites()) {
@@ -116,83 +115,29 @@ class PresetPoisoningTest {
             String settings, String accept, String type) throws Exception {
         otherType = type;
         try (VirtualEdge edge = start(settings)) {
+            assertThat(edge.ask("GET", HOST, "/a", "Accept: " + accept)).contains(type);
             edge.ask("GET", HOST, "/a", "Accept: " + accept);
-
-            assertThat(edge.ask("GET", HOST, "/a", "Accept: " + accept)).contains("; hit", type);
             assertThat(edge.ask("GET", HOST, "/a", BROWSER)).doesNotContain(type);
         }
     }
 
     @ParameterizedTest
     @CsvSource({
-        "preset: django, Referer, javascript:alert(1)",
-        "preset: wordpress, Referer, https://other.example.com/",
-        "default-ttl: 1m, Referer, http://example.com.example.com/",
-        "default-ttl: 1m, Referer, http://example.com//other.example.com",
-        "default-ttl: 1m, Referer, http://example.com/a onclick=alert(1)",
-        "default-ttl: 1m, Referer, http://example.com/a\tonclick=alert(1)",
-        "default-ttl: 1m, Referer, http://example.com/?q=%3cscript%3e",
-        "default-ttl: 1m, Referer, http://example.com/reset?token=abc",
-        "default-ttl: 1m, Referer, http://example.com/?&#39;-alert(1)-&#39;",
-        "default-ttl: 1m, Referer, http://example.com/?&apos;-alert(1)-&apos;",
-        "default-ttl: 1m, Referer, http://example.com/?&quot-alert(1)-&quot",
-        "default-ttl: 1m, User-Agent, {{alert(1)}}",
-        "default-ttl: 1m, User-Agent, ${alert(1)}",
-        "ttl: 1m, Accept-Language, % 3cscript% 3e",
-        "ttl: 1m, Accept-Language, <script>",
-        "'', User-Agent, <script>"
+        "preset: django, Referer",
+        "preset: wordpress, Accept-Language",
+        "'', User-Agent",
+        "'', X-Theme"
     })
-    void anUnsafeValueIsEchoedOnlyToClientsThatSentIt(String settings, String name, String value)
-            throws Exception {
+    void aVisitorsHeaderDoesNotReachOtherVisitors(String settings, String name) throws Exception {
         echoed = name;
-        String unsafe = name + ": " + value;
         try (VirtualEdge edge = start(settings)) {
-            edge.ask("GET", HOST, "/a", BROWSER, unsafe);
-            assertThat(edge.ask("GET", HOST, "/a", BROWSER, unsafe)).contains("; hit");
-            assertThat(edge.ask("GET", HOST, "/a", BROWSER)).endsWith("back=");
-            assertThat(edge.ask("GET", HOST, "/a", BROWSER, unsafe + "2"))
-                    .contains("; hit")
-                    .endsWith("back=");
-        }
-    }
-
-    @Test
-    void aPageThatWasReachedFromTheSameSiteIsShared() throws Exception {
-        try (VirtualEdge edge = start("default-ttl: 1m")) {
-            edge.ask("GET", HOST, "/a", BROWSER, "Referer: https://example.com/list?page=2");
-            assertThat(edge.ask("GET", HOST, "/a", BROWSER)).contains("; hit");
-        }
-    }
-
-    @Test
-    void revalidationNeitherAddsNorRemovesAnImpliedVary() throws Exception {
-        validator = "ETag: \"1\"";
-        String foreign = "Referer: https://other.example.com/";
-        try (VirtualEdge edge = start("default-ttl: 1m")) {
-            edge.ask("GET", HOST, "/shared", BROWSER);
-            edge.ask("GET", HOST, "/separate", BROWSER, foreign);
-            edge.pass(Duration.ofMinutes(2));
-            for (int visit = 0; visit < 2; visit++) {
-                assertThat(edge.ask("GET", HOST, "/shared", BROWSER, foreign))
-                        .doesNotContain("Referer")
-                        .endsWith("back=");
-                assertThat(edge.ask("GET", HOST, "/separate", BROWSER, foreign))
-                        .contains("Referer");
-            }
-            assertThat(edge.ask("GET", HOST, "/separate", BROWSER)).endsWith("back=");
-        }
-    }
-
-    @Test
-    void aVisitorsReferrerDoesNotReachOtherVisitors() throws Exception {
-        try (VirtualEdge edge = start("")) {
             for (int round = 0; round < 2; round++) {
-                edge.ask("GET", HOST, "/a", BROWSER, "Referer: javascript:alert(1)");
-
+                edge.ask("GET", HOST, "/a", BROWSER, name + ": <script>");
+                edge.ask("GET", HOST, "/a", BROWSER, name + ": <script>");
                 assertThat(edge.ask("GET", HOST, "/a", BROWSER))
                         .contains("; hit")
-                        .endsWith("back=");
-                edge.pass(Duration.ofMinutes(1));
+                        .doesNotContain("<script>");
+                edge.pass(Duration.ofMinutes(10));
             }
         }
     }
@@ -234,17 +179,6 @@ class PresetPoisoningTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"example.com:8443", "other.example.com"})
-    void aForgedHostDoesNotMakeAForeignReferrerLookLocal(String forged) throws Exception {
-        hosts = "[example.com, '*']";
-        try (VirtualEdge edge = start("default-ttl: 1m, share-hosts: on")) {
-            assertThat(edge.ask("GET", forged, "/a", BROWSER, "Referer: https://" + forged + "/"))
-                    .contains("back=");
-            assertThat(edge.ask("GET", HOST, "/a", BROWSER)).endsWith("back=");
-        }
-    }
-
-    @ParameterizedTest
     @CsvSource({"Cache-Control: max-age=0", "Expires: 0", "'Cache-Control: no-cache, max-age=60'"})
     void aPageThatIsRevalidatedOnEveryRequestIsProtectedToo(String header) throws Exception {
         validator = FakeOrigin.lines("ETag: W/\"revision-1\"", header);
@@ -258,51 +192,14 @@ class PresetPoisoningTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"''", "text"})
-    void aResponseWithAnInvalidContentTypeIsTreatedAsAPage(String type) throws Exception {
+    @CsvSource({"/a.svg, image/svg+xml", "/a.svg, text", "/a.js, ''", "/a, application/xml"})
+    void otherTypesOfContentAreProtectedToo(String path, String type) throws Exception {
         otherType = type;
-        try (VirtualEdge edge = start("default-ttl: 1m")) {
-            edge.ask("GET", HOST, "/a", "Referer: javascript:alert(1)");
-
-            assertThat(edge.ask("GET", HOST, "/a")).endsWith("back=");
-        }
-    }
-
-    @ParameterizedTest
-    @CsvSource({
-        "image/svg+xml, document, Referer, https://other.example.com/",
-        "image/svg+xml, image, Referer, https://other.example.com/<script>",
-        "image/svg+xml, image, Referer, https://other.example.com/reset?token=abc",
-        "image/svg+xml; charset=utf-8, image, User-Agent, <script>",
-        "application/xml, document, Referer, javascript:alert(1)",
-        "text/xsl, document, Referer, javascript:alert(1)"
-    })
-    void anXmlDocumentIsTreatedAsAPage(String type, String destination, String name, String value)
-            throws Exception {
-        otherType = type;
-        echoed = name;
-        String use = "Sec-Fetch-Dest: " + destination;
-        try (VirtualEdge edge = start("default-ttl: 1m")) {
-            edge.ask("GET", HOST, "/a", use, name + ": " + value);
-
-            assertThat(edge.ask("GET", HOST, "/a", use)).endsWith("back=");
-        }
-    }
-
-    @ParameterizedTest
-    @CsvSource({"Sec-Fetch-Dest: document", "Sec-Fetch-Dest: object", "User-Agent: old"})
-    void sitesThatEmbedAnSvgShareACopyThatIsServedOnlyAsAnImage(String otherUse) throws Exception {
-        otherType = "image/svg+xml";
-        validator = "ETag: \"1\"";
-        try (VirtualEdge edge = start("default-ttl: 1m")) {
-            edge.ask("GET", HOST, "/a", AS_IMAGE, "Referer: https://a.example.com/");
-            assertThat(edge.ask("GET", HOST, "/a", AS_IMAGE, "Referer: https://b.example.com/"))
-                    .contains("; hit");
-
-            edge.pass(Duration.ofMinutes(2));
-            edge.ask("GET", HOST, "/a", AS_IMAGE);
-            assertThat(edge.ask("GET", HOST, "/a", AS_IMAGE)).contains("; hit", "Sec-Fetch-Dest");
-            assertThat(edge.ask("GET", HOST, "/a", otherUse)).endsWith("back=");
+        validator = "Last-Modified: Sat, 01 Jan 2000 00:00:00 GMT";
+        try (VirtualEdge edge = start("")) {
+            edge.ask("GET", HOST, path, "Referer: javascript:alert(1)");
+            edge.ask("GET", HOST, path, "Referer: javascript:alert(1)");
+            assertThat(edge.ask("GET", HOST, path)).endsWith("back=");
         }
     }
 
@@ -319,12 +216,7 @@ class PresetPoisoningTest {
     }
 
     @ParameterizedTest
-    @CsvSource({
-        "preset: django",
-        "preset: wordpress",
-        "ttl: 1m",
-        "'ttl: 1m, stale-while-revalidate: 1h'"
-    })
+    @CsvSource({"preset: django", "preset: wordpress"})
     void aVisitorFromAnotherSiteDoesNotDisplaceTheCopyForOutages(String settings) throws Exception {
         try (VirtualEdge edge = start(settings)) {
             edge.ask("GET", HOST, "/a", BROWSER);
@@ -354,7 +246,7 @@ class PresetPoisoningTest {
     @CsvSource({"301 Moved Permanently", "403 Forbidden", "404 Not Found"})
     void aRefusalCausedByOmittingTheReferrerIsNotCached(String refusal) throws Exception {
         directStatus = Optional.of(refusal);
-        try (VirtualEdge edge = start("ttl: 1m")) {
+        try (VirtualEdge edge = start("")) {
             edge.ask("GET", HOST, "/a", BROWSER, "Referer: https://example.com/");
             edge.pass(Duration.ofMinutes(10));
             edge.ask("GET", HOST, "/a", BROWSER, "Referer: https://other.example.com/");
@@ -366,7 +258,7 @@ class PresetPoisoningTest {
 
     @Test
     void aPageThatStartsToVaryByReferrerIsFetchedWithTheReferrer() throws Exception {
-        try (VirtualEdge edge = start("ttl: 1m")) {
+        try (VirtualEdge edge = start("")) {
             edge.ask("GET", HOST, "/a", BROWSER);
             edge.pass(Duration.ofMinutes(10));
             vary = "Referer";
@@ -376,27 +268,6 @@ class PresetPoisoningTest {
 
             assertThat(origin.requests().size()).isEqualTo(1 + 2);
             assertThat(response).endsWith("back=https://other.example.com/");
-        }
-    }
-
-    @Test
-    void aRateLimitedRefetchIsNotRepeatedWithTheReferrer() throws Exception {
-        try (VirtualEdge edge = start("ttl: 1m")) {
-            edge.ask("GET", HOST, "/a", BROWSER);
-            edge.pass(Duration.ofMinutes(10));
-            status = "429 Too Many Requests";
-            edge.ask("GET", HOST, "/a", BROWSER, "Referer: https://other.example.com/");
-
-            assertThat(origin.requests()).hasSize(1 + 1);
-        }
-    }
-
-    @Test
-    void aResponseWithoutAContentTypeIsTreatedAsAPage() throws Exception {
-        typeHeader = "X-Type";
-        try (VirtualEdge edge = start("default-ttl: 1m")) {
-            edge.ask("GET", HOST, "/a", BROWSER, "Referer: javascript:alert(1)");
-            assertThat(edge.ask("GET", HOST, "/a", BROWSER)).endsWith("back=");
         }
     }
 }

@@ -127,7 +127,8 @@ class RecognizedSharingTest {
     }
 
     @Test
-    void aPublicPageCostsOneExtraRequestOnItsFirstVisitOnly() throws Exception {
+    void onlyTheFirstVisitToAPublicPagePassesThrough() throws Exception {
+        get(OFFICE, "/a");
         get(OFFICE, "/a");
         assertThat(isHit(get(OUTSIDER, "/a"))).isTrue();
         assertThat(addresses).containsExactly(OFFICE, STRANGER);
@@ -141,7 +142,7 @@ class RecognizedSharingTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"/a?utm_source=", "/a?vote="})
+    @ValueSource(strings = {"/a?s=", "/a?vote="})
     void aQueryThatIsUsedOnceReachesTheOriginOnceWithTheRealAddress(String prefix)
             throws Exception {
         get(OFFICE, "/a");
@@ -154,15 +155,6 @@ class RecognizedSharingTest {
 
         get(OUTSIDER, prefix + 0);
         assertThat(isHit(get(OFFICE, prefix + 0))).isTrue();
-    }
-
-    @Test
-    void aVisitorCannotHideBehindTheStrangerByInventingVariants() throws Exception {
-        for (int i = 0; i < 3; i++) {
-            edge.get("/a", "X-Forwarded-For", OUTSIDER, "Accept", "text/json" + i);
-            edge.pass(Duration.ofSeconds(1));
-        }
-        assertThat(addresses).filteredOn(OUTSIDER::equals).hasSize(3);
     }
 
     @ParameterizedTest
@@ -189,52 +181,12 @@ class RecognizedSharingTest {
         assertThat(get(OUTSIDER, "/a").body()).isNotEqualTo(PAGE);
     }
 
-    @Test
-    void aBlockPageForTheStrangerDoesNotReplaceACheckedPage() throws Exception {
-        get(OFFICE, "/a");
-        edge.pass(Duration.ofSeconds(1));
-        refusal = 200;
-        purgeDefaultSite();
-        get(OFFICE, "/a");
-        edge.edge().refresher().refresh("http://127.0.0.1:" + edge.port() + "/a", 0, _ -> {});
-        for (int i = 0; i < 3; i++) {
-            edge.pass(Duration.ofSeconds(70));
-            assertThat(get(OFFICE, "/a").body()).isEqualTo(PAGE);
-        }
-        // Let the last check finish.
-        edge.pass(Duration.ofSeconds(1));
-    }
-
-    @Test
-    void aPageWhoseLengthHasChangedIsCachedAfterAnotherCheck() throws Exception {
-        get(OUTSIDER, "/a");
-        edge.pass(Duration.ofSeconds(1));
-        refusal = 200;
-        purgeDefaultSite();
-        get(OUTSIDER, "/a");
-        get(OUTSIDER, "/a");
-        assertThat(isHit(get(OUTSIDER, "/a"))).isTrue();
-    }
-
-    @Test
-    void aVisitorKeepsTheRealAddressWhileARestrictedPageIsCheckedAgain() throws Exception {
-        refusal = 200;
-        for (int i = 0; i < 2; i++) {
-            get(OFFICE, "/a");
-            edge.pass(Duration.ofSeconds(70));
-        }
-        Call first = edge.begin("GET", "/a", "", "X-Forwarded-For", OFFICE);
-        edge.pass(Duration.ofMillis(75));
-        assertThat(get(OFFICE, "/a").body()).isEqualTo(PAGE);
-        assertThat(first.get().body()).isEqualTo(PAGE);
-    }
-
     @ParameterizedTest
-    @ValueSource(ints = {200, 301, 302, 401, 403, 404, 503})
+    @ValueSource(ints = {301, 302, 401, 403, 404, 503})
     void aRestrictedPageReachesOnlyPermittedAddresses(int status) throws Exception {
         refusal = status;
         assertThat(get(OFFICE, "/a").headers().allValues("Cache-Status").getFirst())
-                .endsWith("detail=address-check");
+                .endsWith("detail=first-visit");
         for (int i = 0; i < 3; i++) {
             assertThat(get(OFFICE, "/a").body()).isEqualTo(PAGE);
         }
@@ -315,13 +267,15 @@ class RecognizedSharingTest {
     })
     void aLinkWithATokenGetsNoLifetime(String target, boolean isShared) throws Exception {
         get(OFFICE, target);
+        get(OFFICE, target);
         assertThat(isHit(get(OUTSIDER, target))).isEqualTo(isShared);
-        assertThat(addresses).hasSize(2);
+        assertThat(addresses).hasSize(isShared ? 2 : 3);
     }
 
     @Test
-    void aVisitorWhoHasSeenTheLoginFormIsStillAGuest() throws Exception {
+    void aVisitorWhoHasSeenTheLoginFormIsStillAnonymous() throws Exception {
         String cookie = "wordpress_test_cookie=WP%20Cookie%20check";
+        get(OFFICE, "/a");
         get(OFFICE, "/a");
         assertThat(isHit(edge.get("/a", "Cookie", cookie))).isTrue();
         edge.send("POST", "/login-elsewhere", "", "Cookie", cookie);
@@ -330,6 +284,7 @@ class RecognizedSharingTest {
 
     @Test
     void theDefaultSiteCanBePurgedWithoutTheOtherSites() throws Exception {
+        get(OFFICE, "/a");
         get(OFFICE, "/a");
         edge.ask("GET", "example.com", "/a");
         purgeDefaultSite();

@@ -8,6 +8,7 @@ import io.neurocache.edge.http.UpstreamFields;
 import io.neurocache.edge.http.glob.Glob;
 import java.util.List;
 import java.util.Set;
+import java.util.regex.Pattern;
 
 /**
  * The request headers and cookies that the operator has made part of the cache key. They are
@@ -27,6 +28,8 @@ public record KeyFields(List<String> names, List<Glob> cookies) {
                     "{lang,locale,i18next,{NEXT,PARAGLIDE}_LOCALE,"
                         + "{,django_,pll_,trp_,qtrans_front_,wp-wpml_current_,_icl_current_}language}");
 
+    private static final Pattern LANGUAGE_PAIR =
+            Pattern.compile("[^=]+=[a-z]{2,3}([-_][A-Za-z]{2,4})?");
     private static final String COOKIE = "Cookie";
 
     public KeyFields {
@@ -72,6 +75,17 @@ public record KeyFields(List<String> names, List<Glob> cookies) {
         List<String> sent = Tokens.cookies(request);
         return Cookies.setBy(response).stream()
                 .anyMatch(pair -> selects(pair) && !sent.contains(pair));
+    }
+
+    /**
+     * Returns whether a response sets nothing but language codes in language cookies of this key.
+     */
+    boolean setsOnlyLanguage(Fields response) {
+        return Cookies.setBy(response).stream()
+                .allMatch(pair ->
+                        selects(pair)
+                                && LANGUAGE_COOKIES.matches(Cookies.name(pair))
+                                && LANGUAGE_PAIR.matcher(pair).matches());
     }
 
     /**

@@ -225,15 +225,8 @@ public final class Storability {
         }
 
         Fields toStore = fieldsToStore(response, responseTimes, policy);
-        boolean mayStoreCookie =
-                policy.setCookie() == StorePolicy.SetCookie.STORE
-                        && freshness.source() != Freshness.Source.HEURISTIC
-                        && freshness.source() != Freshness.Source.OVERRIDDEN
-                        && (freshness.source() != Freshness.Source.DEFAULT
-                                || policy.configuredTtlSeconds() > 0)
-                        && isEverFresh(freshness);
-        if ((toStore.contains("Set-Cookie") && !mayStoreCookie)
-                || policy.keyFields().areChanged(request.fields(), response.fields())) {
+        if (response.fields().contains("Set-Cookie")
+                && !allowsCookies(request.fields(), response.fields(), freshness, policy)) {
             return new DoNotStore(Reason.SET_COOKIE);
         }
         if (Stream.concat(directives.noCacheFields().stream(), directives.privateFields().stream())
@@ -245,6 +238,24 @@ public final class Storability {
         }
 
         return new Store(response.withFields(toStore), freshness);
+    }
+
+    /** Returns whether the route allows a response to be stored although it sets cookies. */
+    private static boolean allowsCookies(
+            Fields request, Fields response, Freshness freshness, StorePolicy policy) {
+        KeyFields key = policy.keyFields();
+        return switch (policy.setCookie()) {
+            case REFUSE -> false;
+            case STORE_LANGUAGE -> key.setsOnlyLanguage(response);
+            case STRIP -> !key.areChanged(request, response);
+            case STORE ->
+                    !key.areChanged(request, response)
+                            && freshness.source() != Freshness.Source.HEURISTIC
+                            && freshness.source() != Freshness.Source.OVERRIDDEN
+                            && (freshness.source() != Freshness.Source.DEFAULT
+                                    || policy.configuredTtlSeconds() > 0)
+                            && isEverFresh(freshness);
+        };
     }
 
     private static @Nullable Reason forbiddenByMessages(

@@ -161,6 +161,11 @@ public record StorePolicy(
          * single user.
          */
         REFUSE,
+        /**
+         * Like {@link #REFUSE}, but store a response together with its cookies if they only record
+         * a language. Some plugins send such a cookie with every page until the visitor has it.
+         */
+        STORE_LANGUAGE,
         /** Store the response without its Set-Cookie headers. */
         STRIP,
         /** Store the response together with its cookie, unless its lifetime is only an estimate. */

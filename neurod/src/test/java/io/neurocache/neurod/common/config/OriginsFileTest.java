@@ -221,7 +221,7 @@ final class OriginsFileTest {
                 "{ pattern: '*', origin: 'http://a', default-ttl: 500ms }|must be a whole number of"
                         + " seconds",
                 "{ pattern: '*', origin: 'http://a', set-cookie: keep }|set-cookie \"keep\": must"
-                        + " be refuse, strip or store",
+                        + " be refuse, store-language, strip or store",
                 "{ pattern: '*', origin: 'http://a', connect-timeout: 0s }|must be between 1ms and"
                         + " 1h",
                 "{ pattern: '*', origin: 'http://a', when-partitioned: serve }|when-partitioned"

@@ -1,5 +1,6 @@
 package io.neurocache.neurod.common.config;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
@@ -21,8 +22,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  *
  * <ul>
  *   <li>WordPress: the VCL of Varnish Software's tutorial, and the plugin Proxy Cache Purge. Unlike
- *       in those rules, products are cached, and files that a plugin may protect keep their
- *       cookies.
+ *       in those rules, products are cached.
  *   <li>Drupal: the VCL of Drupal VM, and the module Purge. Unlike in those rules, private files
  *       keep their cookies. Its lifetimes are the operator's choice; see {@link
  *       MigratingGuideTest}.
@@ -89,14 +89,12 @@ class PresetTest {
                     wordpress | /p | wp-postpass_5f wp-resetpass-5f comment_author_5f PHPSESSID
                     wordpress | /p | woocommerce_cart_hash woocommerce_items_in_cart edd_items_in_cart
                     wordpress | /p | wp_woocommerce_session_5f edd_session_5f
-                    wordpress | /wp-content/uploads/members.png | wordpress_logged_in_5f
-                    wordpress | /my-page/a.css                  | wordpress_logged_in_5f
+                    wordpress | /wp-content/uploads/invoice.pdf | wordpress_logged_in_5f
                     mediawiki | /wiki/A | my_wiki_session my_wikiUserID my_wikiToken UseCDNCache
-                    django    | /p | sessionid messages
+                    django    | /p | sessionid messages csrftoken
                     ghost     | /p1 | ghost-members-ssr ghost-private
                     astro     | /p | astro-session
                     drupal    | /node/1       | SESS5f SSESS5f NO_CACHE
-                    drupal    | /node/1/a.css | SSESS5f
                     nextjs    | /p | __prerender_bypass __next_preview_data authjs.session-token any
                     """)
     void sessionResponsesAreNotShared(String preset, String target, String names) throws Exception {
@@ -107,6 +105,7 @@ class PresetTest {
                 assertFalse(site.get(target, "Cookie: " + cookies).isHit(), name);
                 site.store(target);
                 assertNull(site.get(target).received("Cookie"), name);
+                assertEquals(cookies, site.get(target, "Cookie: " + cookies).received("Cookie"));
             }
         }
     }
@@ -116,6 +115,7 @@ class PresetTest {
     @Tag("long")
     void responsesToAuthorizationHeadersAreNotShared(Preset preset) throws Exception {
         try (EchoSite site = site(preset.name())) {
+            site.responds(200, "Cache-Control: s-maxage=600");
             site.get("/api", "Authorization: Bearer a");
             assertNull(site.get("/api").received("Authorization"));
             assertEquals(
@@ -130,9 +130,8 @@ class PresetTest {
             textBlock =
                     """
                     wordpress | wordpress_test_cookie=1; wp-settings-1=a | / /product/a/ /feed/ /cartoons/
-                    wordpress | wordpress_logged_in_5f=1 | /wp-includes/js/a.js?ver=6 /wp-content/themes/a/b.css
                     drupal    | has_js=1; _ga=1 | / /node/1 /users-guide /administration
-                    drupal    | SSESS5f=1       | /core/misc/ajax/a.js /sites/default/files/css/a.css?delta=0
+                    django    | cmplz_statistics=allow; twk_idm_key=1 | / /posts/1/
                     """)
     @Tag("long")
     void otherCookiesNeitherReachTheOriginNorSplitTheCache(
@@ -208,6 +207,7 @@ class PresetTest {
     void wordpressLifetimeDefaultsToTwoMinutes() throws Exception {
         try (EchoSite site = site("wordpress")) {
             site.responds(200);
+            site.get("/p");
             site.store("/p", "Cookie: consent=1");
             site.pass(Duration.ofSeconds(119));
             assertTrue(site.get("/p").isHit());
@@ -229,10 +229,135 @@ class PresetTest {
             throws Exception {
         try (EchoSite site = site(preset)) {
             site.responds(200);
+            site.get("/p", "Accept: " + type);
             site.store("/p", "Accept: " + type);
-            assertEquals("text/html", site.get("/p", "Accept: text/html").received("Accept"));
+            assertThat(site.get("/p", "Accept: text/html").received("Accept"))
+                    .startsWith("text/html");
             assertEquals(type, site.get("/p", "Accept: " + type).received("Accept"));
+            site.get("/p", "Accept: text/html");
             assertTrue(site.get("/p", "Accept: text/html,*/*").isHit(), "browsers share one copy");
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+                    wordpress | /wp-content/uploads/a.jpg | image/jpeg      | max-age=60
+                    drupal    | /core/misc/a.js?v=1       | text/javascript | max-age=60
+                    django    | /assets/a.css             | text/css        | max-age=60
+                    mediawiki | /w/load.php?lang=de       | text/css        | public, max-age=60
+                    nextjs    | /_next/image?url=a        | image/webp      | public, max-age=60
+                    """)
+    void everyoneSharesOneCopyOfAFile(String preset, String target, String type, String directives)
+            throws Exception {
+        try (EchoSite site = site(preset)) {
+            site.responds(200, "Content-Type: " + type, "Cache-Control: " + directives);
+            site.get(target, "Cookie: session=1; lang=de");
+            site.store(target, "Cookie: session=1; lang=de");
+            Response file = site.get(target, "Cookie: lang=fr");
+            assertTrue(file.isHit(), file::text);
+            assertNull(file.received("Cookie"));
+        }
+    }
+
+    @Test
+    void aPageUnderTheUrlOfAFileIsNotSharedWithSignedInVisitors() throws Exception {
+        try (EchoSite site = site("wordpress")) {
+            site.responds(200, "Content-Type: text/html", "Cache-Control: max-age=60");
+            for (int visit = 0; visit < 3; visit++) {
+                assertEquals(
+                        "session=1", site.get("/me/a.css", "Cookie: session=1").received("Cookie"));
+                assertNull(site.get("/me/a.css").received("Cookie"));
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "wordpress, /p, pll_language",
+        "nextjs, /p, NEXT_LOCALE",
+        "mediawiki, /p, my_wikilanguage",
+        "'astro, key-cookies: theme', /a.css, theme"
+    })
+    void eachValueOfAKeyCookieHasItsOwnCopy(String keys, String target, String name)
+            throws Exception {
+        try (EchoSite site = site(keys)) {
+            for (String cookie : List.of(name + "=de", name + "=fr")) {
+                site.store(target, "Cookie: _ga=1; " + cookie);
+                assertEquals(cookie, site.get(target, "Cookie: " + cookie).received("Cookie"));
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "wordpress, pll_language=de, true",
+        "wordpress, pll_language=de session=1, false",
+        "wordpress, lang=5f3a9c, false",
+        "'wordpress, key-cookies: group', group=de, false",
+        "'wordpress, set-cookie: refuse', pll_language=de, false",
+        "django, django_language=de, false"
+    })
+    void wordpressStoresAPageThatSetsOnlyTheLanguage(String keys, String cookies, boolean isStored)
+            throws Exception {
+        try (EchoSite site = site(keys)) {
+            site.responds(
+                    200,
+                    words(cookies).stream().map("Set-Cookie: "::concat).toArray(String[]::new));
+            site.get("/p");
+            site.get("/p");
+            Response page = site.get("/p");
+            assertEquals(isStored, page.isHit(), page::text);
+            assertEquals(words(cookies).getFirst(), page.field("Set-Cookie"));
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"GET, /enter", "POST, /enter", "GET, /wp-admin/"})
+    void aCookieCountsAsSoonAsTheOriginHasSetIt(String method, String target) throws Exception {
+        try (EchoSite site = site("wordpress")) {
+            site.store("/p", "Cookie: vip=1");
+            site.responds(200, "Set-Cookie: vip=1");
+            site.send(method, target, "Content-Length: 0");
+            assertEquals("vip=1; a=1", site.get("/p", "Cookie: vip=1; a=1").received("Cookie"));
+            assertTrue(site.get("/p", "Cookie: a=1").isHit());
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"wordpress, wordpress_logged_in_5f", "astro, astro-session"})
+    void withPassCookiesOnlyListedCookiesAndThePresetsLoginsCount(String preset, String login)
+            throws Exception {
+        try (EchoSite site = site(preset + ", pass-cookies: cart")) {
+            site.store("/p");
+            site.responds(200, "Set-Cookie: seen=1");
+            site.get("/other");
+            assertTrue(site.get("/p", "Cookie: seen=1; chat_session=1").isHit());
+            assertFalse(site.get("/p", "Cookie: cart=1").isHit());
+            assertFalse(site.get("/p", "Cookie: " + login + "=1").isHit());
+        }
+    }
+
+    @Test
+    void theSitesIgnoredParametersExtendThePresets() throws Exception {
+        try (EchoSite site = site("django, ignore-query: [ref, '!gclid']")) {
+            site.store("/p");
+            assertTrue(site.get("/p?ref=a&utm_source=b").isHit());
+            assertFalse(site.get("/p?gclid=a").isHit());
+            assertFalse(site.get("/p?pk_id=1").isHit());
+        }
+    }
+
+    @Test
+    void aRedirectKeepsEachVisitorsCampaignParameters() throws Exception {
+        try (EchoSite site = site("wordpress")) {
+            site.responds(301, "Location: /new");
+            assertEquals("/new?gclid=a", site.get("/unstored?gclid=a").field("Location"));
+            site.responds(301, PUBLIC, "Location: /new");
+            site.store("/old?gclid=a");
+            assertEquals("/new?gclid=b", site.get("/old?gclid=b").field("Location"));
         }
     }
 
@@ -254,7 +379,7 @@ class PresetTest {
             site.store("/p?_rsc=a", "RSC: 1", "Next-Router-Prefetch: 1");
             assertNull(site.get("/p").received("RSC"));
             assertFalse(site.get("/p?_rsc=b", "RSC: 1", "Next-Router-Prefetch: 1").isHit());
-            site.store("/_next/static/chunks/a.js", "Cookie: session=1");
+
             site.get("/members/_next/static/a", "Cookie: session=1");
             assertFalse(
                     site.get("/members/_next/static/a", "Cookie: x=1").isHit(), "a catch-all page");

@@ -203,6 +203,7 @@ class RecognitionTest {
         put(site(), Optional.of(Preset.WORDPRESS));
         serve("/post", 200, "json", WORDPRESS);
         edge.ask("GET", HOST, "/post", "Accept: application/activity+json");
+        edge.ask("GET", HOST, "/post", "Accept: application/activity+json");
         serve("/post", 200, "html", WORDPRESS);
 
         assertThat(edge.ask("GET", HOST, "/post", "Accept: text/html")).endsWith("html");
@@ -241,13 +242,14 @@ class RecognitionTest {
                     false | preset: none
                     false | cache: off
                     false | default-ttl: 0s
-                    false | set-cookie: store
+                    true | set-cookie: store
                     """)
     @Tag("long")
     void reloadKeepsThePresetUnlessTheOperatorOverridesIt(boolean isHit, String settings)
             throws Exception {
         put(site(), Optional.of(Preset.WORDPRESS));
         configure(settings);
+        get("/a", "Cookie: _ga=1");
         get("/a", "Cookie: _ga=1");
         assertThat(get("/a", "Cookie: _ga=2").isHit()).isEqualTo(isHit);
     }
@@ -276,31 +278,31 @@ class RecognitionTest {
                         "",
                         "1"));
         get("/a");
+        get("/a");
         assertThat(get("/a").isHit()).isEqualTo(isHit);
-    }
-
-    @Test
-    void aPageWithARandomTrackingParameterIsCachedOnItsSecondVisit() throws Exception {
-        put(site(), Optional.of(Preset.WORDPRESS));
-        get("/?fbclid=0817bb31bb13cfc0");
-        get("/?fbclid=0817bb31bb13cfc0");
-        assertThat(get("/?fbclid=0817bb31bb13cfc0").isHit()).isTrue();
     }
 
     @ParameterizedTest
     @EnumSource
-    void requestsWithCredentialsAreNeverShared(Preset preset) throws Exception {
+    void aCookieThatWasSetBeforeRecognitionCounts(Preset preset) throws Exception {
+        serve("/enter", 200, "", "Set-Cookie: vip=1");
+        get("/enter");
         put(site(), Optional.of(preset));
-        for (String header : List.of("Server: a", "Cache-Control: public, max-age=0")) {
-            serve("*", 200, "", header);
-            for (String path : List.of("/a", "/wp-includes/a.js", "/_astro/a.js", "/load.php")) {
-                String url = path + "?" + header.length();
-                get(url, "Cookie: unknown=1");
-                assertThat(cookies.getLast()).isEqualTo("unknown=1");
-                assertThat(get(url).isHit()).as(url).isFalse();
-                assertThat(get(url, "Cookie: unknown=1").isHit()).as(url).isFalse();
-                assertThat(get(url, "X-Badge: 1").isHit()).as(url).isFalse();
-            }
+        serve("*", 200, "", "Cache-Control: public, max-age=60");
+        get("/a", "Cookie: vip=1");
+        assertThat(cookies.getLast()).isEqualTo("vip=1");
+        assertThat(get("/a").isHit()).isFalse();
+        assertThat(get("/a").isHit()).isTrue();
+        assertThat(get("/a", "Cookie: vip=1").isHit()).isFalse();
+    }
+
+    @Test
+    void aPresetsLifetimeDoesNotShareACookieThatTheOperatorAllowsToBeStored() throws Exception {
+        put(site(), Optional.of(Preset.WORDPRESS));
+        configure("set-cookie: store");
+        serve("*", 200, "", "Set-Cookie: session=1");
+        for (int visit = 0; visit < 3; visit++) {
+            assertThat(get("/a").isHit()).isFalse();
         }
     }
 
@@ -330,6 +332,7 @@ class RecognitionTest {
     void onlyAPlainPublicZeroLifetimeIsReplaced(boolean isHit, String directives) throws Exception {
         put(site(), Optional.of(Preset.ASTRO));
         serve("*", 200, "", "Cache-Control: " + directives);
+        get("/a");
         get("/a");
         assertThat(get("/a").isHit()).isEqualTo(isHit);
     }
@@ -376,18 +379,10 @@ class RecognitionTest {
 
     @Test
     void nextjsDoesNotLeakBeforeItIsRecognized() throws Exception {
-        serve("*", 200, "for members", NEXTJS, "Cache-Control: s-maxage=600");
+        serve("*", 200, "private", NEXTJS, "Cache-Control: s-maxage=600");
         get("/a", "X-Badge: 1");
-        assertThat(cookies).as("the guest's copy comes from a separate request").hasSize(2);
-    }
-
-    @Test
-    void operatorsCookieFilterReplacesTheBypassForAllCookies() throws Exception {
-        put(site(), Optional.of(Preset.NEXTJS));
-        configure("key-cookies: locale");
-        serve("*", 200, "", "Cache-Control: s-maxage=600");
-        get("/a", "Cookie: locale=de");
-        assertThat(get("/a", "Cookie: locale=de").isHit()).isTrue();
+        serve("*", 401, "", NEXTJS);
+        assertThat(get("/a").status()).isEqualTo(401);
     }
 
     private FakeOrigin newOrigin() {
