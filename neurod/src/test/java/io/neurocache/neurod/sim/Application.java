@@ -3,147 +3,98 @@ package io.neurocache.neurod.sim;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.ResponseHead;
-import io.neurocache.edge.http.Tokens;
 import io.neurocache.edge.http.rules.ByteRanges;
+import io.neurocache.neurod.sim.Page.Access;
+import io.neurocache.neurod.sim.Page.Caching;
+import io.neurocache.neurod.sim.Page.Form;
 import io.neurocache.raft.sim.SimRandom;
 import java.util.ArrayList;
-import java.util.HashSet;
+import java.util.HashMap;
 import java.util.List;
-import java.util.Set;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An origin with logins that sends misleading caching headers. It personalizes pages or refuses
- * guests, and still sends lifetimes, a Vary that is missing, wrong or malformed, and validators
- * that are the same for all visitors. Every head and body names the visitor it was generated for.
+ * An origin that does not expect a cache. It tailors every response to the request, restricts pages
+ * by login or by address, and still sends everyone the same lifetimes and validators. Its Vary
+ * header is usually missing or wrong.
  *
- * <p>It does not make the mistakes that no cache can compensate for, which docs/reference/http.md
- * lists. It marks no personal page {@code public}, and it only recognizes a visitor by an
- * inconspicuous header where the edge treats unknown headers as credentials.
- *
- * <p>Single-threaded.
+ * <p>Every head and every word of a body carries a <i>mark</i>, which identifies the {@link Source}
+ * of those bytes. Single-threaded.
  */
 final class Application {
-    static final String HOST = "members.example.com";
+    static final String HOST = "app.example.com";
 
-    /** The header that names the visitor for whom a response was made. */
-    static final String MADE_FOR = "X-Made-For";
+    /** The request header with the number of a visit. It does not look like a secret. */
+    static final String VISIT = "X-Visit";
 
-    /** The name in responses that were made for a guest or for everyone. */
-    static final String GUEST = "guest";
+    /**
+     * The request header with which a visitor provokes a private response with the given status.
+     */
+    static final String PROVOKE = "X-Provoke";
 
-    /** The first page. It is the same for all visitors, and has a lifetime of an hour. */
-    static final int HOME = 100;
+    /** The response header that carries the mark. */
+    static final String MARK = "X-Mark";
 
-    /** Pages with this number or higher are single-use links. */
-    static final int FIRST_LINK = 1_000;
+    /** The response header that is different in every response. */
+    static final String SERIAL = "X-Serial";
 
+    static final String OFFICE_ADDRESS = "198.51.100.7";
+
+    /** The visit number of a request that no visitor has sent. */
+    static final int NO_VISIT = -1;
+
+    /** The number of pages that are visited while faults are injected. */
     static final int PAGES = 12;
 
-    /** The length of one repetition of a name in a body. */
+    /** The length of one repetition of the mark in a body. */
     static final int WORD_BYTES = 8;
 
-    private static final List<String> LIFETIMES =
+    private static final List<String> CREDENTIALS =
+            List.of("Cookie", "Authorization", "X-Session-Token");
+
+    private static final List<String> VARY =
             List.of(
-                    "s-maxage=31536000",
-                    "max-age=3600, stale-if-error=600",
-                    "max-age=1",
-                    "s-maxage=1, stale-while-revalidate=600",
-                    "max-age=0, stale-while-revalidate=600",
-                    "no-cache",
-                    "");
-
-    /** How the application recognizes a visitor. */
-    enum Login {
-        SESSION_COOKIE,
-        CONSENT_COOKIE,
-        AUTHORIZATION,
-        TOKEN_HEADER,
-        INCONSPICUOUS_HEADER
-    }
-
-    enum Vary {
-        MISSING,
-        WRONG,
-        MALFORMED,
-        RIGHT
-    }
-
-    enum Validator {
-        NONE,
-        /** The ETag is derived from the template, so it is the same for all visitors. */
-        OF_TEMPLATE,
-        OF_CONTENT
-    }
+                    "",
+                    "",
+                    "",
+                    "Accept-Language",
+                    "Accept-Language, Cookies",
+                    "Accept-Language; Cookie",
+                    "Cookie, Authorization");
 
     /**
-     * A page.
+     * What a response was made from.
      *
-     * @param guestStatus what a guest gets: 200 for a login form or a general version of the page,
-     *     and otherwise the refusal of a middleware
-     * @param cacheControl empty if it states no lifetime
-     * @param isFilm whether it is large enough to be stored in slices
+     * @param visit the number of the visit, or {@link #NO_VISIT}
+     * @param hasCredentials whether any cookie or other credential reached the application
+     * @param language the request's Accept-Language header, if it had one
+     * @param isPrivate whether the response forbids sharing
      */
-    record Page(
-            Login login,
-            int guestStatus,
-            String cacheControl,
-            Vary vary,
-            Validator validator,
-            boolean isFilm) {
-        boolean statesLifetime() {
-            return cacheControl.matches(".*age=[1-9].*");
-        }
-    }
+    record Source(
+            Page page,
+            int visit,
+            boolean hasCredentials,
+            @Nullable String language,
+            boolean isPrivate) {}
 
-    private final String sessionCookie;
+    private final SimRandom random;
     private final List<Page> pages = new ArrayList<>();
+    private final List<Source> sources = new ArrayList<>();
+    private final Map<Source, Integer> marks = new HashMap<>();
+    private final Map<Integer, Integer> responsesByPage = new HashMap<>();
+    private int serial;
 
-    /** The pages that are the same for everyone so far. */
-    private final Set<Integer> open = new HashSet<>();
-
-    private final Set<Integer> usedLinks = new HashSet<>();
-
-    /**
-     * Generates random pages.
-     *
-     * @param settings the site's settings, which determine where unknown headers count as
-     *     credentials
-     */
-    Application(SimRandom random, Members.Settings settings, boolean hasFilms) {
-        this.sessionCookie = settings.sessionCookie;
-        open.add(HOME);
-        pages.add(
-                new Page(
-                        Login.SESSION_COOKIE,
-                        200,
-                        "max-age=3600",
-                        Vary.MISSING,
-                        Validator.NONE,
-                        false));
-        for (int number = HOME + 1; number < HOME + PAGES; number++) {
-            boolean isFilm = hasFilms && random.chance(300);
-            String lifetime = any(random, LIFETIMES);
-            Login login = any(random, List.of(Login.values()));
-            int guestStatus = any(random, List.of(200, 200, 200, 301, 307, 401, 403, 404));
-            boolean suspectsAllHeaders =
-                    lifetime.isEmpty()
-                            || settings == Members.Settings.NEXTJS
-                            || (settings == Members.Settings.TTL && guestStatus == 200);
-            boolean isUncovered = login == Login.INCONSPICUOUS_HEADER && !suspectsAllHeaders;
-            pages.add(
-                    new Page(
-                            isUncovered ? Login.SESSION_COOKIE : login,
-                            guestStatus,
-                            lifetime,
-                            random.chance(500) ? Vary.MISSING : any(random, List.of(Vary.values())),
-                            isFilm
-                                    ? Validator.OF_TEMPLATE
-                                    : any(random, List.of(Validator.values())),
-                            isFilm));
-            if (random.chance(300)) {
-                open.add(number);
-            }
+    Application(SimRandom random, boolean hasFilms) {
+        this.random = random;
+        for (int number = 0; number < PAGES; number++) {
+            Form form =
+                    any(
+                            random,
+                            random.nextBoolean()
+                                    ? List.of(Form.HTML, Form.STATIC_FILE)
+                                    : List.of(Form.values()));
+            pages.add(anyPage(number, 0, form, hasFilms && random.chance(300)));
         }
     }
 
@@ -151,103 +102,142 @@ final class Application {
         return choices.get(random.nextInt(choices.size()));
     }
 
-    Page page(int number) {
-        return pages.get(number - HOME);
+    /** Returns the number of the visit that a request belongs to, or {@link #NO_VISIT}. */
+    static int visitOf(RequestHead request) {
+        String visit = request.fields().first(VISIT);
+        return visit == null ? NO_VISIT : Integer.parseInt(visit);
     }
 
-    /** Puts a page behind its login, unless it is the home page. */
-    void restrict(int number) {
-        if (number != HOME) {
-            open.remove(number);
-        }
+    static boolean hasCredentials(Fields request) {
+        return CREDENTIALS.stream().anyMatch(request::contains);
     }
 
-    boolean isOpen(int number) {
-        return open.contains(number);
-    }
-
-    /** Returns the name by which the application knows the sender of a request. */
-    String visitor(Login login, Fields request) {
-        String name =
-                switch (login) {
-                    case SESSION_COOKIE -> cookie(request, sessionCookie);
-                    case CONSENT_COOKIE -> cookie(request, "CookieConsent");
-                    case AUTHORIZATION -> request.first("Authorization");
-                    case TOKEN_HEADER -> request.first("X-Session-Token");
-                    case INCONSPICUOUS_HEADER -> request.first("X-Badge");
-                };
-        return name == null || name.equals("expired") ? GUEST : name;
-    }
-
-    private static @Nullable String cookie(Fields request, String name) {
-        return Tokens.cookies(request).stream()
-                .filter(pair -> pair.startsWith(name + "="))
-                .map(pair -> pair.substring(name.length() + 1))
-                .findFirst()
-                .orElse(null);
+    private Page anyPage(int number, int version, Form form, boolean isFilm) {
+        return new Page(
+                number,
+                version,
+                form,
+                any(random, List.of(Caching.values())),
+                any(random, List.of(Access.values())),
+                any(random, List.of(200, 200, 301, 307, 401, 403, 404)),
+                any(random, VARY),
+                isFilm);
     }
 
     /**
-     * Records a request for a link that works only once. Returns whether it is the first one and
-     * comes without the token of the member who got the link.
+     * Gives a page new headers and restrictions, so that what the nodes have learned about it is
+     * wrong.
      */
-    boolean wastesLink(RequestHead request) {
-        int number = Key.ofPage(request.target()).number();
-        return number >= FIRST_LINK
-                && usedLinks.add(number)
-                && visitor(Login.TOKEN_HEADER, request.fields()).equals(GUEST);
+    void change(int number) {
+        Page old = page(number);
+        pages.set(number, anyPage(number, old.version() + 1, old.form(), old.isFilm()));
     }
 
-    Origin.Response respond(RequestHead request) {
-        int number = Key.ofPage(request.target()).number();
-        Page page =
-                number >= FIRST_LINK
-                        ? new Page(
-                                Login.TOKEN_HEADER,
-                                403,
-                                "max-age=60",
-                                Vary.MISSING,
-                                Validator.NONE,
-                                false)
-                        : page(number);
-        String name = isOpen(number) ? GUEST : visitor(page.login(), request.fields());
-        int status = name.equals(GUEST) && !isOpen(number) ? page.guestStatus() : 200;
+    /** Adds a page that is open to everyone. */
+    Page publish(Form form, Caching caching) {
+        pages.add(
+                new Page(
+                        pages.size(),
+                        0,
+                        form,
+                        caching,
+                        Access.EVERYONE,
+                        200,
+                        "",
+                        /* isFilm= */ false));
+        return pages.getLast();
+    }
+
+    Page page(int number) {
+        return pages.get(number);
+    }
+
+    Source source(String mark) {
+        return sources.get(Integer.parseInt(mark));
+    }
+
+    /** Returns how often the application has answered a request for a page. */
+    int responses(Page page) {
+        return responsesByPage.getOrDefault(page.number(), 0);
+    }
+
+    Origin.Response respond(Page page, RequestHead request) {
+        responsesByPage.merge(page.number(), 1, Integer::sum);
+        Fields asked = request.fields();
+        String provoked = asked.first(PROVOKE);
+        String mark =
+                markOf(
+                        new Source(
+                                page,
+                                visitOf(request),
+                                hasCredentials(asked),
+                                asked.first("Accept-Language"),
+                                provoked != null || page.caching().forbidsSharing()));
         Fields.Builder fields =
-                Fields.builder().add(MADE_FOR, name).add("Content-Type", "text/html");
-        if (page.cacheControl().isEmpty()) {
-            fields.add("Last-Modified", "Thu, 01 Jan 2026 00:00:00 GMT");
-        } else {
-            fields.add("Cache-Control", page.cacheControl());
+                headersOf(page).add(MARK, mark).add(SERIAL, String.valueOf(++serial));
+        int status = hasAccess(page, asked) ? 200 : page.refusal();
+        if (provoked != null) {
+            status = Integer.parseInt(provoked);
+            fields.set("Cache-Control", "private");
         }
-        switch (page.vary()) {
-            case MISSING -> {}
-            case WRONG -> fields.add("Vary", "Accept-Language, Cookies");
-            case MALFORMED -> fields.add("Vary", "Accept-Language; " + header(page.login()));
-            case RIGHT -> fields.add("Vary", header(page.login()));
-        }
-        if (status == 200 && page.validator() != Validator.NONE) {
-            String tag = page.validator() == Validator.OF_CONTENT ? '"' + name + '"' : "\"same\"";
-            fields.add("ETag", tag);
-            if (tag.equals(request.fields().first("If-None-Match"))) {
+        if (status == 200 && request.isRead() && hasEntityTag(page)) {
+            fields.add("ETag", entityTag(page));
+            if (entityTag(page).equals(asked.first("If-None-Match"))) {
                 return new Origin.Response(new ResponseHead(304, fields.build()), "");
             }
         }
-        String word = (name + " ".repeat(WORD_BYTES)).substring(0, WORD_BYTES);
+        String word = mark + " ".repeat(WORD_BYTES - mark.length());
         return status == 200 && page.isFilm()
                 ? film(request, word, fields)
-                : page(status, word.repeat(number % 4 == 1 ? 300 : 2), number % 3 == 2, fields);
+                : response(
+                        status,
+                        word.repeat(page.number() % 4 == 1 ? 300 : 2),
+                        page.number() % 3 == 2,
+                        fields);
     }
 
-    private static String header(Login login) {
-        return switch (login) {
-            case SESSION_COOKIE, CONSENT_COOKIE -> "Cookie";
-            case AUTHORIZATION -> "Authorization";
-            case TOKEN_HEADER -> "X-Session-Token";
-            case INCONSPICUOUS_HEADER -> "X-Badge";
+    private String markOf(Source source) {
+        if (marks.putIfAbsent(source, sources.size()) == null) {
+            sources.add(source);
+        }
+        return String.valueOf(marks.get(source));
+    }
+
+    private static boolean hasEntityTag(Page page) {
+        return page.isFilm() || page.caching() == Caching.VALIDATOR_ONLY || page.number() % 2 == 0;
+    }
+
+    static String entityTag(Page page) {
+        return "\"v" + page.version() + "\"";
+    }
+
+    private static boolean hasAccess(Page page, Fields request) {
+        return switch (page.access()) {
+            case EVERYONE -> true;
+            case SIGNED_IN -> hasCredentials(request);
+            case OFFICE ->
+                    String.valueOf(request.first("X-Forwarded-For")).contains(OFFICE_ADDRESS);
         };
     }
 
-    private static Origin.Response page(
+    private static Fields.Builder headersOf(Page page) {
+        Fields.Builder fields = Fields.builder().add("Content-Type", page.form().type);
+        if (!page.caching().cacheControl.isEmpty()) {
+            fields.add("Cache-Control", page.caching().cacheControl);
+        }
+        if (!page.vary().isEmpty()) {
+            fields.add("Vary", page.vary());
+        }
+        return switch (page.caching()) {
+            case JUST_MODIFIED -> fields.addAll(Origin.suggestingLifetime(1));
+            case MODIFIED_EARLIER -> fields.addAll(Origin.suggestingLifetime(60));
+            case DEFAULT_OF_NEXTJS -> fields.add("X-Nextjs-Cache", "HIT");
+            case SETS_COOKIE -> fields.add("Set-Cookie", "sid=new");
+            default -> fields;
+        };
+    }
+
+    private static Origin.Response response(
             int status, String body, boolean isChunked, Fields.Builder fields) {
         if (!isChunked) {
             fields.add("Content-Length", String.valueOf(body.length()));
@@ -262,9 +252,9 @@ final class Application {
         if (range != null
                 && ByteRanges.parse(range, body.length()) instanceof ByteRanges.Single part) {
             fields.add("Content-Range", ByteRanges.contentRange(part, body.length()));
-            return page(
+            return response(
                     206, body.substring((int) part.first(), (int) part.last() + 1), false, fields);
         }
-        return page(200, body, false, fields);
+        return response(200, body, false, fields);
     }
 }

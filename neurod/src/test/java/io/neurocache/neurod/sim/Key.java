@@ -9,14 +9,9 @@ package io.neurocache.neurod.sim;
 record Key(int number, boolean isUpload) {
     static final String HOST = "example.com";
 
-    /**
-     * Returns the page at a path. The root is the application's home page, which edges request on
-     * their own to check for a new build.
-     */
+    /** Returns the page at a path. */
     static Key ofPage(String path) {
-        if (path.equals("/")) {
-            return new Key(Application.HOME, false);
-        }
+
         return new Key(Integer.parseInt(path.substring(path.lastIndexOf('/') + 1)), false);
     }
 

@@ -181,6 +181,14 @@ record NodePlan(
         return Math.floorMod(seed, 3) == 1;
     }
 
+    /**
+     * Returns whether most pages state no lifetime, so that only the nodes' own requests can store
+     * them.
+     */
+    boolean hasGuesses() {
+        return Math.floorMod(seed, 7) % 2 == 1;
+    }
+
     boolean hasSlowDisks() {
         return Math.floorMod(seed, 5) == 1;
     }

@@ -69,7 +69,7 @@ final class NodeSimulation implements Edges {
     private final Origin origin;
     private final Traffic traffic;
     private final SimZones zones;
-    private final @Nullable Members signedIn;
+    private final @Nullable SiteVisitors visitors;
     private final Map<String, Long> counts;
     private final Map<Integer, SlabDisk> disks = new HashMap<>();
     private final Map<Integer, SimEdge> edges = new HashMap<>();
@@ -95,16 +95,16 @@ final class NodeSimulation implements Edges {
             NodePlan plan,
             Path directory,
             Map<String, Long> counts,
-            boolean hasMembers) {
+            boolean hasLogins) {
         this.directory = directory;
         this.simulation = simulation;
         this.counts = counts;
         this.plan = plan;
         random = SimRandom.of(plan.seed(), STREAM);
-        origin = new Origin(plan.pages(), plan.hasFilms());
+        origin = new Origin(plan);
         traffic = new Traffic(this);
         zones = new SimZones(this);
-        signedIn = hasMembers ? new Members(this) : null;
+        visitors = hasLogins ? new SiteVisitors(this) : null;
         world().trace(plan.toString());
     }
 
@@ -121,8 +121,8 @@ final class NodeSimulation implements Edges {
         return live(seed, false, new TreeMap<>(), UnaryOperator.identity(), tracer);
     }
 
-    /** Runs a simulation with a second site, whose application has {@link Members}. */
-    static ServerSimulation.Outcome liveWithMembers(long seed, @Nullable Consumer<String> tracer) {
+    /** Runs a simulation with a second site, whose application has {@link SiteVisitors}. */
+    static ServerSimulation.Outcome liveWithLogins(long seed, @Nullable Consumer<String> tracer) {
         return live(seed, true, new TreeMap<>(), UnaryOperator.identity(), tracer);
     }
 
@@ -171,7 +171,7 @@ final class NodeSimulation implements Edges {
 
     private static ServerSimulation.Outcome live(
             long seed,
-            boolean hasMembers,
+            boolean hasLogins,
             Map<String, Long> counts,
             UnaryOperator<NodeSimulation> setUp,
             @Nullable Consumer<String> tracer) {
@@ -187,7 +187,7 @@ final class NodeSimulation implements Edges {
                                                 NodePlan.of(seed),
                                                 slabs,
                                                 counts,
-                                                hasMembers)),
+                                                hasLogins)),
                         tracer);
             } finally {
                 ServerSimulation.delete(slabs);
@@ -316,8 +316,8 @@ final class NodeSimulation implements Edges {
         if (plan.hasWrongClocks()) {
             traffic.every(1_000, this::stepAWallClock);
         }
-        if (signedIn != null) {
-            signedIn.start();
+        if (visitors != null) {
+            visitors.start();
         }
         backUpLater();
         troubles =
@@ -417,19 +417,14 @@ final class NodeSimulation implements Edges {
                                         traffic.putAgainIfExcused(id);
                                     }));
         }
-        Members visitors = signedIn;
-        if (visitors != null) {
-            for (int id : members) {
-                insist(
-                        "n" + id + " serves no hit to visitors with a cookie",
-                        REQUEST_SECONDS,
-                        done -> visitors.visitHome(id, done));
-            }
-        }
+
         awaitRelease(members, REQUEST_SECONDS);
         // The other nodes have no leader, so a PUT on them takes two timeouts to fail.
         awaitRelease(List.copyOf(edges.keySet()), 2 * REQUEST_SECONDS);
         traffic.checkUploads();
+        if (visitors != null) {
+            visitors.check(members);
+        }
         zones.check(all);
         if (downloads != null) {
             zones.confuse(false);
@@ -520,7 +515,7 @@ origins:
             text = text.replace("192.0.2.1", "192.0.2.0/24") + "trusted-proxies: 192.0.2.1\n";
         }
         return ROUTES.computeIfAbsent(
-                zones.withShield(signedIn == null ? text : text + signedIn.site()),
+                zones.withShield(visitors == null ? text : text + visitors.site()),
                 this::readRoutes);
     }
 
@@ -560,11 +555,10 @@ origins:
         }
     }
 
-    /** Records that an edge sends a request to an origin. */
-    void askedOrigin(int id, RequestHead request) {
-        zones.askedOrigin(id, request);
-        if (signedIn != null && request.authority().equals(Application.HOST)) {
-            signedIn.askedOrigin(request);
+    /** Records that a request to an origin or a peer has failed. */
+    void connectionFailed(RequestHead request) {
+        if (visitors != null) {
+            visitors.rules().connectionFailed(request);
         }
     }
 
@@ -576,8 +570,8 @@ origins:
         if (Downloads.isForFile(request) && !origin.isDown()) {
             return Downloads.respond(request);
         }
-        return signedIn != null && request.authority().equals(Application.HOST) && !origin.isDown()
-                ? signedIn.respond(request)
+        return visitors != null && request.authority().equals(Application.HOST) && !origin.isDown()
+                ? visitors.respond(request)
                 : origin.respond(request, askedIndex);
     }
 

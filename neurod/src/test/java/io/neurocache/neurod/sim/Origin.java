@@ -1,9 +1,11 @@
 package io.neurocache.neurod.sim;
 
 import io.neurocache.edge.http.Fields;
+import io.neurocache.edge.http.HttpDate;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.ResponseHead;
 import io.neurocache.edge.http.rules.ByteRanges;
+import java.time.Instant;
 import java.util.Set;
 
 /**
@@ -27,10 +29,12 @@ final class Origin {
     static final String PASSING = "passing";
 
     private static final int PASSING_TAGS = 8;
+    private static final long PAST_MILLIS = Instant.parse("2020-01-01T00:00:00Z").toEpochMilli();
     private static final Set<Integer> FILMS = Set.of(1, 3, 4, 6);
 
     private final int[] versions;
     private final boolean hasFilms;
+    private final boolean hasGuesses;
     private int filmResponses;
     private boolean isDown;
 
@@ -39,9 +43,22 @@ final class Origin {
 
     record Response(ResponseHead head, String body) {}
 
-    Origin(int pages, boolean hasFilms) {
-        this.hasFilms = hasFilms;
-        versions = new int[pages];
+    Origin(NodePlan plan) {
+        hasFilms = plan.hasFilms();
+        hasGuesses = plan.hasGuesses();
+        versions = new int[plan.pages()];
+    }
+
+    /**
+     * Returns headers from which an edge guesses the given lifetime, which is a tenth of the
+     * content's age.
+     */
+    static Fields suggestingLifetime(int seconds) {
+        return Fields.of(
+                "Date",
+                HttpDate.format(PAST_MILLIS),
+                "Last-Modified",
+                HttpDate.format(PAST_MILLIS - 10_000L * seconds));
     }
 
     /**
@@ -81,7 +98,7 @@ final class Origin {
     }
 
     boolean isHeld(RequestHead request) {
-        return Key.ofPage(request.target()).number() == heldPage;
+        return request.target().equals(new Key(heldPage, false).path());
     }
 
     boolean isDown() {
@@ -101,13 +118,13 @@ final class Origin {
         Fields.Builder fields =
                 Fields.builder()
                         .add("ETag", "\"same\"")
-                        .add("Cache-Control", cacheControl(key))
+                        .addAll(lifetime(key))
                         .add("Cache-Tag", key.tag() + "," + passingTag(version))
                         .add(ASKED_INDEX, String.valueOf(askedIndex))
                         .add(VERSION, String.valueOf(version));
         if (key.number() % 2 == 0) {
             // These pages come from a server whose clock is years behind.
-            fields.add("Date", "Wed, 01 Jan 2020 00:00:00 GMT");
+            fields.set("Date", HttpDate.format(PAST_MILLIS));
         }
         if (key.number() % 4 == 1 && !isFilm(key) && version % 3 != 0) {
             // These versions expire on arrival, so that the edges see them unchanged often enough
@@ -149,6 +166,14 @@ final class Origin {
         return new Response(
                 new ResponseHead(status, fields.build()),
                 Film.part(version, (int) part.first(), (int) part.last() + 1));
+    }
+
+    private Fields lifetime(Key key) {
+        // The pages that SimZones adds state their lifetime, because it counts their requests.
+        if (hasGuesses && key.number() < versions.length && key.number() % 4 != 2) {
+            return suggestingLifetime(key.number() % 4 == 1 ? 1 : 3_600);
+        }
+        return Fields.of("Cache-Control", cacheControl(key));
     }
 
     private static String cacheControl(Key key) {

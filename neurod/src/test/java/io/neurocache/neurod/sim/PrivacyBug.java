@@ -4,7 +4,7 @@ import io.neurocache.cluster.sim.ServerSimulation;
 import io.neurocache.cluster.sim.SimulatedBug;
 import java.util.List;
 
-/** Bugs in the main code that the simulation with {@link Members} must find. */
+/** Bugs in the main code that the simulation with {@link SiteVisitors} must find. */
 @SuppressWarnings("ImmutableEnumChecker") // a record of strings
 enum PrivacyBug implements SimulatedBug {
     RESPONSE_TO_A_MEMBER_IS_STORED(
@@ -81,6 +81,6 @@ enum PrivacyBug implements SimulatedBug {
 
     @Override
     public void run(long candidate) {
-        NodeSimulation.liveWithMembers(candidate, null);
+        NodeSimulation.liveWithLogins(candidate, null);
     }
 }

@@ -55,8 +55,8 @@ final class SimUpstreams implements OriginClient, PeerClient {
             long bodyLength,
             Caller caller,
             OriginListener listener) {
-        Call call = new Call(loop, "origin", listener);
-        simulation.askedOrigin(id, request);
+        Call call = new Call(loop, "origin", request, listener);
+        simulation.zones().askedOrigin(id, request);
         long askedIndex = Objects.requireNonNull(simulation.edge(id)).appliedIndex();
         world.after(
                 originDelay(),
@@ -106,7 +106,7 @@ final class SimUpstreams implements OriginClient, PeerClient {
             OriginListener listener) {
         int peer = member(address);
         simulation.zones().askedPeer(id, peer, request);
-        Call call = new Call(loop, address.hostAndPort(), listener);
+        Call call = new Call(loop, address.hostAndPort(), request, listener);
         SimExchange.Receiver back =
                 new SimExchange.Receiver() {
                     @Override
@@ -210,18 +210,20 @@ final class SimUpstreams implements OriginClient, PeerClient {
     }
 
     /** Passes a response to the event loop of its request. The end may overtake the head. */
-    private static final class Call implements OriginCall {
+    private final class Call implements OriginCall {
         private final EventLoop loop;
         private final String upstream;
+        private final RequestHead request;
         private final OriginListener listener;
         private Runnable whenCanceled = () -> {};
         private Runnable afterHead = () -> {};
         private boolean hasHead;
         private boolean isOver;
 
-        Call(EventLoop loop, String upstream, OriginListener listener) {
+        Call(EventLoop loop, String upstream, RequestHead request, OriginListener listener) {
             this.loop = loop;
             this.upstream = upstream;
+            this.request = request;
             this.listener = listener;
         }
 
@@ -256,6 +258,7 @@ final class SimUpstreams implements OriginClient, PeerClient {
         void fail(OriginFailure.Kind kind) {
             deliver(() -> {
                 isOver = true;
+                simulation.connectionFailed(request);
                 listener.failed(new OriginFailure(kind, upstream, "simulated"));
             });
         }

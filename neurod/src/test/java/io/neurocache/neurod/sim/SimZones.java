@@ -218,7 +218,7 @@ final class SimZones {
     }
 
     /** Ages the cached responses, and waits one second for the edges to notice. */
-    private void skip(long millis) {
+    void skip(long millis) {
         skippedMillis += millis;
         await(() -> false, 1_100 * World.MILLI);
     }

@@ -9,7 +9,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Runs whole nodes in front of an application with logins, and checks who gets which bytes. */
-class MembersSimulationTest extends SimulationSeries {
+class PrivacySimulationTest extends SimulationSeries {
     @SeededTest
     void noSimulationViolatesAnInvariant(Seeds seeds) {
         runSeries(seeds, TestSize.of(2, 12));
@@ -17,6 +17,6 @@ class MembersSimulationTest extends SimulationSeries {
 
     @Override
     protected ServerSimulation.Outcome run(long seed, @Nullable Consumer<String> tracer) {
-        return NodeSimulation.liveWithMembers(seed, tracer);
+        return NodeSimulation.liveWithLogins(seed, tracer);
     }
 }

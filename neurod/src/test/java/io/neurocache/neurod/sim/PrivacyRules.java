@@ -1,0 +1,185 @@
+package io.neurocache.neurod.sim;
+
+import io.neurocache.cluster.sim.World;
+import io.neurocache.edge.http.Fields;
+import io.neurocache.edge.http.RequestHead;
+import io.neurocache.edge.http.ResponseHead;
+import io.neurocache.neurod.sim.Application.Source;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Checks what the {@link Application} receives and what its visitors get against
+ * docs/guides/sharing.md. It judges by the marks in the responses, and uses neither the node's
+ * rules nor its Cache-Status header. The rules are listed in docs/internals/edge-simulation.md.
+ * Single-threaded.
+ */
+final class PrivacyRules {
+    private static final String OUTSIDE_ADDRESS = "192.88.99.1";
+
+    /** Matches the addresses, browsers and referrers of the {@link SiteVisitors}. */
+    private static final Pattern TRACE_OF_VISITOR = Pattern.compile("198\\.51\\.100\\.|visitor");
+
+    /** One request of a visitor. */
+    record Visit(RequestHead request, boolean isSignedIn) {}
+
+    private final World world;
+    private final Application application;
+    private final boolean hasOperatorLifetime;
+
+    /**
+     * For each visit, how often it has reached the application, less the retries that were allowed.
+     */
+    private final Map<Integer, Integer> arrivals = new HashMap<>();
+
+    /** The numbers of the pages that have ever named Accept-Language in their Vary header. */
+    private final Set<Integer> translated = new HashSet<>();
+
+    /** The numbers of the pages that have ever been given a lifetime. */
+    private final Set<Integer> onceGivenLifetime = new HashSet<>();
+
+    private final Set<Integer> visited = new HashSet<>();
+    private final Set<String> deliveredPrivateSerials = new HashSet<>();
+
+    PrivacyRules(World world, Application application, boolean hasOperatorLifetime) {
+        this.world = world;
+        this.application = application;
+        this.hasOperatorLifetime = hasOperatorLifetime;
+    }
+
+    /** Allows one retry of a GET or HEAD request whose connection has failed (RFC 9110 §9.2.2). */
+    void connectionFailed(RequestHead request) {
+        if (request.isRead()) {
+            arrivals.merge(Application.visitOf(request), -1, Integer::sum);
+        }
+    }
+
+    /** Checks a request that the application is about to answer. */
+    void arrived(Page page, RequestHead request) {
+        int visit = Application.visitOf(request);
+        if (visit == Application.NO_VISIT || isFromOutside(request)) {
+            checkOwnRequest(page, request);
+        } else {
+            visited.add(page.number());
+            // The slices of a stored film are separate requests for different bytes.
+            boolean isSlice =
+                    page.isFilm()
+                            && onceGivenLifetime.contains(page.number())
+                            && request.fields().contains("Range");
+            if (!isSlice && arrivals.merge(visit, 1, Integer::sum) > 1) {
+                world.violated("NoRepeatedRequest", request + " arrives again for " + page);
+            }
+        }
+        if (page.vary().contains("Accept-Language")) {
+            translated.add(page.number());
+        }
+        if (hasLifetime(page)) {
+            onceGivenLifetime.add(page.number());
+        }
+    }
+
+    private static boolean isFromOutside(RequestHead request) {
+        return String.valueOf(request.fields().first("X-Forwarded-For"))
+                .startsWith(OUTSIDE_ADDRESS);
+    }
+
+    private void checkOwnRequest(Page page, RequestHead request) {
+        Fields fields = request.fields();
+        if (!isFromOutside(request)
+                || Application.hasCredentials(fields)
+                || fields.contains(Application.VISIT)
+                || fields.findName(line -> TRACE_OF_VISITOR.matcher(line.value()).find()) != null
+                || (fields.contains("Accept-Language") && !translated.contains(page.number()))) {
+            world.violated("OwnRequestsAreAnonymous", request + " asks for " + page);
+        }
+        if (!page.target().endsWith(".css") && !visited.contains(page.number())) {
+            world.violated("FirstVisitPassesThrough", request + " comes before any visitor's");
+        }
+        if (page.form() == Page.Form.LINK_WITH_TOKEN
+                && !onceGivenLifetime.contains(page.number())) {
+            world.violated("NoGuessForTokens", request + " asks for " + page);
+        }
+    }
+
+    private boolean hasLifetime(Page page) {
+        return hasOperatorLifetime || page.caching().statesLifetime();
+    }
+
+    /** Checks a response that a visitor has received, unless it is a server error. */
+    void served(Visit visit, ResponseHead head, String body) {
+        if (head.status() >= 500) {
+            return;
+        }
+        Set<String> marks = new TreeSet<>(head.fields().all(Application.MARK));
+        for (int at = 0; at < body.length(); at += Application.WORD_BYTES) {
+            marks.add(body.substring(at, at + Application.WORD_BYTES).strip());
+        }
+        for (String mark : marks) {
+            Source source = application.source(mark);
+            String rule =
+                    source.visit() == Application.visitOf(visit.request())
+                            ? null
+                            : brokenRule(visit, source, head.status());
+            if (rule != null) {
+                world.violated(rule, visit + " gets " + head + " from " + source);
+            }
+        }
+        String mark = head.fields().first(Application.MARK);
+        if (mark != null
+                && application.source(mark).isPrivate()
+                && !deliveredPrivateSerials.add(
+                        String.valueOf(head.fields().first(Application.SERIAL)))) {
+            world.violated("PrivateStaysPrivate", visit + " is the second to get " + head);
+        }
+    }
+
+    /**
+     * Returns the rule that forbids giving a visitor these bytes from another request, or null if
+     * none does.
+     */
+    private @Nullable String brokenRule(Visit visit, Source source, int status) {
+        Page page = source.page();
+        boolean isSuccess = status < 300 || status == 304;
+        if (source.hasCredentials()) {
+            return "SignedInIsNeverShared";
+        }
+        if (visit.isSignedIn() && !(isSuccess && isForSignedIn(source))) {
+            return "SignedInGetOnlyPublic";
+        }
+        if (!fitsLanguage(visit, source)) {
+            return "RightVariant";
+        }
+        if (source.visit() == Application.NO_VISIT) {
+            return isSuccess ? null : "NoRefusalOfTheNode";
+        }
+        if (source.isPrivate()) {
+            return "PrivateStaysPrivate";
+        }
+        return hasLifetime(page) ? null : "GuessesComeFromTheNode";
+    }
+
+    private static boolean isForSignedIn(Source source) {
+        Page page = source.page();
+        return !source.isPrivate()
+                && (page.form() == Page.Form.STATIC_FILE || page.caching() == Page.Caching.PUBLIC);
+    }
+
+    /**
+     * The language must match if Vary names it, and also if the node has put it in its own request.
+     */
+    private static boolean fitsLanguage(Visit visit, Source source) {
+        boolean matters =
+                List.of(source.page().vary().split(", ")).contains("Accept-Language")
+                        || (source.visit() == Application.NO_VISIT && source.language() != null);
+        return !matters
+                || Objects.equals(
+                        source.language(), visit.request().fields().first("Accept-Language"));
+    }
+}

@@ -1,0 +1,295 @@
+package io.neurocache.neurod.sim;
+
+import io.neurocache.cluster.sim.World;
+import io.neurocache.edge.http.Fields;
+import io.neurocache.edge.http.RequestHead;
+import io.neurocache.edge.http.ResponseHead;
+import io.neurocache.neurod.sim.Page.Caching;
+import io.neurocache.neurod.sim.Page.Form;
+import io.neurocache.raft.sim.SimRandom;
+import io.neurocache.raft.sim.check.Violation;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The anonymous and signed-in visitors of the {@link Application}. The {@link PrivacyRules} judge
+ * all of their visits. After the faults have stopped, this class also checks that pages become
+ * hits, and that no visitor can remove the copy that covers an outage. Single-threaded.
+ */
+final class SiteVisitors {
+    private static final int STREAM = 1_010;
+    private static final int VISIT_MILLIS = 25;
+    private static final long BEYOND_LIFETIMES_MILLIS = 300_000;
+
+    /**
+     * Several attempts are allowed, because a short lease may expire or a late purge may arrive
+     * even without faults.
+     */
+    private static final int MAX_ATTEMPTS = 10;
+
+    private static final Person ANONYMOUS = Person.anonymous("Cookie", "_ga=GA1.1.7");
+    private static final Person SIGNED_IN = Person.signedIn("Authorization", "dave");
+
+    /** The settings of the site. */
+    private enum Settings {
+        DEFAULT("stale-while-revalidate: auto", "sid"),
+        TTL("ttl: 3s", "sid"),
+        WORDPRESS("preset: wordpress", "wordpress_logged_in_1"),
+        DJANGO("preset: django", "sessionid"),
+        NEXTJS("preset: nextjs", "sid");
+
+        final String yaml;
+        final String sessionCookie;
+
+        Settings(String yaml, String sessionCookie) {
+            this.yaml = yaml;
+            this.sessionCookie = sessionCookie;
+        }
+
+        boolean countsUnknownCookies() {
+            return this != WORDPRESS && this != DJANGO;
+        }
+    }
+
+    /** A kind of visitor, with the headers that set it apart. */
+    private record Person(Fields fields, boolean isSignedIn) {
+        static Person anonymous(String name, String value) {
+            return new Person(Fields.of(name, value), /* isSignedIn= */ false);
+        }
+
+        static Person signedIn(String name, String value) {
+            return new Person(Fields.of(name, value), /* isSignedIn= */ true);
+        }
+
+        Person with(String name, String value) {
+            return new Person(fields.toBuilder().set(name, value).build(), isSignedIn);
+        }
+    }
+
+    private final NodeSimulation simulation;
+    private final World world;
+    private final SimRandom random;
+    private final Settings settings;
+    private final Application application;
+    private final PrivacyRules rules;
+    private final List<Person> people;
+    private int visits;
+
+    SiteVisitors(NodeSimulation simulation) {
+        this.simulation = simulation;
+        world = simulation.world();
+        random = SimRandom.of(simulation.plan().seed(), STREAM);
+        settings =
+                Settings.values()[
+                        Math.floorMod(simulation.plan().seed() / 2, Settings.values().length)];
+        application = new Application(random, simulation.plan().hasFilms());
+        rules = new PrivacyRules(world, application, settings == Settings.TTL);
+        people =
+                List.of(
+                        ANONYMOUS,
+                        Person.anonymous("Accept-Language", "de"),
+                        Person.anonymous("Cookie", "CookieConsent=yes"),
+                        Person.anonymous("X-Forwarded-For", Application.OFFICE_ADDRESS),
+                        Person.anonymous("X-Forwarded-For", Application.OFFICE_ADDRESS)
+                                .with("X-Real-IP", Application.OFFICE_ADDRESS),
+                        new Person(
+                                Fields.of("Cookie", "banner=closed"),
+                                settings.countsUnknownCookies()),
+                        SIGNED_IN,
+                        Person.signedIn("Cookie", settings.sessionCookie + "=alice"),
+                        Person.signedIn("Cookie", "_ga=GA1.1.8; banner=closed; shop_session=bob"),
+                        Person.signedIn("X-Session-Token", "erin"));
+        world.trace("the application's site has " + settings.yaml);
+    }
+
+    /**
+     * Returns the part of origins.yaml with the site. All visitors arrive through a trusted proxy.
+     */
+    String site() {
+        return """
+        trusted-proxies: 192.0.2.1
+        sites: [{ hosts: %s, origin: 'http://localhost:2', stale-when-partitioned: 0s, %s }]
+        """
+                .formatted(Application.HOST, settings.yaml);
+    }
+
+    PrivacyRules rules() {
+        return rules;
+    }
+
+    /** Checks a request of an edge, and returns the application's response. */
+    Origin.Response respond(RequestHead request) {
+        if (request.target().equals("/")) {
+            // The preset for Next.js polls the home page to check for a new build.
+            return new Origin.Response(new ResponseHead(200, Fields.EMPTY), "home");
+        }
+        Page page = application.page(Traffic.number(request.target()));
+        rules.arrived(page, request);
+        Origin.Response response = application.respond(page, request);
+        if (world.isTraced()) {
+            world.trace(request + " is answered with " + response.head());
+        }
+        return response;
+    }
+
+    // ---- While faults are injected.
+
+    /** Starts the visitors. They stop when fault injection ends. */
+    void start() {
+        simulation.traffic().every(VISIT_MILLIS, this::visitBurst);
+        simulation
+                .traffic()
+                .every(500, () -> application.change(random.nextInt(Application.PAGES)));
+    }
+
+    private void visitBurst() {
+        Page page = application.page(random.nextInt(Application.PAGES));
+        int usualNode = simulation.traffic().anyNode();
+        for (int left = random.between(1, 4); left > 0; left--) {
+            int node = random.chance(700) ? usualNode : simulation.traffic().anyNode();
+            soon(() -> visitAsAnyone(node, page));
+        }
+    }
+
+    private void visitAsAnyone(int node, Page page) {
+        Person person = Application.any(random, people);
+        Person asking =
+                switch (random.nextInt(25)) {
+                    case 0 -> person.with("If-None-Match", Application.entityTag(page));
+                    case 1 -> person.with("Range", "bytes=8-15");
+                    case 2 -> person.with("Cache-Control", "no-cache");
+                    case 3 ->
+                            person.with(Application.PROVOKE, random.nextBoolean() ? "200" : "404");
+                    default -> person;
+                };
+        String method =
+                random.chance(950) ? "GET" : Application.any(random, List.of("HEAD", "POST"));
+        SimExchange exchange = visit(node, method, page, asking, _ -> {});
+        if (exchange != null && random.chance(30)) {
+            soon(exchange::leave);
+        }
+    }
+
+    private void soon(Runnable action) {
+        world.after(
+                random.between(1, 2_000 * simulation.plan().originMillis()) * World.MICRO, action);
+    }
+
+    private @Nullable SimExchange visit(
+            int node, String method, Page page, Person person, Consumer<ResponseHead> then) {
+        Fields fields =
+                Fields.builder()
+                        .add(Application.VISIT, String.valueOf(++visits))
+                        .add("User-Agent", "Mozilla/5.0 (visitor)")
+                        .add("Referer", "https://visitor.example.org/")
+                        .add("Accept-Language", "en")
+                        .add("X-Forwarded-For", "198.51.100." + random.between(100, 200))
+                        .setAll(person.fields())
+                        .build();
+        var request = new RequestHead(method, "https", Application.HOST, page.target(), fields);
+        return simulation
+                .traffic()
+                .send(
+                        node,
+                        request,
+                        "",
+                        (head, body, _) -> {
+                            rules.served(
+                                    new PrivacyRules.Visit(request, person.isSignedIn()),
+                                    head,
+                                    body);
+                            then.accept(head);
+                        });
+    }
+
+    // ---- After the faults have stopped.
+
+    /**
+     * Checks that new pages become hits, and that their copies cover an outage whatever visitors
+     * do.
+     */
+    void check(List<Integer> nodes) {
+        int node = Application.any(random, nodes);
+        insist(
+                "HitsOnTime",
+                () -> whyNoHit(node, Form.HTML, Caching.MODIFIED_EARLIER, ANONYMOUS, 2));
+        insist("HitsOnTime", () -> whyNoHit(node, Form.HTML, Caching.LONG, ANONYMOUS, 1));
+        insist(
+                "HitsOnTime",
+                () -> whyNoHit(node, Form.STATIC_FILE, Caching.MODIFIED_EARLIER, ANONYMOUS, 1));
+        insist("HitsOnTime", () -> whyNoHit(node, Form.STATIC_FILE, Caching.LONG, SIGNED_IN, 2));
+
+        Form form = random.chance(700) ? Form.HTML : Form.STATIC_FILE;
+        Caching caching = random.nextBoolean() ? Caching.LONG : Caching.MODIFIED_EARLIER;
+        String method = random.chance(300) ? "POST" : "GET";
+        Person attacker =
+                Application.any(random, people)
+                        .with(
+                                Application.PROVOKE,
+                                Application.any(random, List.of("200", "302", "404")));
+        insist(
+                "OutageCopyStays",
+                () -> whyNoOutageCopy(nodes, application.publish(form, caching), method, attacker));
+    }
+
+    /**
+     * Repeats an attempt until it returns an empty string instead of a description of its failure.
+     */
+    private void insist(String rule, Supplier<String> attempt) {
+        String failure = attempt.get();
+        for (int i = 1; i < MAX_ATTEMPTS && !failure.isEmpty(); i++) {
+            simulation.zones().skip(0);
+            failure = attempt.get();
+        }
+        if (!failure.isEmpty()) {
+            throw new Violation(rule, failure);
+        }
+    }
+
+    /**
+     * Visits a new page. Each allowed miss may cost one request to the origin, and the next visit
+     * none.
+     */
+    private String whyNoHit(int node, Form form, Caching caching, Person person, int misses) {
+        Page page = application.publish(form, caching);
+        for (int i = 0; i <= misses; i++) {
+            int before = application.responses(page);
+            ResponseHead head = visitAll(List.of(node), "GET", page, person).getFirst();
+            int requests = application.responses(page) - before;
+            if (head.status() != 200 || requests > (i < misses ? 1 : 0)) {
+                return "visit %d of %s to %s causes %d requests and gets %s"
+                        .formatted(i + 1, person, page, requests, head);
+            }
+        }
+        return "";
+    }
+
+    private String whyNoOutageCopy(List<Integer> nodes, Page page, String method, Person attacker) {
+        visitAll(nodes, "GET", page, ANONYMOUS);
+        visitAll(nodes, "GET", page, ANONYMOUS);
+        simulation.zones().skip(BEYOND_LIFETIMES_MILLIS);
+        visitAll(List.of(Application.any(random, nodes)), method, page, attacker);
+        simulation.origin().setDown(true);
+        List<ResponseHead> heads = visitAll(nodes, "GET", page, ANONYMOUS);
+        // The privacy rules hold during an outage too.
+        visitAll(nodes, "GET", page, SIGNED_IN);
+        simulation.origin().setDown(false);
+        return heads.stream().allMatch(head -> head.status() == 200)
+                ? ""
+                : "after a %s of %s, visitors of %s get %s"
+                        .formatted(method, attacker, page, heads);
+    }
+
+    /** Visits a page on several nodes at once, and waits for the responses. */
+    private List<ResponseHead> visitAll(
+            List<Integer> nodes, String method, Page page, Person person) {
+        List<ResponseHead> heads = new ArrayList<>();
+        nodes.forEach(node -> visit(node, method, page, person, heads::add));
+        nodes.forEach(node ->
+                simulation.awaitResponse(node, page.target(), () -> heads.size() == nodes.size()));
+        return heads;
+    }
+}
