@@ -5,67 +5,108 @@ import io.neurocache.cluster.sim.SimulatedBug;
 import java.util.List;
 
 /** Bugs in the main code that the simulation with {@link SiteVisitors} must find. */
-@SuppressWarnings("ImmutableEnumChecker") // a record of strings
+@SuppressWarnings("ImmutableEnumChecker") // an unmodifiable list of records
 enum PrivacyBug implements SimulatedBug {
-    RESPONSE_TO_A_MEMBER_IS_STORED(
+    // Rule 1
+    SIGNED_IN_VISITOR_FILLS_THE_CACHE(
             2,
-            "edge/http/rules/Storability.java",
-            "[!Audience.forStoring(response, freshness, policy).includes(unkeyed)]",
-            "false"),
-    MEMBER_GETS_ANY_HIT(
-            2,
-            "edge/cache/Lookup.java",
-            "isInAudience = [head.isFor(request.unkeyedFields())];",
-            "true"),
-    REFUSAL_IS_TAKEN_FOR_A_PAGE(
-            1361,
-            "edge/http/rules/Audience.java",
-            "isSuccess = [response.status() < FIRST_REDIRECT];",
-            "true"),
-    HARMLESS_COOKIES_PASS_UNNOTICED(
-            210,
-            "edge/http/Credentials.java",
-            "return [!line.value().isEmpty()];",
-            "line.value().contains(\"theme\") || line.value().contains(\"alice\")"),
+            new Place(
+                    "edge/cache/FetchPlanner.java",
+                    "if ([!request.storePolicy().mayStoreFrom(sender)])",
+                    "false"),
+            new Place(
+                    "edge/cache/fill/FillRequest.java",
+                    "Sender.ANONYMOUS : [Sender.SIGNED_IN]",
+                    "Sender.ANONYMOUS")),
     SECRET_HEADER_IS_NO_CREDENTIAL(
-            2, "edge/http/Credentials.java", "|| [line.is(FieldKind.SECRET)] ||", "false"),
-    TTL_TRUSTS_UNKNOWN_HEADERS(
             2,
-            "edge/http/rules/Audience.java",
-            "isFromOrigin = [freshness.source().isExplicit()];",
-            "!freshness.source().isAssumed()"),
-    DIFFERENT_BODIES_ARE_THE_SAME(
-            218,
-            "edge/cache/fill/Fingerprint.java",
-            "(length == other.length && [checksum.equals(other.checksum)])",
+            "edge/http/Credentials.java",
+            "return [line.is(FieldKind.SECRET)]",
+            "line.isNamed(\"Authorization\")"),
+
+    // Rule 2
+    STATED_LIFETIME_IS_IGNORED(
+            2, "edge/http/rules/SharingRules.java", "[hasLifetime] ? Sender.ANONYMOUS", "false"),
+
+    // Rule 3
+    GUESS_IS_STORED_FROM_A_VISITOR(
+            2,
+            "edge/http/rules/SharingRules.java",
+            "[terms.allowStoringFrom(sender)] ? null",
             "true"),
-    MEMBER_IS_COMPARED_BY_A_304(
-            218,
-            "edge/cache/fill/Validation.java",
-            "|| [stale.head().audience().kind() == Audience.Kind.VALIDATED];",
+    LIFETIME_OF_NEXTJS_IS_TRUSTED(
+            2,
+            "edge/http/rules/SharingRules.java",
+            "[!isDefaultOfNextJs(head.fields(), directives)]",
             "true"),
-    MEMBERS_304_RENEWS_THE_HEAD(
-            764,
-            "edge/cache/fill/Validation.java",
-            "if ([updated.notStored() == null]) {",
-            "updated.notStored() != Storability.Reason.VARY"),
-    GUEST_CHECK_KEEPS_THE_CREDENTIALS(
-            242,
-            "edge/cache/fill/GuestChecks.java",
-            "anonymous = [audience.asGuest(member.head().fields(), response.fields())];",
-            "member.head().fields()");
+    RELAYED_RESPONSE_COUNTS_AS_A_COPY(
+            2,
+            "edge/cache/fill/ResponseRules.java",
+            "[isCopy()] ? Sender.IRRELEVANT",
+            "peer != null"),
+    TOKEN_GETS_A_GUESS(
+            2, "edge/http/rules/SharingRules.java", "isGuess && [hasToken(target)]", "false"),
+
+    // Rule 4
+    SIGNED_IN_VISITOR_GETS_ANY_HIT(
+            2, "edge/cache/Lookup.java", "[request.mayGet(object.head())]", "true"),
+    SIGNED_IN_VISITOR_GETS_ANY_FILL(
+            2, "edge/cache/Miss.java", "[request.mayGet(response)]", "true"),
+    EXTENSION_MAKES_A_STATIC_FILE(
+            2,
+            "edge/http/rules/SharingRules.java",
+            "[StaticFiles.isStatic(target, head.fields())]",
+            "StaticFiles.hasExtension(target)"),
+    PUBLIC_NEEDS_NO_LIFETIME(
+            2,
+            "edge/http/rules/SharingRules.java",
+            "[isPromised] && directives.isPublic()",
+            "true"),
+
+    // Rule 5
+    VISITOR_REMOVES_THE_COPY(
+            2, "edge/http/rules/SharingRules.java", "[sender.compareTo(Sender.NODE) >= 0]", "true"),
+
+    // The node's own request
+    OWN_REQUEST_KEEPS_A_HEADER(
+            2,
+            "edge/client/OwnRequest.java",
+            "[kept.addAll(route.selectingHeaders());]",
+            "kept.add(\"Referer\");"),
+    OWN_REQUEST_KEEPS_THE_ADDRESS(
+            2,
+            "edge/cache/fill/FillRequest.java",
+            "[client.visitor().asStranger()]",
+            "client.visitor()"),
+    PEER_TAKES_OWN_REQUEST_FOR_A_VISITORS(
+            2, "edge/cache/CacheRequest.java", "[OwnRequest.ofPeer(head.fields())]", "null"),
+    REFUSAL_OF_THE_NODE_IS_PASSED_ON(
+            2, "edge/cache/fill/Fill.java", "[answer.status() < 300]", "true"),
+    NEW_FILE_NEEDS_A_FIRST_VISIT(
+            2,
+            "edge/cache/FetchPlanner.java",
+            "[StaticFiles.hasExtension(request.key())]",
+            "false"),
+    CACHEABLE_PAGE_IS_FORGOTTEN(
+            2, "edge/cache/fill/KeyHints.java", "[put(key, Hint.CACHEABLE, outlook, LONG);]", ""),
+    RANGE_REQUEST_IS_REPEATED(
+            2, "edge/cache/fill/Fill.java", "wantsPart && [excerpt == null]", "true");
 
     private final long seed;
-    private final Place place;
+    private final List<Place> places;
 
     PrivacyBug(long seed, String file, String text, String wrong) {
+        this(seed, new Place(file, text, wrong));
+    }
+
+    PrivacyBug(long seed, Place... places) {
         this.seed = seed;
-        this.place = new Place(file, text, wrong);
+        this.places = List.of(places);
     }
 
     @Override
     public List<Place> places() {
-        return List.of(place);
+        return places;
     }
 
     @Override
