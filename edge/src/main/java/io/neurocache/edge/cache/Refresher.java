@@ -21,6 +21,7 @@ import io.neurocache.edge.http.rules.VaryKey;
 import io.neurocache.edge.model.coherence.ActivePurges.Verdict;
 import io.neurocache.edge.model.coherence.Cluster;
 import io.neurocache.edge.model.config.Route;
+import io.neurocache.edge.model.config.RouteKey;
 import io.neurocache.edge.model.config.Routes;
 import io.neurocache.edge.model.environment.EdgeContext;
 import io.neurocache.edge.model.environment.SteadyClock;
@@ -144,9 +145,11 @@ public final class Refresher implements CacheRefresher {
      * Returns how long a newly fetched response can be served without waiting for the origin, or 0
      * if the response is not eligible for refreshing.
      */
-    static long lifetimeMillis(StoredHead head, long bodyBytes) {
+    static long lifetimeMillis(@Nullable Route route, StoredHead head, long bodyBytes) {
         Freshness freshness = head.freshness();
-        return head.status() != 200
+        return route == null
+                        || !route.allowsExtraRequest(RouteKey.PREFETCH, head.terms())
+                        || head.status() != 200
                         || head.isUpload()
                         || freshness.alwaysValidate()
                         || head.isSliced()
@@ -491,7 +494,7 @@ public final class Refresher implements CacheRefresher {
                 return new Result(source, 0, 0, 0, 0, bodyBytes);
             }
             Freshness freshness = object.head().freshness();
-            long lifetime = lifetimeMillis(object.head(), object.bodyLength());
+            long lifetime = lifetimeMillis(request.route(), object.head(), object.bodyLength());
             return new Result(
                     source,
                     freshMillis(freshness, clock.millis()),

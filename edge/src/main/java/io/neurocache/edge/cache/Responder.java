@@ -21,7 +21,6 @@ import io.neurocache.edge.http.rules.Slice;
 import io.neurocache.edge.http.rules.SurrogateControl;
 import io.neurocache.edge.model.coherence.TagHashes;
 import io.neurocache.edge.model.config.Route;
-import io.neurocache.edge.model.config.RouteKey;
 import io.neurocache.edge.model.environment.SteadyClock;
 import io.neurocache.edge.model.exchange.Exchange;
 import io.neurocache.edge.model.exchange.SelectedVariant;
@@ -92,9 +91,7 @@ final class Responder {
             StoredHead head,
             long length,
             Supplier<SelectedVariant> variant) {
-        boolean mayRefresh =
-                route != null && route.allowsExtraRequest(RouteKey.PREFETCH, head.terms());
-        long lifetimeMillis = mayRefresh ? Refresher.lifetimeMillis(head, length) : 0;
+        long lifetimeMillis = Refresher.lifetimeMillis(route, head, length);
         exchange.selected(
                 Refresher.freshMillis(head.freshness(), clock.millis()),
                 head.freshness().isSoftPurged() ? -1 : lifetimeMillis,

@@ -31,6 +31,8 @@ import io.neurocache.edge.testing.Rules;
 import io.neurocache.edge.testing.Unobserved;
 import io.neurocache.edge.testing.VirtualEdge;
 import io.neurocache.neurod.cluster.FakeClusterAccess;
+import io.neurocache.neurod.common.config.ConfigException;
+import io.neurocache.neurod.common.config.OriginsFile;
 import io.neurocache.neurod.common.config.PrefetchBudget;
 import io.neurocache.predict.forecast.RateAgent;
 import io.neurocache.predict.warm.Forecast.Decision;
@@ -42,6 +44,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.http.HttpResponse;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -766,6 +769,102 @@ class EdgeWarmerTest implements PredictionListener {
         held.countDown();
         assertFalse(isHit(page.get()));
         assertTrue(isHit(get("/a.css")));
+    }
+
+    /** Serves pages without a lifetime on a site with the given settings. */
+    private void serveGuessedPages(Path folder, String settings)
+            throws IOException, ConfigException {
+        fields = "Content-Type: text/html";
+        String yaml =
+                """
+                trusted-proxies: 127.0.0.1
+                sites:
+                  "*": { origin: "%s", stale-while-revalidate: off, %s }
+                """
+                        .formatted(origin.address(), settings);
+        Path file = Files.writeString(folder.resolve("origins.yaml"), yaml);
+        rig.edge().activate(OriginsFile.read(file).routes());
+    }
+
+    /** All of the budget comes from first visits, and the popular page also begins with one. */
+    @ParameterizedTest
+    @CsvSource({
+        "preset: wordpress, 120, 1",
+        "preset: django, 10, 0",
+        "'preset: wordpress, prefetch: off', 120, 0",
+        "'preset: django, prefetch: on', 10, 1"
+    })
+    void aGuessedPageIsRefreshedOnlyIfAllowed(
+            String settings, int lifetime, int expected, @TempDir Path folder) throws Exception {
+        serveGuessedPages(folder, settings);
+        assertThat(EdgeRig.status(get("/"))).contains("first-visit");
+        pass(1);
+        makePopular("/");
+        assertTrue(isHit(get("/")));
+        pass(lifetime + 1);
+        assertThat(prefetches()).hasSize(expected);
+        assertEquals(expected > 0, isHit(get("/")));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"wordpress, 1", "django, 0"})
+    void aPurgedGuessedPageIsFetchedAgainOnlyIfAllowed(
+            String preset, int expected, @TempDir Path folder) throws Exception {
+        serveGuessedPages(folder, "preset: " + preset);
+        makePopular("/");
+        purge(new Purge(Purge.Target.KEYS, List.of(SITE + "/"), false));
+        pass(2);
+        assertThat(prefetches()).hasSize(expected);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"wordpress, 1", "django, 0"})
+    void aGuessedPageThatFollowsAnotherIsPrefetchedOnlyIfAllowed(
+            String preset, int expected, @TempDir Path folder) throws Exception {
+        serveGuessedPages(folder, "preset: " + preset);
+        for (int client = 1_000; client < 1_003; client++) {
+            begin(client, "/page").get();
+            begin(client, "/frame", "Referer", SITE + "/page", "Sec-Fetch-Dest", "iframe").get();
+        }
+        // Without a budget, both pages expire.
+        warmer.runOnce(0);
+        rig.pass(Duration.ofMinutes(3));
+        warmer.runOnce(0);
+        makePopular("/other");
+        assertThat(prefetches()).isEmpty();
+
+        get("/page");
+        runOnce();
+        assertThat(prefetches()).hasSize(expected).allMatch(each -> each.target().equals("/frame"));
+    }
+
+    @Test
+    void aPageThatLosesItsLifetimeIsNotRefreshedAgain(@TempDir Path folder) throws Exception {
+        serveGuessedPages(folder, "preset: django");
+        fields = "Content-Type: text/html\r\nCache-Control: max-age=10";
+        makePopular("/");
+        special = _ -> "200 OK\r\nContent-Type: text/html";
+        pass(30);
+        assertThat(prefetches()).hasSize(1);
+    }
+
+    @Test
+    void aSignedInVisitorDoesNotCancelARefresh() throws IOException {
+        makePopular("/");
+        assertThat(EdgeRig.status(get("/", "Cookie", "session=1"))).contains("signed-in");
+        pass(11);
+        assertTrue(isHit(get("/")));
+    }
+
+    @Test
+    void aCrawlersStaleHitCountsLikeAnyOtherHit() throws IOException {
+        fields = "Cache-Control: max-age=1, stale-while-revalidate=9";
+        get("/");
+        pass(2);
+        assertTrue(isHit(get("/", "User-Agent", "Googlebot")));
+        runOnce();
+        assertThat(warmer.forecast(SITE + "/").orElseThrow().decision())
+                .isNotEqualTo(Decision.ONE_CLIENT);
     }
 
     @Test

@@ -9,6 +9,7 @@ import io.neurocache.edge.http.address.AddressRange;
 import io.neurocache.edge.http.address.HostMap;
 import io.neurocache.edge.http.glob.Glob;
 import io.neurocache.edge.model.coherence.Purge;
+import io.neurocache.edge.model.config.RouteKey;
 import io.neurocache.edge.model.config.Routes;
 import io.neurocache.edge.model.config.Rule;
 import io.neurocache.edge.testing.Call;
@@ -158,7 +159,10 @@ class PrefetchBudgetTest {
             this.plan = plan;
             this.budget = budget;
             random = new SplittableRandom(plan.seed);
-            Rule rule = Rules.of(Glob.of("**"), List.of(origin.address()));
+            // Some oddities have guessed lifetimes, and such pages are not prefetched by default.
+            Rule rule =
+                    Rules.of(Glob.of("**"), List.of(origin.address()))
+                            .with(RouteKey.PREFETCH, true);
             rig =
                     VirtualEdge.startObserved(
                             folder,

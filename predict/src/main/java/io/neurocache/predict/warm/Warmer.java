@@ -306,10 +306,7 @@ public final class Warmer {
     }
 
     private void recordServed(Request request, Response response) {
-        // Ignore stale responses to crawlers, because they do not trigger a revalidation and so
-        // change nothing.
-        KnownObject object =
-                request.isCrawler() && response.source() == Source.STALE ? null : track(request);
+        KnownObject object = track(request);
         if (object == null) {
             return;
         }
