@@ -164,7 +164,7 @@ class ClusterConfigSlowIT {
             page(node, "/about");
             node.awaitText("/admin/sites", "Next.js");
 
-            // The node starts polling the origin once it has cached a page under the new preset.
+            // The node starts polling the origin once it has fetched a page under the new preset.
             assertThat(page(node, "/about")).contains("Next.js");
             header.set("X-Generator: Drupal 11");
             node.awaitText("/admin/sites", "Drupal");

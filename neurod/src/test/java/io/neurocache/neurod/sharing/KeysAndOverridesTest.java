@@ -58,7 +58,8 @@ class KeysAndOverridesTest {
     @ParameterizedTest
     @CsvSource({"ttl: 1h", "default-ttl: 1h"})
     void originGetsExactlyTheCacheKeyValues(String lifetime) throws Exception {
-        try (VirtualEdge rig = VirtualEdge.start(folder, site(KEYS + ", " + lifetime))) {
+        try (VirtualEdge rig =
+                VirtualEdge.start(folder, site(KEYS + ", pass-cookies: none, " + lifetime))) {
             assertEquals("cur=eur; lang=de null", get(rig, "Cookie: lang=de; session=1; cur=eur"));
             assertEquals("cur=eur; lang=de null", get(rig, "Cookie: cur=eur", "Cookie: lang=de"));
             assertEquals("null null", get(rig, "Cookie: Lang=de", "X_Device: tv"));
@@ -114,13 +115,14 @@ class KeysAndOverridesTest {
         }
     }
 
-    @Test
-    void forwardedCookieIsStillACredential() throws Exception {
-        String keys = KEYS + ", pass-cookies: cart, default-ttl: 1h";
+    @ParameterizedTest
+    @CsvSource({"pass-cookies: cart", "cache: on"})
+    void aCookieOutsideTheKeyStillCounts(String setting) throws Exception {
+        String keys = KEYS + ", default-ttl: 1h, " + setting;
         try (VirtualEdge rig = VirtualEdge.start(folder, site(keys))) {
             assertEquals("lang=de null", get(rig, "Cookie: lang=de"));
-            assertEquals("cart=1; lang=de null", get(rig, "Cookie: lang=de; cart=1"));
-            assertEquals("cart=1; lang=de null", get(rig, "Cookie: lang=de; cart=1"));
+            assertEquals("lang=de; cart=1 null", get(rig, "Cookie: lang=de; cart=1"));
+            assertEquals("lang=de; cart=1 null", get(rig, "Cookie: lang=de; cart=1"));
             assertEquals(3, origin.requests().size());
         }
     }

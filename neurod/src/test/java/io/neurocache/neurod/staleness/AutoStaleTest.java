@@ -18,6 +18,7 @@ import io.neurocache.neurod.common.config.OriginsFile;
 import io.neurocache.neurod.common.config.Preset;
 import io.neurocache.neurod.common.config.Recognitions;
 import java.io.IOException;
+import java.net.URL;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -247,15 +248,20 @@ class AutoStaleTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"text/html, 9, true", "text/html, 13, false", "image/png, 13, true"})
-    void aPresetsPageDoesNotOutliveItsNonces(String mediaType, int hours, boolean isServed)
-            throws Exception {
+    @CsvSource({
+        "/page, text/html, 9, true",
+        "/page, text/html, 13, false",
+        "/a.png, image/png, 25, true"
+    })
+    void aPresetsPageDoesNotOutliveItsNonces(
+            String path, String mediaType, int hours, boolean isServed) throws Exception {
         type = mediaType;
-        headers = "Server: app";
+        headers = "Last-Modified: Mon, 01 Jan 2024 00:00:00 GMT";
         pastExpiry = Duration.ofHours(hours);
-        start("preset: wordpress");
-        learn("/page");
-        assertThat(get()).contains(isServed ? STALE : "fwd=stale");
+        configure("preset: wordpress");
+        learn(path);
+        learn(path);
+        assertThat(getPath(path)).contains(isServed ? STALE : "fwd=stale");
     }
 
     @ParameterizedTest
@@ -277,18 +283,12 @@ class AutoStaleTest {
     }
 
     @Test
-    void aVisitorWithAnUnknownCookieCausesNoExtraRequest() throws Exception {
+    void aSignedInVisitorNeitherGetsNorRevalidatesTheExpiredCopy() throws Exception {
         start(AUTO);
-        get("Cookie: visitor=1");
-        assertThat(get("Cookie: visitor=1")).contains("hit; ttl=");
-        rig.pass(pastExpiry);
-
         int before = origin.requests().size();
-        get("Cookie: visitor=1");
-        get("Cookie: visitor=1");
-        assertThat(origin.requests().size() - before)
-                .as("one with the cookie, one without")
-                .isEqualTo(2);
+        assertThat(get("Cookie: visitor=1")).contains("detail=signed-in");
+        assertThat(origin.requests()).hasSize(before + 1);
+        assertThat(get()).contains(STALE);
     }
 
     @Test
@@ -335,22 +335,21 @@ class AutoStaleTest {
 
     @ParameterizedTest
     @CsvSource({
-        "404, X-Reason: deleted, 1",
-        "403, X-Reason: protected, 1",
-        "302, Location: /login, 1",
-        "200, Cache-Control: private, 1",
-        "400, X-Reason: unknown, 0",
-        "501, X-Reason: broken, 0"
+        "404, X-Reason: deleted",
+        "403, X-Reason: protected",
+        "302, Location: /login",
+        "200, Cache-Control: private",
+        "400, X-Reason: unknown",
+        "501, X-Reason: broken"
     })
-    void aWithdrawnPageIsServedOnlyOnceMore(int newStatus, String header, int outdated)
-            throws Exception {
+    void aWithdrawnPageIsServedOnlyOnceMore(int newStatus, String header) throws Exception {
         start(AUTO);
         status = newStatus;
         headers = header;
         body = "gone";
         assertThat(get()).contains(STALE);
         assertThat(get()).contains("gone");
-        assertThat(outdated()).isEqualTo(outdated);
+        assertThat(outdated()).isEqualTo(1);
     }
 
     private void restart() throws Exception {

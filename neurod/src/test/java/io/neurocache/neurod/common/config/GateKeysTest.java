@@ -420,8 +420,11 @@ final class GateKeysTest {
     @Test
     void hitsAreCheckedAndDenialsReachTheVisitor() throws Exception {
         try (VirtualEdge rig = start("cache: on", "{ pattern: '/in/**', forward-auth: 'AUTH' }")) {
+            // The first request passes through, and the node's own request replaces the second.
+            rig.get("/in/a", "Cookie", "ann");
             rig.get("/in/a", "Cookie", "ann");
             HttpResponse<String> hit = rig.get("/in/a", "Cookie", "bob");
+            assertThat(field(hit, "Cache-Status")).contains("; hit");
             assertEquals("seen=bob", field(hit, "Set-Cookie"));
 
             for (String path : List.of("/in/a", "/IN;x/a", "/%69n/a")) {
@@ -439,7 +442,7 @@ final class GateKeysTest {
             assertEquals(302, status(rig.ask("HEAD", "a", "/in/a")));
             assertEquals(404, status(rig.ask("GET", "a", "/in/a", rig.expectPeer(0))));
             assertEquals(403, rig.get("/cache/in/a", "Cookie", "ann").statusCode());
-            assertEquals(1, origin.requests().size());
+            assertEquals(2, origin.requests().size());
         }
     }
 

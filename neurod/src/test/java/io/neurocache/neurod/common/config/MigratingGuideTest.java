@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.neurocache.neurod.common.config.EchoSite.Response;
 import io.neurocache.neurod.docs.MarkdownFiles;
@@ -217,8 +218,11 @@ class MigratingGuideTest {
     void sharedDiscourseAvatarDoesNotLeakTheUser() throws Exception {
         try (EchoSite site = site(DISCOURSE)) {
             site.responds(200, PUBLIC, "Set-Cookie: _t=1", "X-Discourse-Username: alice");
+            site.get("/letter_avatar/a.png", "Cookie: _t=0");
             site.store("/letter_avatar/a.png", "Cookie: _t=0");
             Response avatar = site.get("/letter_avatar/a.png");
+            assertTrue(avatar.isHit());
+            assertNull(avatar.received("Cookie"));
             assertNull(avatar.field("Set-Cookie"));
             assertNull(avatar.field("X-Discourse-Username"));
         }

@@ -92,7 +92,7 @@ final class NodesFileTest {
         assertEquals(
                 "eu-west-1a",
                 read("nodes: [{ id: 1, raft: 'h:1', zone: eu-west-1a }]").list().getFirst().zone());
-        for (String name : List.of("auto", "off", "'a b'", "''", "a".repeat(64))) {
+        for (String name : List.of("off", "'a b'", "''", "a".repeat(64))) {
             assertThat(errors("nodes: [{ id: 1, raft: 'h:1', zone: " + name + " }]").getFirst())
                     .as(name)
                     .contains("a zone name must consist of 1 to 63");

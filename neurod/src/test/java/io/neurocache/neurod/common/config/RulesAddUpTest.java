@@ -115,8 +115,8 @@ final class RulesAddUpTest {
             throws Exception {
         Routes routes = site("preset: wordpress, cache: on", "{ path: '/shop/**', " + key + " }");
 
-        assertEquals(isCached, route(routes, "/shop/a", "Cookie", "comment_author_1=a").isCached());
-        assertFalse(route(routes, "/Shop/a", "Cookie", "comment_author_1=a").isCached());
+        assertEquals(isCached, route(routes, "/shop/wp-login.php").isCached());
+        assertFalse(route(routes, "/Shop/wp-login.php").isCached());
     }
 
     @Test

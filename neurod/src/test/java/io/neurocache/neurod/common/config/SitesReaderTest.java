@@ -546,6 +546,18 @@ final class SitesReaderTest {
     void presetRecognizesPrivateContent(
             String preset, String target, String cookie, boolean isCached) throws Exception {
         String settings = "preset: " + preset + ", origin: 'http://b'";
+        try (var site =
+                new EchoSite(
+                        directory,
+                        "a",
+                        "sites: [{ hosts: a, origin: http://b, preset: " + preset + " }]")) {
+            site.responds(200, "Cache-Control: max-age=60");
+            site.get(target);
+            assertEquals(
+                    isCached,
+                    (cookie == null ? site.get(target) : site.get(target, "Cookie: " + cookie))
+                            .isHit());
+        }
         for (Routes routes :
                 List.of(
                         read("sites: [{ hosts: a, " + settings + " }]"),
@@ -553,7 +565,6 @@ final class SitesReaderTest {
             RequestHead request =
                     cookie == null ? request("a", target) : request("a", target, "Cookie", cookie);
             Route route = Objects.requireNonNull(routes.match("a", UrlPath.of(target), request));
-            assertEquals(isCached, route.isCached());
             assertEquals(
                     "https://a/?x=1",
                     route.pageKey("https", "a", "/?fbclid=1&x=1&utm_source=2")
