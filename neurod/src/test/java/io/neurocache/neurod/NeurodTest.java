@@ -133,6 +133,7 @@ final class NeurodTest {
             delimiter = '|',
             value = {
                 "3000|listen http 127.0.0.1:8088",
+                "3000 --observe|observe on",
                 "3000 3001 --default-ttl 1m|origin http://localhost:3000, http://localhost:3001;"
                         + " default-ttl 1m",
                 "localhost:8080|edge-listen=127.0.0.1:8081",
@@ -157,6 +158,7 @@ final class NeurodTest {
                 "3000 --acme me@example.org|--acme: requires a host",
                 "--listen 80|--listen: requires a site",
                 "3000 --origins a.yaml|--origins: cannot be combined",
+                "--observe|requires a site argument",
                 "3000 --default-ttl soon|default-ttl \"soon\": must be a whole number",
                 "a.example=3000 --acme a@b\",c:\"d|may only contain letters"
             })

@@ -12,6 +12,7 @@ import io.neurocache.edge.model.config.RouteKey;
 import io.neurocache.edge.model.config.Routes;
 import io.neurocache.edge.model.config.Rule;
 import io.neurocache.edge.model.config.Site;
+import io.neurocache.edge.model.exchange.SelectedVariant;
 import io.neurocache.edge.model.insight.AuditLog;
 import io.neurocache.edge.testing.Conversation;
 import io.neurocache.edge.testing.EdgeRig;
@@ -590,5 +591,14 @@ class AuditTest {
         for (int hits = 0; !EdgeRig.status(visitSignedIn(2)).contains("detail=checked"); hits++) {
             assertThat(hits).isLessThan(3_000);
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, 0", "false, 1"})
+    void aTrialPrefetchesNothing(boolean isObserved, int requests) throws IOException {
+        start(rule -> rule.with(RouteKey.OBSERVE, isObserved));
+        edge.edge().refresher().refresh("http://example.com/", SelectedVariant.NONE.id(), _ -> {});
+        edge.pass(Duration.ofSeconds(2));
+        assertThat(origin.requests()).hasSize(requests);
     }
 }

@@ -136,7 +136,7 @@ final class NotStored {
         return switch (reason) {
             case CACHE_OFF -> "A matching rule has \"cache: off\".";
             case OBSERVED ->
-                    "This URL is in observe mode on this node, so the node does not serve it from"
+                    "This site is in observe mode, so the node does not serve it from"
                             + " the cache.";
             case CHECKED -> "The last request was sent to the origin to check the cached response.";
 

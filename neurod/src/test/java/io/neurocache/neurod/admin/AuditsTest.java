@@ -1,15 +1,22 @@
 package io.neurocache.neurod.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.neurocache.edge.model.insight.AuditLog;
+import io.neurocache.neurod.common.config.ConfigException;
+import io.neurocache.neurod.common.config.OriginsFile;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the report that combines the checks of all nodes. */
 @Tag("long")
@@ -108,5 +115,18 @@ class AuditsTest {
                                 + " visits.",
                         "Pages that would have leaked to visitors whom the origin refused:",
                         "  https://example.com/staff (1 response)");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"observe: on", "observe: off", "lift: observe"})
+    void aTrialCannotCoverPartOfASite(String setting, @TempDir Path folder) throws Exception {
+        String text =
+                "sites: [{ hosts: a.test, origin: 'localhost:1', routes: [{ path: /a, %s }] }]"
+                        .formatted(setting);
+        Path file = Files.writeString(folder.resolve("origins.yaml"), text);
+        assertThatThrownBy(() -> OriginsFile.read(file))
+                .isInstanceOfSatisfying(
+                        ConfigException.class,
+                        e -> assertThat(e.errors().toString()).contains(setting.split(":", 2)[0]));
     }
 }

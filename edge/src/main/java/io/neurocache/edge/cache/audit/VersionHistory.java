@@ -31,6 +31,7 @@ final class VersionHistory {
 
     private final List<Visit> visits = new ArrayList<>();
     private boolean isRandom;
+    private boolean isPersonalized;
 
     private record Visit(long requester, long version) {}
 
@@ -41,11 +42,16 @@ final class VersionHistory {
             // The node asks right after a visitor, who would already have received an edited
             // version.
             isRandom |= first < 0 ? requester == NODE : first < previous;
+            isPersonalized = false;
         }
         visits.add(new Visit(requester, version));
         if (visits.size() > MAX_VISITS) {
             visits.removeFirst();
         }
+        // The finding outlasts its evidence, until an edit or a long run of equal responses.
+        isPersonalized =
+                (isPersonalized || followsRequesters())
+                        && visits.size() - startOfRun(visits.size() - 1) < MAX_VISITS;
     }
 
     /**
@@ -62,11 +68,15 @@ final class VersionHistory {
         return isRandom;
     }
 
+    boolean isPersonalized() {
+        return isPersonalized && !isRandom;
+    }
+
     /**
      * Returns whether requesters have kept their versions, while others got different ones, too
      * often for a page that picks its version at random.
      */
-    boolean isPersonalized() {
+    private boolean followsRequesters() {
         double chance = 1;
         for (int at = 1; at < visits.size(); at++) {
             int previous = lastVisitOf(visits.get(at).requester(), at);
@@ -76,7 +86,7 @@ final class VersionHistory {
                 chance *= chanceOf(visits.get(at));
             }
         }
-        return !isRandom && chance <= MAX_CHANCE;
+        return chance <= MAX_CHANCE;
     }
 
     /**

@@ -332,11 +332,6 @@ public final class Route {
         return tag.substring(0, Math.min(tag.length(), CacheTag.MAX_TAG_CHARS));
     }
 
-    /** Returns whether this route belongs to the site that serves all unlisted hosts. */
-    public boolean isOnDefaultSite() {
-        return hosts.contains(HostMap.ANY);
-    }
-
     /** Returns the implicit tags of the site's wildcard hosts, which cannot be purged by prefix. */
     public List<String> wildcardTags() {
         return hosts.stream().filter(host -> host.startsWith("*")).map(Route::wildcardTag).toList();
@@ -529,10 +524,14 @@ public final class Route {
     /**
      * Returns whether the edge may prefetch objects for this route. Routes with access restrictions
      * are excluded, because a prefetch has no client address or password with which to satisfy the
-     * restrictions.
+     * restrictions. So are observed sites, whose visitors would gain nothing.
      */
     public boolean mayPrefetch() {
-        return get(RouteKey.PREFETCH) && isCached() && !origins.isEmpty() && !access.isRestricted();
+        return get(RouteKey.PREFETCH)
+                && isCached()
+                && !isObserved()
+                && !origins.isEmpty()
+                && !access.isRestricted();
     }
 
     /**
