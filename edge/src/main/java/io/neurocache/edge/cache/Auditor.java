@@ -6,11 +6,13 @@ import io.neurocache.base.Sha256;
 import io.neurocache.base.staleness.ContentKind;
 import io.neurocache.edge.cache.audit.CheckedPage;
 import io.neurocache.edge.cache.audit.PageVersion;
+import io.neurocache.edge.cache.upstream.ClientRequest;
+import io.neurocache.edge.cache.upstream.OriginProbe;
 import io.neurocache.edge.cache.upstream.RecordedResponse;
 import io.neurocache.edge.cache.upstream.UpstreamSelector;
+import io.neurocache.edge.client.Caller;
 import io.neurocache.edge.client.Purpose;
 import io.neurocache.edge.http.Fields;
-import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.Signatures;
 import io.neurocache.edge.http.Tokens;
 import io.neurocache.edge.http.UrlText;
@@ -400,13 +402,17 @@ final class Auditor {
 
         /** Sends the node's own request, and passes the response to a callback on the worker. */
         private void send(CacheRequest own, Consumer<Optional<RecordedResponse>> callback) {
-            Visitor stranger = Visitor.none(CacheKey.scheme(own.key())).asStranger();
-            RequestHead toOrigin = upstreams.requests().shared(own.client(stranger));
-            var extra =
-                    new CheckRequest(
-                            (response, _) -> worker.execute(() -> callback.accept(response)));
+            ClientRequest client = own.client(Visitor.none(CacheKey.scheme(own.key())));
+            Caller caller = Caller.of(Caller.EDGE, null, Purpose.CHECK, own.urls(), own.route());
+            // The extra byte reveals a body that is too large to compare.
+            int limit = RecordedResponse.MAX_BYTES + 1;
             try {
-                loop.execute(() -> extra.send(upstreams, loop, own, toOrigin));
+                var _ =
+                        OriginProbe.collect(upstreams, loop, client, caller, limit)
+                                .thenApply(
+                                        response -> response.filter(each -> each.length() < limit))
+                                .thenAccept(response ->
+                                        worker.execute(() -> callback.accept(response)));
             } catch (RejectedExecutionException closed) {
                 LOG.debug("skipped a check because the edge has been closed");
             }

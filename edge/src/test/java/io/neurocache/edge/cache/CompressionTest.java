@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import com.aayushatharva.brotli4j.Brotli4jLoader;
 import com.aayushatharva.brotli4j.decoder.BrotliInputStream;
 import io.neurocache.edge.http.glob.Glob;
+import io.neurocache.edge.http.rules.StorePolicy;
 import io.neurocache.edge.model.config.RouteKey;
 import io.neurocache.edge.model.config.Routes;
 import io.neurocache.edge.model.config.Rule;
@@ -72,8 +73,14 @@ class CompressionTest {
     }
 
     private VirtualEdge start(FakeOrigin origin) throws IOException {
+        return start(origin, StorePolicy.Sharing.SAFE);
+    }
+
+    private VirtualEdge start(FakeOrigin origin, StorePolicy.Sharing sharing) throws IOException {
         Rule site =
-                Rules.of(Glob.of("**"), List.of(origin.address())).with(RouteKey.COMPRESS, true);
+                Rules.of(Glob.of("**"), List.of(origin.address()))
+                        .with(RouteKey.COMPRESS, true)
+                        .with(RouteKey.SHARING, sharing);
         return VirtualEdge.start(folder, new Routes(List.of(site)));
     }
 
@@ -123,7 +130,7 @@ class CompressionTest {
         try (FakeOrigin origin =
                         FakeOrigin.inMemory(
                                 answering(SCRIPT, "Content-Type: text/html", "Vary: " + vary));
-                VirtualEdge rig = start(origin)) {
+                VirtualEdge rig = start(origin, StorePolicy.Sharing.AS_STATED)) {
             UnaryOperator<String> codingFrom =
                     site ->
                             field(

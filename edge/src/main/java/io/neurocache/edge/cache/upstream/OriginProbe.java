@@ -1,10 +1,10 @@
 package io.neurocache.edge.cache.upstream;
 
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
 import io.netty.channel.EventLoop;
 import io.neurocache.edge.client.Caller;
 import io.neurocache.edge.client.OriginCall;
-import io.neurocache.edge.client.OriginClient;
 import io.neurocache.edge.client.OriginFailure;
 import io.neurocache.edge.client.OriginListener;
 import io.neurocache.edge.client.OwnRequest;
@@ -20,27 +20,30 @@ import io.neurocache.edge.model.config.Route;
 import io.neurocache.edge.model.config.Routes;
 import io.neurocache.edge.model.exchange.Visitor;
 import io.neurocache.edge.model.insight.OriginSample;
+import java.io.ByteArrayOutputStream;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
- * A request that the edge sends directly to an origin to obtain an {@link OriginSample}. No part of
- * the request comes from a client, and the response is not cached.
+ * One of the node's {@linkplain OwnRequest own requests} that goes directly to an origin, and whose
+ * response is collected on the heap instead of being cached. An instance is confined to its event
+ * loop.
  */
 public final class OriginProbe implements OriginListener {
-    private static final int TIMEOUT_SECONDS = 10;
+    private static final int TIMEOUT_SECONDS = 15;
 
-    private final CompletableFuture<Optional<OriginSample>> result = new CompletableFuture<>();
-
-    private final Purpose purpose;
+    private final CompletableFuture<Optional<RecordedResponse>> result = new CompletableFuture<>();
+    private final ByteArrayOutputStream body = new ByteArrayOutputStream();
     private final int maxBytes;
+    private @Nullable ResponseHead head;
 
-    private OriginProbe(Purpose purpose, int maxBytes) {
-        this.purpose = purpose;
+    private OriginProbe(int maxBytes) {
         this.maxBytes = maxBytes;
     }
 
@@ -87,19 +90,39 @@ public final class OriginProbe implements OriginListener {
         String url = CacheKey.ofPage(head.scheme(), head.authority(), head.target());
         var client =
                 new ClientRequest(head, url, head.target(), route, Visitor.none(head.scheme()));
+        return collect(upstreams, loop, client, Caller.ofEdge(purpose), maxBytes)
+                .thenApply(response -> response.map(OriginProbe::toSample));
+    }
+
+    private static OriginSample toSample(RecordedResponse response) {
+        return new OriginSample(
+                response.head(), response.body().toString(StandardCharsets.ISO_8859_1));
+    }
+
+    /**
+     * Sends a request, which must have a route, and collects the response. This method may be
+     * called from any thread.
+     *
+     * @param maxBytes the length at which the body is cut off
+     * @return the response, which is empty if the request fails or times out
+     */
+    public static CompletableFuture<Optional<RecordedResponse>> collect(
+            UpstreamSelector upstreams,
+            EventLoop loop,
+            ClientRequest client,
+            Caller caller,
+            int maxBytes) {
+        OriginGroup group = Objects.requireNonNull(client.route()).originGroup();
         RequestHead request = upstreams.requests().shared(client);
-        OriginProbe probe = new OriginProbe(purpose, maxBytes);
-        loop.execute(() -> probe.start(upstreams.origins(), loop, route.originGroup(), request));
+        var probe = new OriginProbe(maxBytes);
+        loop.execute(() ->
+                probe.await(loop, upstreams.askOrigin(loop, group, request, 0, caller, probe)));
         return probe.result;
     }
 
-    private void start(
-            OriginClient client, EventLoop loop, OriginGroup group, RequestHead request) {
+    private void await(EventLoop loop, OriginCall call) {
         Runnable giveUp = () -> result.complete(Optional.empty());
         Future<?> timeout = loop.schedule(giveUp, TIMEOUT_SECONDS, TimeUnit.SECONDS);
-        Consumer<OriginSample> complete = sample -> result.complete(Optional.of(sample));
-        var listener = new SamplingListener(group, (_, _) -> complete, this, maxBytes);
-        OriginCall call = client.send(loop, group, request, 0, Caller.ofEdge(purpose), listener);
         Runnable stop =
                 () -> {
                     timeout.cancel(false);
@@ -110,15 +133,29 @@ public final class OriginProbe implements OriginListener {
     }
 
     @Override
-    public void head(ResponseHead head, long bodyLength) {}
-
-    @Override
-    public void data(ByteBuf data) {
-        data.release();
+    public void head(ResponseHead received, long bodyLength) {
+        head = received;
     }
 
     @Override
-    public void end(Fields trailers) {}
+    public void data(ByteBuf data) {
+        int length = Math.min(data.readableBytes(), maxBytes - body.size());
+        body.writeBytes(ByteBufUtil.getBytes(data, data.readerIndex(), length));
+        data.release();
+        if (body.size() == maxBytes) {
+            end(Fields.EMPTY);
+        }
+    }
+
+    @Override
+    public void end(Fields trailers) {
+        if (!result.isDone()) {
+            result.complete(
+                    Optional.of(
+                            new RecordedResponse(
+                                    Objects.requireNonNull(head), body.toByteArray())));
+        }
+    }
 
     @Override
     public void failed(OriginFailure failure) {
