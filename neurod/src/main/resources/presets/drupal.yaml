@@ -1,7 +1,7 @@
 application: Drupal
 summary: >-
   Pages are cached for anonymous visitors for as long as Drupal allows. Private files and admin
-  pages bypass the cache. In Drupal 8 and later, edits purge the pages.
+  pages bypass the cache. In Drupal 8 and later, edits expire the pages.
 advice: >-
   Drupal forbids caching until you set "Browser and proxy cache maximum age" at
   /admin/config/development/performance.

@@ -1,7 +1,7 @@
 application: Ghost
 summary: >-
   Public pages are cached for 2 minutes for anonymous visitors. Previews and admin pages bypass the
-  cache. Edits purge the affected pages.
+  cache. Edits expire the pages.
 recognize:
   - tag: '^<meta name="generator" content="Ghost \d'
 

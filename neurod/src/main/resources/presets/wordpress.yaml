@@ -1,7 +1,7 @@
 application: WordPress
 summary: >-
   Pages without a lifetime are cached for 2 minutes for anonymous visitors. Carts, previews and
-  admin pages bypass the cache. Edits purge the pages.
+  admin pages bypass the cache. Edits expire the pages.
 recognize:
   - headers: { Link: '>; rel="https://api\.w\.org/"' }
   - headers: { X-Redirect-By: '^WordPress' }

@@ -40,6 +40,7 @@ class ApplicationPurgeSimulationTest {
     private NodeSimulation nodes;
     private int version;
     private int build;
+    private boolean isDown;
 
     @SeededTest
     void aConfirmedEditIsVisibleOnEveryNodeAndSparesOtherSites(Seeds seeds) {
@@ -52,6 +53,23 @@ class ApplicationPurgeSimulationTest {
                         assertThat(pages(BLOG, IDS)).containsOnly("version " + version);
                     }
                     assertThat(pages(APP, IDS)).containsOnly("version 0");
+                });
+    }
+
+    @SeededTest
+    void aVisitorsWriteExpiresThePageOnEveryNodeAndKeepsItForAnOutage(Seeds seeds) {
+        simulate(
+                seeds,
+                () -> {
+                    for (String path : List.of("/page/1", "/group/0", "/ghost/0", "/edit/0")) {
+                        edit(IDS.get(nodes.random().nextInt(3)), path);
+                        cluster.runFor(3);
+                        isDown = true;
+                        assertThat(pages(BLOG, IDS)).containsOnly("version " + (version - 1));
+                        isDown = false;
+                        cluster.runFor(15);
+                        assertThat(pages(BLOG, IDS)).containsOnly("version " + version);
+                    }
                 });
     }
 
@@ -144,11 +162,16 @@ class ApplicationPurgeSimulationTest {
     }
 
     private Origin.Response respond(RequestHead request) {
+        if (isDown) {
+            return new Origin.Response(new ResponseHead(500, Fields.EMPTY), "down");
+        }
         Fields.Builder fields = Fields.builder().add("X-Build", "b" + build);
         switch (request.target()) {
             case "/group/0" -> fields.add("Cache-Group-Invalidation", "\"posts\"");
             case "/ghost/0" -> fields.add("X-Cache-Invalidate", "/*");
-            default -> fields.add("Cache-Groups", "\"posts\"").add("Cache-Control", "max-age=3600");
+            default ->
+                    fields.add("Cache-Groups", "\"posts\"")
+                            .add("Cache-Control", "max-age=3600, stale-while-revalidate=3600");
         }
         return new Origin.Response(new ResponseHead(200, fields.build()), "version " + version);
     }

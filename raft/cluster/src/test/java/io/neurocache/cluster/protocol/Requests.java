@@ -56,11 +56,11 @@ public final class Requests {
 
     /** Purges with every target. */
     public static Arbitrary<EdgeRequest.Purge> purges() {
-        Arbitrary<Boolean> soft = Arbitraries.of(true, false);
+        var modes = Arbitraries.of(EdgeRequest.Purge.Mode.class);
         return Arbitraries.of(EdgeRequest.Purge.Target.values())
                 .flatMap(target ->
-                        Combinators.combine(ids(), keys().list().ofMinSize(1).ofMaxSize(4), soft)
-                                .as((id, names, isSoft) ->
+                        Combinators.combine(ids(), keys().list().ofMinSize(1).ofMaxSize(4), modes)
+                                .as((id, names, mode) ->
                                         new EdgeRequest.Purge(
                                                 id,
                                                 target,
@@ -69,7 +69,8 @@ public final class Requests {
                                                     case PREFIX -> names.subList(0, 1);
                                                     case ALL -> List.of();
                                                 },
-                                                isSoft)));
+                                                mode,
+                                                0)));
     }
 
     private static Arbitrary<ByteString> hashes() {

@@ -21,7 +21,8 @@ class PurgeHistoryTest {
 
     private static KvPurge purge(long index, Target target, String... names) {
         List<ByteString> bytes = Stream.of(names).map(ByteString::utf8).toList();
-        return new KvPurge(index, new EdgeRequest.Purge(0, target, bytes, index % 3 == 0));
+        var mode = EdgeRequest.Purge.Mode.values()[(int) (index % 3)];
+        return new KvPurge(index, new EdgeRequest.Purge(0, target, bytes, mode, 0));
     }
 
     private static List<KvPurge> after(PurgeHistory history, long index) {
