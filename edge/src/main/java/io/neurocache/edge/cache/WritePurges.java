@@ -3,8 +3,6 @@ package io.neurocache.edge.cache;
 import io.netty.channel.EventLoop;
 import io.neurocache.base.Pace;
 import io.neurocache.edge.cache.Invalidator.Change;
-import io.neurocache.edge.http.Credentials;
-import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.ResponseHead;
 import io.neurocache.edge.http.Tokens;
@@ -62,11 +60,11 @@ final class WritePurges {
     private static final long MAX_WAIT_MILLIS = 5_000;
     private static final long MAX_POLL_MILLIS = 100;
 
-    /** The shortest average interval between changes that a client with credentials may sustain. */
+    /** The shortest average interval between changes that a signed-in visitor may sustain. */
     private static final Duration SUSTAINED_INTERVAL = Duration.ofMinutes(1);
 
     /**
-     * The interval between repeated purges for clients with credentials. It is shorter than {@link
+     * The interval between repeated purges for signed-in visitors. It is shorter than {@link
      * #MAX_WAIT_MILLIS}, so that a delayed purge can still be confirmed in time.
      */
     private static final Duration EDITOR_INTERVAL = Duration.ofSeconds(3);
@@ -164,9 +162,8 @@ final class WritePurges {
             return List.of();
         }
         long now = clock.nanoTime();
-        // Take the host from the cache key. With share-hosts, a client could otherwise get a new
-        // rate limit for the same pages by making up a port.
-        return changes(exchange, CacheKey.authority(request.key()), effect, paths, groups).stream()
+
+        return changes(exchange, request, effect, paths, groups).stream()
                 .map(change -> purge(exchange, change, now))
                 .toList();
     }
@@ -196,7 +193,7 @@ final class WritePurges {
                 !head.isSafe()
                         || editPatterns(request).stream()
                                 .anyMatch(edit -> edit.matchesRequest(head));
-        if (!isWrite || head.isGrpc() || !hasCredentials(exchange)) {
+        if (!isWrite || head.isGrpc() || !isSignedIn(exchange, request)) {
             return false;
         }
         synchronized (this) {
@@ -204,9 +201,9 @@ final class WritePurges {
         }
     }
 
-    private static boolean hasCredentials(Exchange exchange) {
-        Fields fields = Credentials.withoutHarmlessCookies(exchange.request().fields());
-        return Credentials.find(fields) != null || exchange.identity().count() > 0;
+    /** Returns whether the visitor is signed in to the application or to this edge. */
+    private static boolean isSignedIn(Exchange exchange, CacheRequest request) {
+        return request.isSignedIn() || exchange.identity().count() > 0;
     }
 
     /**
@@ -231,11 +228,11 @@ final class WritePurges {
 
     private Set<Change> changes(
             Exchange exchange,
-            String requested,
+            CacheRequest request,
             Effect effect,
             List<String> paths,
             List<String> groups) {
-        boolean isSignedIn = hasCredentials(exchange);
+        boolean isSignedIn = isSignedIn(exchange, request);
         boolean removes =
                 switch (effect) {
                     case NOTHING -> exchange.request().method().equals("DELETE");
@@ -249,7 +246,9 @@ final class WritePurges {
                         && admitEditor(exchange.visitor().client());
         var cause = isEditor ? Invalidator.Cause.EDITOR : Invalidator.Cause.ANONYMOUS;
         Set<Change> changes = new LinkedHashSet<>();
-        for (String authority : authoritiesOfSite(requested)) {
+        // Take the host from the cache key. With share-hosts, a client could otherwise get a new
+        // rate limit for the same pages by making up a port.
+        for (String authority : authoritiesOfSite(CacheKey.authority(request.key()))) {
             for (String group : groups) {
                 changes.add(
                         new Change(

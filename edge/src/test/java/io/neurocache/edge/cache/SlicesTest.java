@@ -606,11 +606,12 @@ class SlicesTest {
         get("Range", "bytes=0-0", "Accept-Language", "xx", "X-Flavor", "z");
         assertEquals("\"1\"", field(get("Range", "bytes=-1", "Accept-Language", "xx"), "ETag"));
         rig.pass(Duration.ofSeconds(2));
+        // Apply the purge again, as another node would that holds both variants.
+        rig.cluster().purge(rig.cluster().submitted().getFirst(), _ -> {});
         int before = requests();
         assertRange(1, 0, 10);
         assertEquals(before, requests());
-        // The purge must reach the copies on other nodes, so it also removes the head of the new
-        // version.
+
         get("Range", "bytes=-1", "Accept-Language", "xx");
         assertThat(requests()).isGreaterThan(before);
     }

@@ -562,7 +562,8 @@ class PurgeHandlerTest {
             String key = "//127.0.0.1:" + rig.port() + "/page";
             List<Purge> soon = rig.cluster().submitted();
             rig.passUntil(() -> !soon.isEmpty(), () -> "nothing is purged elsewhere");
-            assertEquals(List.of(Purges.key(key)), soon);
+            assertEquals(
+                    List.of(new Purge(Target.KEYS, List.of(key), Purge.Mode.INVALIDATE)), soon);
             assertEquals("v003", rig.get("/page").body());
         }
     }
@@ -592,7 +593,13 @@ class PurgeHandlerTest {
             rig.send("POST", "/page", "x");
             List<Purge> soon = rig.cluster().submitted();
             rig.passUntil(() -> !soon.isEmpty(), () -> "nothing is purged elsewhere");
-            assertEquals(List.of(Purges.key("//127.0.0.1:" + rig.port() + "/page")), soon);
+            assertEquals(
+                    List.of(
+                            new Purge(
+                                    Target.KEYS,
+                                    List.of("//127.0.0.1:" + rig.port() + "/page"),
+                                    Purge.Mode.INVALIDATE)),
+                    soon);
         }
     }
 
