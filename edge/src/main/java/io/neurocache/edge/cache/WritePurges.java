@@ -3,6 +3,8 @@ package io.neurocache.edge.cache;
 import io.netty.channel.EventLoop;
 import io.neurocache.base.Pace;
 import io.neurocache.edge.cache.Invalidator.Change;
+import io.neurocache.edge.http.Credentials;
+import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.ResponseHead;
 import io.neurocache.edge.http.Tokens;
@@ -203,7 +205,16 @@ final class WritePurges {
 
     /** Returns whether the visitor is signed in to the application or to this edge. */
     private static boolean isSignedIn(Exchange exchange, CacheRequest request) {
-        return request.isSignedIn() || exchange.identity().count() > 0;
+        // A write keeps all of its cookies, including those that do not count.
+        Route route = request.route();
+        if (route == null) {
+            return false;
+        }
+        Fields counted =
+                route.storePolicy()
+                        .keyFields()
+                        .removeFrom(route.filterCookies(exchange.request().fields()));
+        return Credentials.find(counted) != null || exchange.identity().count() > 0;
     }
 
     /**

@@ -622,15 +622,15 @@ class SlicesTest {
         file.before = (request, _) -> file.tag = () -> request.field("X-Flavor") == null ? 1 : 2;
         start();
         Rule all = Rules.of(Glob.of("**"), List.of(origin.address()));
-        Rule a = all.when(Conditions.of(NamedPattern.Place.COOKIE, "a"));
-        Rule b = all.when(Conditions.of(NamedPattern.Place.COOKIE, "b"));
+        Rule a = all.when(Conditions.of(NamedPattern.Place.HEADER, "X-a"));
+        Rule b = all.when(Conditions.of(NamedPattern.Place.HEADER, "X-b"));
         rig.edge().activate(new Routes(List.of(a, b)));
-        get("Range", "bytes=0-0", "Cookie", "a=1");
-        get("Range", "bytes=0-0", "Cookie", "b=1", "X-Flavor", "z");
-        assertEquals("\"1\"", field(get("Range", "bytes=-1", "Cookie", "b=1"), "ETag"));
+        get("Range", "bytes=0-0", "X-a", "1");
+        get("Range", "bytes=0-0", "X-b", "1", "X-Flavor", "z");
+        assertEquals("\"1\"", field(get("Range", "bytes=-1", "X-b", "1"), "ETag"));
         rig.pass(Duration.ofSeconds(2));
         int before = requests();
-        assertEquals(206, get("Range", "bytes=0-0", "Cookie", "a=1").statusCode());
+        assertEquals(206, get("Range", "bytes=0-0", "X-a", "1").statusCode());
         assertEquals(before, requests());
     }
 
