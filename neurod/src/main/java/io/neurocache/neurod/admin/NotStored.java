@@ -263,7 +263,7 @@ final class NotStored {
             case TOKEN ->
                     Diagnosis.lifetime(
                             report,
-                            "This is correct for a secret or single-use link. Otherwise, have the"
+                            "This is correct for a personal or single-use link. Otherwise, have the"
                                     + " origin specify a lifetime:");
             case NO_STORE, PRIVATE ->
                     Diagnosis.lifetime(
