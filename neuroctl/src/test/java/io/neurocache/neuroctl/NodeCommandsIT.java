@@ -657,6 +657,22 @@ class NodeCommandsIT {
     }
 
     @Test
+    void statusNamesEachSitesLargestObstacle() {
+        pages.put(
+                "/metrics.json",
+                "{\"requests\":3,\"cache\":{\"requests\":3,\"hits\":0,\"misses\":3}}");
+        pages.put(
+                "/admin/traffic",
+                """
+                {"sites":[{"site":"a.example","hosts":[{}],
+                  "pages":{"views":3,"obstacle":{"title":"Cookie \\u001b"}}}]}
+                """);
+        assertEquals(0, run("status"), err::toString);
+        assertThat(out.toString(UTF_8))
+                .contains("Site a.example: 0 % (0 of 3) of pages", "obstacle: Cookie \\u001b.");
+    }
+
+    @Test
     void healthIsUnknownIfANodesProblemsCannotBeRead() {
         pages.put("/metrics.json", "{}");
         assertEquals(0, run("status", "--check"), out::toString);

@@ -64,7 +64,8 @@ record ObstacleAdvice(String title, String remedy) {
                     new ObstacleAdvice(
                             "The origin does not specify a lifetime",
                             "If all anonymous visitors get the same page, have the origin send"
-                                    + " \"Cache-Control: max-age=60\", or set default-ttl.");
+                                    + " \"Cache-Control: max-age=60\", or set default-ttl."
+                                    + beforeRecognition(preset));
             case RULE ->
                     new ObstacleAdvice(
                             "The rule for " + name + " bypasses the cache",
@@ -120,6 +121,15 @@ record ObstacleAdvice(String title, String remedy) {
 
     private static String cookies(String names) {
         return (names.contains(",") ? "the cookies " : "the cookie ") + names;
+    }
+
+    private static String beforeRecognition(@Nullable Preset preset) {
+        return preset == null
+                ? ""
+                : " If these visits came before the node recognized "
+                        + preset.application()
+                        + ", check with neuroctl explain first, because its preset may have solved"
+                        + " this.";
     }
 
     private static String inParentheses(String name) {

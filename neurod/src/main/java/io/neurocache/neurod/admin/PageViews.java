@@ -52,7 +52,7 @@ final class PageViews {
         ObstacleAdvice advice = ObstacleAdvice.of(obstacle, preset);
         StringBuilder text =
                 new StringBuilder(
-                        "%s affected %d of %d page views, for example of %s. %s"
+                        "%s affected %d of %d page views, such as %s. %s"
                                 .formatted(
                                         named.size() == affected.size()
                                                 ? "This"
@@ -67,7 +67,7 @@ final class PageViews {
                 .skip(1)
                 .forEach(group ->
                         text.append(
-                                " Next: %s, in %d of %d."
+                                " Another obstacle: %s (%d of %d)."
                                         .formatted(
                                                 ObstacleAdvice.of(mostCommon(group), preset)
                                                         .title(),

@@ -484,7 +484,7 @@ class FindingsTest {
         assertThat(get(VISITOR, "/", "Cookie: banner=3")).endsWith("for null");
         assertThat(pages().share()).isEqualTo("33 % (2 of 6)");
         assertThat(obstacle().title()).endsWith("the cookie session");
-        assertThat(obstacle().text()).endsWith("first visits, in 1 of 6.");
+        assertThat(obstacle().text()).endsWith("first visits (1 of 6).");
     }
 
     @Test
