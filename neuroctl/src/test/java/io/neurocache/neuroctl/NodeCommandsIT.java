@@ -658,9 +658,7 @@ class NodeCommandsIT {
 
     @Test
     void statusNamesEachSitesLargestObstacle() {
-        pages.put(
-                "/metrics.json",
-                "{\"requests\":3,\"cache\":{\"requests\":3,\"hits\":0,\"misses\":3}}");
+        pages.put("/metrics.json", "{\"cache\":{\"requests\":3}}");
         pages.put(
                 "/admin/traffic",
                 """

@@ -393,7 +393,9 @@ final class PassThrough implements OriginListener {
         if (why != null) {
             // In observe mode, operators need to know what else would prevent caching.
             Storability.Reason obstacle =
-                    why == Storability.Reason.OBSERVED ? whyNotStored(fromOrigin) : null;
+                    why == Storability.Reason.OBSERVED && !isForEveryone(fromOrigin)
+                            ? whyNotStored(fromOrigin)
+                            : null;
             originLog.recordPass(
                     exchange,
                     request,
@@ -414,6 +416,12 @@ final class PassThrough implements OriginListener {
         return PeerRequestInfo.of(exchange.request().fields()) == null
                 ? forClient(fromOrigin, why)
                 : forPeer(fromOrigin);
+    }
+
+    /** Returns whether even signed-in visitors would get such a response from the cache. */
+    private boolean isForEveryone(ResponseHead response) {
+        var terms = judge(response).terms();
+        return terms != null && terms.includesSignedIn();
     }
 
     /** Returns whether the request was looked up in the cache, as opposed to bypassing it. */

@@ -1015,7 +1015,7 @@ class ExplainTest {
     }
 
     @Test
-    void explainsThatCookiesKeepAnObservedFileFromBeingCached() throws Exception {
+    void doesNotBlameACookieForAnObservedStaticFile() throws Exception {
         String response =
                 FakeOrigin.lines(
                         "HTTP/1.1 200 OK",
@@ -1028,7 +1028,9 @@ class ExplainTest {
             Origins origins = origins(origin);
             try (VirtualEdge rig = VirtualEdge.start(folder, observed(origin))) {
                 rig.get("/a.css", "Cookie", "session=1");
-                assertThat(explain(rig, origins, "/a.css")).contains("signed in");
+                assertThat(explain(rig, origins, "/a.css"))
+                        .contains("observe mode")
+                        .doesNotContain("signed in");
                 rig.get("/a.css");
                 assertThat(explain(rig, origins, "/a.css"))
                         .contains("cacheable for anonymous visitors");
