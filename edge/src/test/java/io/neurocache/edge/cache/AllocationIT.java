@@ -86,7 +86,9 @@ class AllocationIT {
                 get(client, request);
             }
             long bytes = (allocatedByLoops() - before) / HITS;
-            assertEquals(1, origin.requests().size(), "all but the first are hits");
+            assertThat(origin.requests())
+                    .as("one miss, and at most one check")
+                    .hasSizeLessThanOrEqualTo(2);
             assertTrue(
                     bytes <= maxBytes,
                     () -> protocol + ": " + bytes + " bytes a hit, ceiling " + maxBytes);

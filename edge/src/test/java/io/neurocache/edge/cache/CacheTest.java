@@ -88,7 +88,7 @@ class CacheTest {
                 });
         try (FakeOrigin origin = FakeOrigin.inMemory(script);
                 VirtualEdge rig = VirtualEdge.start(folder, origin)) {
-            rig.get("/a");
+            rig.visitTwice("/a");
             HttpResponse<String> validated = rig.get("/a");
             HttpResponse<String> hit = rig.get("/a");
 
@@ -97,8 +97,8 @@ class CacheTest {
             assertEquals("2", validated.headers().firstValue("X-New").orElse(""));
             assertThat(EdgeRig.status(hit)).contains("hit");
             assertEquals("1", hit.headers().firstValue("X-Old").orElse(""));
-            assertEquals("\"v1\"", origin.requests().get(1).field("If-None-Match"));
-            assertEquals(2, origin.requests().size());
+            assertEquals("\"v1\"", origin.requests().get(2).field("If-None-Match"));
+            assertEquals(3, origin.requests().size());
         }
     }
 
@@ -107,7 +107,7 @@ class CacheTest {
         AtomicInteger served = new AtomicInteger();
         FakeOrigin.Script script =
                 FakeOrigin.each((request, with) -> {
-                    if (served.getAndIncrement() == 0) {
+                    if (served.getAndIncrement() < 2) {
                         String fields =
                                 "Cache-Control: max-age=0, stale-if-error=60\r\n"
                                         + "ETag: \"a\"\r\n";
@@ -118,7 +118,7 @@ class CacheTest {
                 });
         try (FakeOrigin origin = FakeOrigin.inMemory(script);
                 VirtualEdge rig = VirtualEdge.start(folder, origin)) {
-            rig.get("/a");
+            rig.visitTwice("/a");
             HttpResponse<String> stale = rig.get("/a");
 
             assertEquals(200, stale.statusCode());
@@ -133,7 +133,7 @@ class CacheTest {
         FakeOrigin gone = FakeOrigin.inMemory(FakeOrigin.always(stale));
         try (VirtualEdge rig = VirtualEdge.start(folder, gone)) {
             try (gone) {
-                rig.get("/a");
+                rig.visitTwice("/a");
             }
             HttpResponse<String> served = rig.get("/a");
 
@@ -231,7 +231,7 @@ class CacheTest {
         String old = answer("Last-Modified: Sun, 01 Nov 2020 00:00:00 GMT\r\n", "hello");
         try (FakeOrigin origin = FakeOrigin.inMemory(FakeOrigin.always(old));
                 VirtualEdge rig = VirtualEdge.start(folder, origin)) {
-            rig.get("/a");
+            rig.visitTwice("/a");
             assertThat(EdgeRig.status(rig.get("/a"))).contains("hit");
             for (String field : List.of("Cookie", "Authorization", "Cache-Control")) {
                 int before = origin.requests().size();

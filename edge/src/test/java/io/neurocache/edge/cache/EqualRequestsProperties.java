@@ -150,6 +150,8 @@ class EqualRequestsProperties {
     void aClientGetsTheResponseToItsOwnRequest(
             @ForAll("twoSpellings") List<Visit> visits, @ForAll Reuse reuse) throws IOException {
         String path = "/" + reuse + "/" + NEXT.getAndIncrement();
+        // The first request for a URL may be forwarded unchanged, even with a Range header.
+        body(visits.getLast(), path + "/alone");
         String alone = body(visits.getLast(), path + "/alone");
         body(visits.getFirst(), path);
         body(visits.getFirst(), path);

@@ -92,10 +92,11 @@ class FieldRulesTest {
         start(RouteKey.REQUEST_HEADERS, Map.of("X-A", "$http_x_user$cookie_id", "X-User", ""));
 
         assertEquals("eve", body("GET", "/p", "X-User: eve"));
-        assertEquals("null", body("GET", "/p", "Cookie: _ga=1", "X_User: eve"));
+        assertEquals("null", body("GET", "/p", "X_User: eve"));
+        assertEquals("null", body("GET", "/p", "Cookie: _ga=1"));
         assertEquals("7", body("GET", "/p", "Cookie: uid=1; id=7"));
         assertEquals("null", body("GET", "/p"));
-        assertEquals(3, origin.requests().size());
+        assertEquals(4, origin.requests().size());
         assertNull(origin.requests().getFirst().field("X-User"));
         assertEquals("null", body("GET", "/cache/p", "X-User: eve"));
     }
@@ -127,9 +128,9 @@ class FieldRulesTest {
                                     RouteKey.REQUEST_HEADERS,
                                     Rules.fields(Map.of("X-A", "$remote_addr")));
             rig = VirtualEdge.start(folder, new Routes(List.of(rule)));
-            body("GET", "/p");
-            body("GET", "/p");
-            assertEquals(3, changing.requests().size());
+            rig.visitTwice("/p");
+            rig.get("/p");
+            assertEquals(4, changing.requests().size());
         }
     }
 

@@ -156,16 +156,15 @@ class HeadRequestsTest {
         assertThat(methods()).containsExactly("HEAD", "HEAD");
     }
 
-    @ParameterizedTest
-    @CsvSource({"/confirm/a1b2c3d4e5f6a7b8, Accept, */*", "/a, X-Monitor, 1"})
-    void aDoubtfulRequestFillsOnlyAfterACacheableResponse(String path, String name, String value)
-            throws IOException {
+    @Test
+    void aRandomLookingUrlFillsOnlyAfterACacheableResponse() throws IOException {
+        String path = "/confirm/a1b2c3d4e5f6a7b8";
         for (String directives : List.of("no-store", "max-age=60")) {
             cacheControl = directives;
-            head(path, name, value);
-            head(path, name, value);
+            head(path);
+            head(path);
         }
-        assertThat(head(path, name, value)).contains("hit");
+        assertThat(head(path)).contains("hit");
         assertThat(methods()).containsExactly("HEAD", "HEAD", "HEAD", "GET");
     }
 }

@@ -99,6 +99,8 @@ class OriginAllowanceTest {
 
     @Test
     void onlyTheFirstOfSeveralRangesFetchesWholeSlices() throws IOException {
+        // Until the URL is known to be cacheable, such a request is forwarded unchanged.
+        assertRange(SLICE, 1, "192.0.2.1");
         String ranges =
                 IntStream.rangeClosed(1, 16)
                         .mapToObj(i -> (6L * i * SLICE - 1) + "-" + 6L * i * SLICE)

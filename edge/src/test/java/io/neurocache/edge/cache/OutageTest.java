@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.neurocache.edge.client.OwnRequest;
+import io.neurocache.edge.client.Purpose;
 import io.neurocache.edge.http.address.OriginAddress;
 import io.neurocache.edge.http.glob.Glob;
 import io.neurocache.edge.model.config.Limit;
@@ -172,18 +174,13 @@ class OutageTest {
                 VirtualEdge rig = VirtualEdge.start(folder, origin)) {
             long route = rig.edge().routes().all().getFirst().route().identity();
             String[] peer = rig.expectPeer(route).split(": ", 2);
+            String own = peer[1] + ", " + new OwnRequest(Purpose.PREFETCH, List.of()).toPeer();
             List<Call> calls = new ArrayList<>();
             for (int i = 0; i < 24; i++) {
                 calls.add(
                         i < 4
                                 ? rig.begin(
-                                        "GET",
-                                        "/a",
-                                        "",
-                                        peer[0],
-                                        peer[1],
-                                        "Sec-Purpose",
-                                        "prefetch")
+                                        "GET", "/a", "", peer[0], own, "Sec-Purpose", "prefetch")
                                 : rig.begin("/a"));
                 rig.settle();
             }
@@ -399,7 +396,7 @@ class OutageTest {
         "429, Accept, true",
         "500, Accept, true",
         "200, Cookie, true",
-        "403, Sec-Purpose, true",
+        "403, Sec-Purpose, false",
         "401, Authorization, true"
     })
     void newlyRestrictedPageIsNotServedStale(int status, String field, boolean isKept)
@@ -431,14 +428,14 @@ class OutageTest {
         FakeOrigin.Script script =
                 FakeOrigin.each((request, with) ->
                         with.send(
-                                (request.field("If-Modified-Since") == null
-                                                ? file
-                                                : "HTTP/1.1 403 X\r\n")
+                                (request.field("Referer") == null ? file : "HTTP/1.1 403 X\r\n")
                                         + "Content-Length: 1\r\n\r\nx"));
         try (FakeOrigin origin = FakeOrigin.inMemory(script);
                 VirtualEdge rig = VirtualEdge.start(folder, origin)) {
-            rig.get("/a");
-            assertEquals(403, rig.get("/a", "Cache-Control", "no-cache").statusCode());
+            rig.visitTwice("/a");
+            String[] rejected = {"Cache-Control", "no-cache", "Referer", "https://other.example/"};
+            assertEquals(200, rig.get("/a", rejected).statusCode());
+            assertEquals(3, origin.requests().size(), "the node validates with its own request");
 
             assertEquals(200, rig.get("/a", "Cache-Control", "only-if-cached").statusCode());
         }

@@ -59,9 +59,7 @@ class PassedTest {
                 assertEquals(304, rig.get(path, "If-None-Match", "\"v1\"").statusCode());
                 assertEquals(FILE, rig.get(path, "If-None-Match", "\"v0\"").body());
             }
-            // The origin gets one more request than the clients sent, because the fill first
-            // requested the whole file.
-            assertEquals(7, origin.requests().size());
+            assertEquals(6, origin.requests().size(), "no request is repeated");
         }
     }
 }

@@ -240,8 +240,8 @@ class PeersIT {
             "Via: 1.1 balancer",
             "CDN-Loop: example.com",
             "Accept-Encoding: gzip",
-            "Cookie: a=1",
-            "Cookie: b=2",
+            "Accept-Language: de",
+            "Accept-Language: en",
             "Accept: text/html"
         };
         for (int page = 0; page < 30; page++) {
@@ -257,12 +257,9 @@ class PeersIT {
                         .findFirst()
                         .orElseThrow();
         assertEquals("192.0.2.1, 127.0.0.1", alone.field("X-Forwarded-For"));
-        // The edges repeat each request as a guest, which differs only in the cookies.
-        List<String> ofGuest = new ArrayList<>(alone.fields());
-        assertTrue(ofGuest.remove("cookie: a=1; b=2"), ofGuest.toString());
+
         for (Conversation.Request request : origin.requests()) {
-            assertEquals(
-                    request.field("Cookie") == null ? ofGuest : alone.fields(), request.fields());
+            assertEquals(alone.fields(), request.fields());
         }
     }
 

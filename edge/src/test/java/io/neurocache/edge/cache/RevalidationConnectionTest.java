@@ -34,7 +34,7 @@ class RevalidationConnectionTest {
                         with.send(request.field("If-None-Match") == null ? full : same));
         try (FakeOrigin origin = FakeOrigin.inMemory(script);
                 VirtualEdge rig = VirtualEdge.start(folder, origin)) {
-            for (int i = 0; i < 4; i++) {
+            for (int i = 0; i < 5; i++) {
                 assertThat(rig.get("/page").body()).isEqualTo("hi");
             }
             assertThat(origin.requests())

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import io.neurocache.edge.http.address.AddressRange;
 import io.neurocache.edge.http.address.HostMap;
 import io.neurocache.edge.http.glob.Glob;
+import io.neurocache.edge.http.rules.StorePolicy;
 import io.neurocache.edge.model.config.AccessRules.RateLimit;
 import io.neurocache.edge.model.config.Conditions;
 import io.neurocache.edge.model.config.KeyNormalizer;
@@ -147,7 +148,10 @@ class RouteOptionsTest {
                                 folder,
                                 new Routes(
                                         List.of(
-                                                route(next, beta, KeyNormalizer.NONE),
+                                                route(next, beta, KeyNormalizer.NONE)
+                                                        .with(
+                                                                RouteKey.SHARING,
+                                                                StorePolicy.Sharing.AS_STATED),
                                                 route(
                                                         origin,
                                                         Conditions.NONE,
@@ -249,16 +253,16 @@ class RouteOptionsTest {
         }
     }
 
-    /** To CGI, WSGI and PHP, {@code X_User} is the same field as {@code X-User}. */
+    /** To CGI, WSGI and PHP, {@code X_Plan} is the same field as {@code X-Plan}. */
     @Test
     void clientCannotSpoofEdgeHeadersWithLookalikes() throws Exception {
-        Map<String, String> changes = Map.of("X-User", "edge");
+        Map<String, String> changes = Map.of("X-Plan", "edge");
         String[] sent = {
-            "X_User: eve",
+            "X_Plan: gold",
             "X_Real_IP: 1.2.3.4",
             "x.forwarded.proto: ftp",
             "Transfer_Encoding: chunked",
-            "api_key: 1"
+            "page_size: 1"
         };
         try (FakeOrigin origin = origin()) {
             Rule route = route(origin).with(RouteKey.REQUEST_HEADERS, Rules.fields(changes));
@@ -270,10 +274,11 @@ class RouteOptionsTest {
                 for (String line : sent) {
                     String name = line.substring(0, line.indexOf(':'));
                     // The header is forwarded only if the response will not be shared.
-                    boolean isForwarded = name.equals("api_key") && request.method().equals("POST");
+                    boolean isForwarded =
+                            name.equals("page_size") && request.method().equals("POST");
                     assertEquals(isForwarded ? "1" : null, request.field(name), name);
                 }
-                assertEquals("edge", request.field("X-User"));
+                assertEquals("edge", request.field("X-Plan"));
             }
             assertEquals(2, origin.requests().size());
         }

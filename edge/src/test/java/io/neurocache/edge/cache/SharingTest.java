@@ -24,7 +24,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  */
 class SharingTest {
     private static final String OLD = "Last-Modified: Mon, 05 Jan 2015 10:00:00 GMT";
-    private static final String STALE = "Cache-Control: max-age=0\r\nETag: \"1\"";
+    private static final String STALE = "Cache-Control: max-age=1\r\nAge: 1\r\nETag: \"1\"";
     private static final String CORS = "Access-Control-Allow-Origin";
 
     @TempDir Path folder;
@@ -48,7 +48,9 @@ class SharingTest {
                                         : response("200 OK", OLD, "private"));
         try (FakeOrigin origin = FakeOrigin.inMemory(FakeOrigin.each(answer));
                 VirtualEdge rig = VirtualEdge.start(folder, origin)) {
-            assertEquals("private", rig.get("/file", "X-Acme-Pass", "secret").body());
+            for (int visit = 0; visit < 3; visit++) {
+                assertEquals("private", rig.get("/file", "X-Acme-Pass", "secret").body());
+            }
             assertEquals(401, rig.get("/file").statusCode());
         }
     }
@@ -65,7 +67,7 @@ class SharingTest {
         Conversation.Answer answer = (_, with) -> with.send(response(status.get(), OLD, "a"));
         try (FakeOrigin origin = FakeOrigin.inMemory(FakeOrigin.each(answer));
                 VirtualEdge rig = VirtualEdge.start(folder, origin)) {
-            assertEquals(200, rig.get(link).statusCode());
+            rig.visitTwice(link);
             status.set("403 Forbidden");
             assertEquals(later, rig.get(link).statusCode());
         }
@@ -74,7 +76,12 @@ class SharingTest {
     @Test
     void visitorsWithAnalyticsCookiesShareStaticFiles() throws Exception {
         try (FakeOrigin origin =
-                        FakeOrigin.inMemory(FakeOrigin.always(response("200 OK", OLD, "a")));
+                        FakeOrigin.inMemory(
+                                FakeOrigin.always(
+                                        response(
+                                                "200 OK",
+                                                OLD + "\r\nContent-Type: text/css",
+                                                "a")));
                 VirtualEdge rig = VirtualEdge.start(folder, origin)) {
             rig.get("/a.css", "Cookie", "_ga=GA1.1.1; _fbp=fb.1.1", "Sec-Fetch-Dest", "style");
             assertEquals("a", rig.get("/a.css", "Cookie", "_ga=GA1.1.2").body());
@@ -141,7 +148,7 @@ class SharingTest {
         CountDownLatch joined = new CountDownLatch(1);
         Conversation.Answer answer =
                 (request, with) -> {
-                    String user = Objects.requireNonNullElse(request.field("Referer"), "guest");
+                    String user = Objects.requireNonNullElse(request.field("Referer"), "nobody");
                     if (request.field("If-None-Match") != null) {
                         with.await(joined);
                         with.send(notModified("Cache-Control: max-age=600"));

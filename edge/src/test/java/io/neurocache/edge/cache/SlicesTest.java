@@ -13,6 +13,7 @@ import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.glob.Glob;
 import io.neurocache.edge.http.rules.Slice;
 import io.neurocache.edge.http.rules.Slices;
+import io.neurocache.edge.http.rules.StorePolicy;
 import io.neurocache.edge.model.coherence.Purge;
 import io.neurocache.edge.model.config.Conditions;
 import io.neurocache.edge.model.config.Limit;
@@ -23,13 +24,13 @@ import io.neurocache.edge.model.config.Routes;
 import io.neurocache.edge.model.config.Rule;
 import io.neurocache.edge.testing.Call;
 import io.neurocache.edge.testing.Conversation;
-import io.neurocache.edge.testing.EdgeRig;
 import io.neurocache.edge.testing.FakeCluster;
 import io.neurocache.edge.testing.FakeOrigin;
 import io.neurocache.edge.testing.FileOrigin;
 import io.neurocache.edge.testing.Rules;
 import io.neurocache.edge.testing.VirtualEdge;
 import java.io.IOException;
+import java.net.URL;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -67,6 +68,7 @@ class SlicesTest {
     private volatile Conversation.Answer answer = file;
     private final FakeOrigin origin =
             FakeOrigin.inMemory(FakeOrigin.each((request, with) -> answer.to(request, with)));
+    private Rule rule = Rules.of(Glob.of("**"), List.of(origin.address()));
     private VirtualEdge rig;
 
     private void start() throws IOException {
@@ -77,14 +79,13 @@ class SlicesTest {
         rig =
                 VirtualEdge.start(
                         folder,
-                        EdgeRig.routes(origin.address()),
+                        new Routes(List.of(rule)),
                         new Limits(Map.of(Limit.MAX_BODY, maxBody)),
                         slabBytes,
                         edge -> new FakeCluster(edge::apply));
     }
 
     private void startWithMaxRequests(int max) throws IOException {
-        Rule rule = Rules.of(Glob.of("**"), List.of(origin.address()));
         rig =
                 VirtualEdge.start(
                         folder,
@@ -539,7 +540,7 @@ class SlicesTest {
     @ParameterizedTest
     @ValueSource(strings = {"206 Part\r\nContent-Range: bytes 0-0/" + LENGTH, "200 OK", "416 No"})
     void originSpecificRangeHeaderDoesNotPurgeTheObject(String start) throws Exception {
-        markPublic();
+        shareAsStated();
         answer =
                 (request, with) -> {
                     if (request.field("X-Ms-Range") == null) {
@@ -618,7 +619,7 @@ class SlicesTest {
 
     @Test
     void thePurgeOfAVariantSparesOtherRoutes() throws Exception {
-        markPublic();
+        shareAsStated();
         file.before = (request, _) -> file.tag = () -> request.field("X-Flavor") == null ? 1 : 2;
         start();
         Rule all = Rules.of(Glob.of("**"), List.of(origin.address()));
@@ -634,14 +635,15 @@ class SlicesTest {
         assertEquals(before, requests());
     }
 
-    /** Marks the file public, so that it is stored although its requests have credentials. */
-    private void markPublic() {
+    /** Lets the file be stored although its requests have credentials. */
+    private void shareAsStated() {
+        rule = rule.with(RouteKey.SHARING, StorePolicy.Sharing.AS_STATED);
         file.fields = file.fields.replace(": max-age", ": public, max-age");
     }
 
     /** Sends a response that may not be stored to each request without a token. */
     private void demandToken(int status) {
-        markPublic();
+        shareAsStated();
         Conversation.Answer allowed = answer;
         answer =
                 (request, with) -> {
@@ -705,7 +707,8 @@ class SlicesTest {
     }
 
     @Test
-    void signedInUsersShareSlicesOfAnIdenticalFile() throws Exception {
+    void signedInVisitorsShareTheSlicesOfAStaticFile() throws Exception {
+        file.fields += "Content-Type: video/mp4\r\n";
         start();
         get("Range", "bytes=0-9", "Cookie", "session=1");
         int before = requests();
@@ -722,11 +725,10 @@ class SlicesTest {
 
     @Test
     void aClientWithACookieDetectsAnotherVersion() throws Exception {
+        file.fields += "Content-Type: video/mp4\r\n";
         start();
         assertRange(1, 0, 10);
-        // This request lets the edge accept the cookie, so the next request with that cookie uses
-        // the cached slices.
-        get("Range", "bytes=0-9", "Cookie", "session=1");
+
         file.version = 2;
         get("Range", "bytes=-1", "Cookie", "session=1");
         assertRange(2, 0, 10);
@@ -778,7 +780,8 @@ class SlicesTest {
             assertWhole(1, "Accept-Language", "en");
             assertWhole(2, "Accept-Language", "de");
         }
-        assertEquals(24, requests());
+        // The node learns from its first request that the file varies by language.
+        assertEquals(1 + 24, requests());
     }
 
     @Test

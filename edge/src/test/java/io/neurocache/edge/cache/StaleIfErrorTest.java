@@ -3,6 +3,7 @@ package io.neurocache.edge.cache;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.neurocache.edge.http.glob.Glob;
+import io.neurocache.edge.http.rules.StorePolicy;
 import io.neurocache.edge.model.config.RouteKey;
 import io.neurocache.edge.model.config.Routes;
 import io.neurocache.edge.model.config.Rule;
@@ -139,6 +140,8 @@ class StaleIfErrorTest {
                     case null, default -> rule;
                 };
         try (VirtualEdge edge = startWithPage()) {
+            // A page without a lifetime is stored on its second visit.
+            edge.get("/a");
             edge.pass(Duration.ofSeconds(age));
             failWith(error);
 
@@ -171,6 +174,7 @@ class StaleIfErrorTest {
 
     @Test
     void signedInClientLearnsThatItHasExceededItsRateLimit() throws IOException {
+        rule = rule.with(RouteKey.SHARING, StorePolicy.Sharing.AS_STATED);
         try (VirtualEdge edge = startWithPage()) {
             edge.pass(MINUTE);
             failWith(429);

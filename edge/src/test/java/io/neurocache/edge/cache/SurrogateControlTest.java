@@ -38,7 +38,7 @@ class SurrogateControlTest {
     private VirtualEdge edge;
 
     private void respond(Conversation.Request request, Conversation with) throws IOException {
-        String page = Objects.toString(request.field(credential), "guest") + " ".repeat(2_000);
+        String page = Objects.toString(request.field(credential), "anonymous") + " ".repeat(2_000);
         with.send(
                 request.field("If-None-Match") != null
                         ? FakeOrigin.lines("HTTP/1.1 304 Not Modified", otherHeader, "", "")
@@ -94,15 +94,16 @@ class SurrogateControlTest {
                     no-store, content="a";neurocache  | Cache-Control: max-age=5          | no-store
                     """)
     @Tag("long")
-    void combinesWithTheOtherHeaders(String value, String other, String secondStatus)
+    void combinesWithTheOtherHeaders(String value, String other, String thirdStatus)
             throws IOException {
         surrogateControl = value;
         otherHeader = other;
         assertThat(edge.get("/a").headers().allValues(NAME)).isEmpty();
 
-        var second = edge.get("/a");
-        assertThat(EdgeRig.status(second)).endsWith(secondStatus);
-        assertThat(second.headers().allValues(NAME)).isEmpty();
+        edge.get("/a");
+        var third = edge.get("/a");
+        assertThat(EdgeRig.status(third)).endsWith(thirdStatus);
+        assertThat(third.headers().allValues(NAME)).isEmpty();
     }
 
     @ParameterizedTest
@@ -132,10 +133,10 @@ class SurrogateControlTest {
                 "public, max-age=0",
                 "public, no-cache, max-age=5"
             })
-    void doesNotShareAMembersPage(String cacheControl) throws IOException {
+    void doesNotShareASignedInVisitorsPage(String cacheControl) throws IOException {
         otherHeader = "Cache-Control: " + cacheControl;
         assertThat(edge.get("/a", "Cookie", "user=alice").body()).startsWith("user=alice");
-        assertThat(edge.get("/a").body()).startsWith("guest");
+        assertThat(edge.get("/a").body()).startsWith("anonymous");
         assertThat(edge.get("/a", "Cookie", "user=bob").body()).startsWith("user=bob");
     }
 
@@ -167,11 +168,11 @@ class SurrogateControlTest {
     }
 
     @Test
-    void anUnknownHeaderCountsAsACredentialIfBrowsersMustNotStoreThePage() throws IOException {
-        credential = "X-Shopper";
+    void doesNotShareThePageOfAVisitorWhoSignsInWithAHeader() throws IOException {
+        credential = "X-Customer";
         otherHeader = "Cache-Control: no-store";
         assertThat(edge.get("/a", credential, "alice").body()).startsWith("alice");
-        assertThat(edge.get("/a").body().strip()).isEqualTo("guest");
+        assertThat(edge.get("/a").body().strip()).isEqualTo("anonymous");
         assertThat(edge.get("/a", credential, "bob").body()).startsWith("bob");
         assertThat(EdgeRig.status(edge.get("/a"))).contains("hit");
     }

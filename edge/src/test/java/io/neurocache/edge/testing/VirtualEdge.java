@@ -298,6 +298,14 @@ public final class VirtualEdge implements AutoCloseable {
         return begin("GET", path, "", fields).get();
     }
 
+    /**
+     * Requests a page twice, because a page without a lifetime is not stored on its first visit.
+     */
+    public void visitTwice(String path, String... fields) throws IOException {
+        get(path, fields);
+        get(path, fields);
+    }
+
     public HttpResponse<String> send(String method, String path, String body, String... fields)
             throws IOException {
         return begin(method, path, body, fields).get();

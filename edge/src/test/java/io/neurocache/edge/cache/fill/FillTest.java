@@ -59,26 +59,29 @@ class FillTest {
 
     @Test
     void aResponseThatMustBeValidatedIsNotShared() throws Exception {
+        AtomicInteger visits = new AtomicInteger();
         CountDownLatch bothWait = new CountDownLatch(1);
         FakeOrigin.Script script =
-                FakeOrigin.each((request, with) -> {
-                    with.await(bothWait);
-                    String user = request.field("From") == null ? "nobody" : "member";
+                FakeOrigin.each((_, with) -> {
+                    int visit = visits.incrementAndGet();
+                    if (visit > 1) {
+                        with.await(bothWait);
+                    }
                     with.send(
-                            "HTTP/1.1 200 OK\r\nCache-Control: no-cache\r\nETag: \"%s\"\r\n"
-                                            .formatted(user)
-                                    + "Content-Length: 6\r\n\r\n"
-                                    + user);
+                            "HTTP/1.1 200 OK\r\nCache-Control: no-cache\r\nETag: \"%d\"\r\n"
+                                            .formatted(visit)
+                                    + "Content-Length: 1\r\n\r\n"
+                                    + visit);
                 });
         try (FakeOrigin origin = FakeOrigin.inMemory(script);
                 VirtualEdge rig = VirtualEdge.start(folder, origin)) {
+            rig.get("/page");
             Call first = rig.begin("/page");
-            assertEquals(1, origin.requests().size());
-            Call second = rig.begin("GET", "/page", "", "From", "a@example.com");
+            Call second = rig.begin("/page");
             assertEquals(1, rig.edge().counters().collapsed.sum());
             bothWait.countDown();
-            assertEquals("nobody", first.get().body());
-            assertEquals("member", second.get().body());
+            assertEquals("2", first.get().body());
+            assertEquals("3", second.get().body());
         }
     }
 
@@ -103,7 +106,7 @@ class FillTest {
                 });
         try (FakeOrigin origin = FakeOrigin.inMemory(script);
                 VirtualEdge rig = VirtualEdge.start(folder, origin)) {
-            rig.get("/page");
+            rig.visitTwice("/page");
 
             var first = rig.begin("/page");
             var second = rig.begin("/page");
@@ -114,7 +117,7 @@ class FillTest {
                 HttpResponse<String> got = answer.get();
                 cookies.add(got.headers().firstValue("Set-Cookie").orElse(""));
             }
-            assertEquals(Set.of("id=2", "id=3"), cookies);
+            assertEquals(Set.of("id=3", "id=4"), cookies);
         }
     }
 

@@ -96,11 +96,14 @@ class RedirectingCallTest {
     void fetchesOnlyTheNeededSlicesOfALargeFile() throws IOException {
         file.length = 1L << 32;
         try (VirtualEdge edge = start()) {
-            for (int i = 0; i < 2; i++) {
-                assertThat(edge.begin("GET", "/a", "", "Range", "bytes=-10").bytes().body())
+            String range = "bytes=" + (file.length - 10) + "-";
+            for (int i = 0; i < 3; i++) {
+                assertThat(edge.begin("GET", "/a", "", "Range", range).bytes().body())
                         .isEqualTo(FileOrigin.bytes(1, file.length - 10, 10));
             }
-            assertThat(store.requests()).hasSize(2);
+            assertThat(store.requests())
+                    .as("the first visit, the headers and one slice")
+                    .hasSize(3);
             assertThat(registry.connections()).isEqualTo(1);
         }
     }
@@ -222,9 +225,10 @@ class RedirectingCallTest {
         try (VirtualEdge edge =
                 start(rule ->
                         defaultTtl == null ? rule : rule.with(RouteKey.DEFAULT_TTL, defaultTtl))) {
+            edge.visitTwice("/latest");
+            file.sentBytes.set(0);
             edge.get("/latest");
-            edge.get("/latest");
-            assertThat(file.sentBytes).as("an unchanged file is downloaded once").hasValue(100);
+            assertThat(file.sentBytes).as("an unchanged file is not downloaded again").hasValue(0);
             file.version = 2;
             edge.pass(Duration.ofMinutes(1));
 

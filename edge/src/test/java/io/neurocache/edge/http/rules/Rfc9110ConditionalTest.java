@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.neurocache.edge.http.AcceptEncoding;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.ResponseHead;
@@ -257,7 +258,9 @@ class Rfc9110ConditionalTest {
                         date(-9),
                         "A",
                         "1");
-        assertEquals(Fields.of("A", "1"), UpstreamFields.forSharedResponse(client.fields()));
+        assertEquals(
+                Fields.of("A", "1", AcceptEncoding.NAME, AcceptEncoding.UNENCODED),
+                UpstreamFields.forSharedResponse(client.fields()));
     }
 
     @Test

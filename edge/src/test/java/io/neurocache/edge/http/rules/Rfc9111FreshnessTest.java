@@ -152,7 +152,7 @@ class Rfc9111FreshnessTest {
         assertEquals(2_000, some.freshnessLifetimeMillis());
         assertEquals(Source.NONE, Freshness.of(error, TIMES, defaults(600, 0)).source());
         Freshness usual = Freshness.of(error, TIMES, StorePolicy.DEFAULT);
-        assertEquals(500, usual.freshnessLifetimeMillis());
+        assertEquals(Source.NONE, usual.source());
         ResponseHead stated = response(status, "Cache-Control", "max-age=600");
         assertEquals(
                 600_000, Freshness.of(stated, TIMES, defaults(0, 2_000)).freshnessLifetimeMillis());

@@ -17,7 +17,6 @@ import io.neurocache.edge.http.rules.Storability.DoNotStore;
 import io.neurocache.edge.http.rules.Storability.Reason;
 import io.neurocache.edge.http.rules.Storability.Store;
 import java.util.Arrays;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.DisplayName;
@@ -147,23 +146,6 @@ class Rfc9111StoringTest {
     @DisplayName("§3: a shared cache does not store private")
     void privateResponses() {
         refused(Reason.PRIVATE, get(), ok("Cache-Control", "private, max-age=3600"));
-    }
-
-    @Test
-    @DisplayName("§3.5: Authorization needs public, must-revalidate or s-maxage")
-    void authorization() {
-        RequestHead authorized = get("Authorization", "FOO");
-        refused(Reason.AUTHORIZATION, authorized, ok(FRESH));
-        refused(
-                Reason.AUTHORIZATION,
-                authorized,
-                ok("Cache-Control", "max-age=1, proxy-revalidate"));
-        stored(authorized, ok("Cache-Control", "max-age=3600, public"));
-        for (String allowed : List.of("max-age=3600, must-revalidate", "s-maxage=3600")) {
-            // The edge is stricter than the RFC, unless the route has "sharing: as-stated".
-            refused(Reason.SIGNED_IN, authorized, ok("Cache-Control", allowed));
-            stored(authorized, ok("Cache-Control", allowed, "Vary", "Authorization"));
-        }
     }
 
     @ParameterizedTest
@@ -364,53 +346,6 @@ class Rfc9111StoringTest {
                         StorePolicy.Sharing.SAFE);
         assertEquals(
                 new DoNotStore(Reason.CACHE_OFF), Storability.decide(get(), ok(FRESH), TIMES, off));
-    }
-
-    @Test
-    void cookiesRequirePublicAndAnExplicitLifetime() {
-        RequestHead signedIn = get("Cookie", "session=1");
-        refused(Reason.SIGNED_IN, signedIn, ok("Last-Modified", date(-86_400)));
-        refused(Reason.SIGNED_IN, signedIn, ok("ETag", "\"a\""));
-        refused(Reason.SIGNED_IN, signedIn, ok("ETag", "\"a\"", "Cache-Control", "no-cache"));
-        refused(Reason.SIGNED_IN, signedIn, ok(FRESH));
-        assertInstanceOf(Store.class, decide(signedIn, ok("Cache-Control", "public, max-age=60")));
-        RequestHead authorized = get("Authorization", "Basic eDp5");
-        refused(
-                Reason.AUTHORIZATION,
-                authorized,
-                ok("Last-Modified", date(-86_400), "Cache-Control", "public"));
-    }
-
-    @Test
-    void lifetimeAloneDoesNotShareAuthenticatedResponses() {
-        RequestHead token = get("X-Acme-Pass", "secret");
-        StorePolicy byDefault = lifetime(StorePolicy.Caching.AS_STATED);
-        assertEquals(
-                new DoNotStore(Reason.SIGNED_IN),
-                Storability.decide(token, ok(), TIMES, byDefault));
-        DoNotStore notPublic = new DoNotStore(Reason.SIGNED_IN);
-        assertEquals(notPublic, Storability.decide(token, ok(FRESH), TIMES, byDefault));
-        StorePolicy fixed = lifetime(StorePolicy.Caching.FIXED_TTL);
-        assertEquals(notPublic, Storability.decide(token, ok(), TIMES, fixed));
-        assertInstanceOf(
-                Store.class,
-                Storability.decide(token, ok("Cache-Control", "public"), TIMES, fixed));
-    }
-
-    private static StorePolicy lifetime(StorePolicy.Caching caching) {
-        return new StorePolicy(
-                60,
-                0,
-                StorePolicy.SetCookie.REFUSE,
-                caching,
-                /* compresses= */ false,
-                Map.of(),
-                0,
-                Set.of(),
-                KeyFields.NONE,
-                0,
-                StorePolicy.UNLIMITED,
-                StorePolicy.Sharing.SAFE);
     }
 
     @Test

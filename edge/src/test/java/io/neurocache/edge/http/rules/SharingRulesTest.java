@@ -48,6 +48,11 @@ final class SharingRulesTest {
                     SIGNED_IN  | /a.pdf                  | 200 | pdf  | public, max-age=60   |                    | signed-in
                     SIGNED_IN  | /a.css                  | 200 | css  | public, max-age=60   |                    | signed-in
                     SIGNED_IN  | /a                      | 200 | html |                      | ttl                | signed-in
+                    SIGNED_IN  | /a                      | 200 | html |                      | default-ttl        | signed-in
+                    SIGNED_IN  | /a                      | 200 | html | public               | ttl                | signed-in
+                    SIGNED_IN  | /a                      | 200 | html |                      | old                | signed-in
+                    SIGNED_IN  | /a                      | 200 | html | no-cache             | etag               | signed-in
+                    SIGNED_IN  | /a                      | 200 | html | public, s-maxage=60  | password           | signed-in
                     # Rule 2
                     ANONYMOUS  | /a                      | 200 | html | max-age=60           |                    | for anonymous
                     ANONYMOUS  | /a                      | 302 | html | max-age=60           |                    | for anonymous
@@ -93,6 +98,10 @@ final class SharingRulesTest {
                     NODE       | /a                      | 429 | html |                      |                    | answers-one-request
                     NODE       | /a                      | 503 | html |                      |                    | status
                     # RFC 9111 in place of rules 1 and 4
+                    SIGNED_IN  | /a                      | 200 | html | public               | as-stated old      | signed-in
+                    SIGNED_IN  | /a                      | 200 | html | public, max-age=60   | as-stated password | for everyone
+                    SIGNED_IN  | /a                      | 200 | html | max-age=60, must-revalidate | as-stated password | for everyone
+                    SIGNED_IN  | /a                      | 200 | html | max-age=60, proxy-revalidate | as-stated password | authorization
                     SIGNED_IN  | /a                      | 200 | html | max-age=60           | as-stated          | for everyone
                     SIGNED_IN  | /a                      | 200 | html | max-age=60           | as-stated password | authorization
                     SIGNED_IN  | /a                      | 200 | html | s-maxage=60          | as-stated password | for everyone
