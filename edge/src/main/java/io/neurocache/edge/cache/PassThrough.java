@@ -389,12 +389,12 @@ final class PassThrough implements OriginListener {
     private ResponseHead toClient(ResponseHead fromOrigin) {
         String upstream = call == null ? "" : call.upstream();
         exchange.describe(Outcome.PASS, upstream);
-        Storability.Reason why = notStored == null ? whyNotStored(fromOrigin) : notStored;
+        Storability.Reason why = notStored == null ? learnFrom(fromOrigin) : notStored;
         if (why != null) {
             // In observe mode, operators need to know what else would prevent caching.
             Storability.Reason obstacle =
                     why == Storability.Reason.OBSERVED && !isForEveryone(fromOrigin)
-                            ? whyNotStored(fromOrigin)
+                            ? whyNotStored(judge(fromOrigin))
                             : null;
             originLog.recordPass(
                     exchange,
@@ -404,15 +404,7 @@ final class PassThrough implements OriginListener {
                     upstream,
                     obstacle == null ? why : obstacle);
         }
-        if (isMiss() && notStored == null) {
-            // A part of a response says as much about it as the whole.
-            ResponseHead whole =
-                    fromOrigin.status() == 206
-                            ? new ResponseHead(200, fromOrigin.fields())
-                            : fromOrigin;
-            hints.responded(
-                    request.client(exchange.visitor()), request.sender(), whole, judge(whole));
-        }
+
         return PeerRequestInfo.of(exchange.request().fields()) == null
                 ? forClient(fromOrigin, why)
                 : forPeer(fromOrigin);
@@ -424,15 +416,34 @@ final class PassThrough implements OriginListener {
         return terms != null && terms.includesSignedIn();
     }
 
+    /**
+     * Updates the hints after a miss, and returns {@linkplain #whyNotStored why the response is not
+     * stored}.
+     */
+    private Storability.@Nullable Reason learnFrom(ResponseHead response) {
+        SharingRules.Decision decision = judge(response);
+        if (isMiss()) {
+            // A part of a response says as much about it as the whole.
+            boolean isPart = response.status() == 206;
+            ResponseHead whole = isPart ? new ResponseHead(200, response.fields()) : response;
+            hints.responded(
+                    request.client(exchange.visitor()),
+                    request.sender(),
+                    whole,
+                    isPart ? judge(whole) : decision);
+        }
+        return whyNotStored(decision);
+    }
+
     /** Returns whether the request was looked up in the cache, as opposed to bypassing it. */
     private boolean isMiss() {
         return reason == CacheStatus.Reason.URI_MISS || reason == CacheStatus.Reason.STALE;
     }
 
     /** Returns the reason the response is not cacheable, or null if it could have been stored. */
-    private Storability.@Nullable Reason whyNotStored(ResponseHead response) {
+    private Storability.@Nullable Reason whyNotStored(SharingRules.Decision decision) {
         RequestHead head = request.head();
-        Storability.Reason why = judge(response).notStored();
+        Storability.Reason why = decision.notStored();
         if (why != null && why != Storability.Reason.FIRST_VISIT) {
             boolean isAsked = why == Storability.Reason.PARTIAL && head.fields().contains("Range");
             return isAsked ? Storability.Reason.ONE_REQUEST : why;

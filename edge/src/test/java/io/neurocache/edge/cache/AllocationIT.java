@@ -37,7 +37,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Tag("long")
 class AllocationIT {
     private static final int WARM_UP = 1000;
-    private static final int HITS = 500;
+
     private static final int SAMPLES = 60;
     private static final int BODY_BYTES = 1024;
 
@@ -73,7 +73,7 @@ class AllocationIT {
 
     @ParameterizedTest
     @CsvSource({"h1, 2450", "h2, 6400"})
-    void aHitAllocatesLessThanTheLimit(String protocol, long maxBytes) throws Exception {
+    void aHitAllocatesLessThanTheLimit(String protocol, long maxBytes) throws Throwable {
         try (FakeOrigin origin = FakeOrigin.start(responses("max-age=600"));
                 EdgeRig rig = EdgeRig.start(folder, EdgeRig.routes(origin.address()))) {
             HttpClient client = client(protocol, rig);
@@ -81,11 +81,7 @@ class AllocationIT {
             for (int i = 0; i < WARM_UP; i++) {
                 get(client, request);
             }
-            long before = allocatedByLoops();
-            for (int i = 0; i < HITS; i++) {
-                get(client, request);
-            }
-            long bytes = (allocatedByLoops() - before) / HITS;
+            long bytes = medianAllocation(_ -> get(client, request));
             assertThat(origin.requests())
                     .as("one miss, and at most one check")
                     .hasSizeLessThanOrEqualTo(2);

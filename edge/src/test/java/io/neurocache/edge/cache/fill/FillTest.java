@@ -1,5 +1,6 @@
 package io.neurocache.edge.cache.fill;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -13,9 +14,7 @@ import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
@@ -112,12 +111,8 @@ class FillTest {
             var second = rig.begin("/page");
             assertEquals(1, rig.edge().counters().collapsed.sum());
             bothWait.countDown();
-            Set<String> cookies = new HashSet<>();
-            for (var answer : List.of(first, second)) {
-                HttpResponse<String> got = answer.get();
-                cookies.add(got.headers().firstValue("Set-Cookie").orElse(""));
-            }
-            assertEquals(Set.of("id=3", "id=4"), cookies);
+            assertThat(first.get().headers().allValues("Set-Cookie")).containsExactly("id=3");
+            assertThat(second.get().headers().allValues("Set-Cookie")).isEmpty();
         }
     }
 
