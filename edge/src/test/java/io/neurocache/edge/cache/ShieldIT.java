@@ -86,6 +86,7 @@ class ShieldIT {
     private EdgeRig shield;
     private volatile String page = "v1";
     private volatile String tag = "news";
+    private volatile String type = "image/png";
     private volatile boolean hangs;
     private volatile boolean fails;
     private volatile boolean hasStreamEnded;
@@ -181,6 +182,7 @@ class ShieldIT {
     @Test
     void aRecognizedLifetimeAppliesOnlyToPublicPagesOnEveryEdge() throws IOException {
         start();
+        type = "text/html";
         cacheControl = "no-transform";
         Rule own =
                 new Rule(Glob.of("**"), Conditions.NONE, new Rule.Source(1, "", true))
@@ -260,7 +262,8 @@ class ShieldIT {
             with.send(
                     "HTTP/1.1 200 OK\r\n"
                             + fields
-                            + "Content-Type: image/png\r\nContent-Length: "
+                            + ("Content-Type: " + type + "\r\n")
+                            + "Content-Length: "
                             + page.length()
                             + "\r\n\r\n"
                             + page);
