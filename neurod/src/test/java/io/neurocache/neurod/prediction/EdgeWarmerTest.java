@@ -561,7 +561,7 @@ class EdgeWarmerTest implements PredictionListener {
         assertEquals("\"1\"", refresh.field("If-None-Match"));
         assertEquals("gzip", refresh.field("Accept-Encoding"));
         assertEquals("Mozilla/5.0 (compatible; NeuroCache)", refresh.field("User-Agent"));
-        assertEquals("*/*", refresh.field("Accept"));
+        assertEquals("text/html,*/*", refresh.field("Accept"));
         assertEquals("192.88.99.1, 192.88.99.1", refresh.field("X-Forwarded-For"));
         for (String name : List.of("Cookie", "Authorization")) {
             assertNull(refresh.field(name), name);
