@@ -1,8 +1,8 @@
 package io.neurocache.edge;
 
-import io.neurocache.edge.cache.CacheRequest;
 import io.neurocache.edge.cache.fill.ActiveFills;
 import io.neurocache.edge.cache.fill.ChangeTracker;
+import io.neurocache.edge.cache.request.CacheRequest;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.address.HostMap;

@@ -1,8 +1,8 @@
 package io.neurocache.edge;
 
 import io.neurocache.edge.cache.Cache;
-import io.neurocache.edge.cache.CacheRequest;
 import io.neurocache.edge.cache.fill.ActiveFills;
+import io.neurocache.edge.cache.request.CacheRequest;
 import io.neurocache.edge.cache.upstream.UpstreamSelector;
 import io.neurocache.edge.handler.access.AccessControl;
 import io.neurocache.edge.handler.access.AccessTokens.Scope;

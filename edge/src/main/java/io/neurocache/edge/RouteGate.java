@@ -1,6 +1,6 @@
 package io.neurocache.edge;
 
-import io.neurocache.edge.cache.CacheRequest;
+import io.neurocache.edge.cache.request.CacheRequest;
 import io.neurocache.edge.cache.upstream.UpstreamSelector;
 import io.neurocache.edge.handler.access.PasswordCheck;
 import io.neurocache.edge.handler.access.RateLimiter;

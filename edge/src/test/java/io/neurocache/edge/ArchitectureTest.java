@@ -69,7 +69,15 @@ class ArchitectureTest {
      * The packages whose dependency cycles must stay small. Subpackages must be listed separately.
      */
     private static final List<String> PACKAGES_WITH_SMALL_CYCLES =
-            List.of("cache", "cache.fill", "client.pool");
+            List.of(
+                    "cache",
+                    "cache.fill",
+                    "cache.audit",
+                    "cache.forwarding",
+                    "cache.purging",
+                    "cache.response",
+                    "cache.slices",
+                    "client.pool");
 
     private static final int MAX_CLASSES_IN_A_CYCLE = 5;
 

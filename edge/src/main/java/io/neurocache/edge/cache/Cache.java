@@ -1,9 +1,22 @@
 package io.neurocache.edge.cache;
 
+import io.neurocache.edge.cache.audit.Auditor;
+import io.neurocache.edge.cache.audit.Observer;
 import io.neurocache.edge.cache.fill.ActiveFills;
 import io.neurocache.edge.cache.fill.ChangeTracker;
 import io.neurocache.edge.cache.fill.KeyHints;
 import io.neurocache.edge.cache.fill.OriginAllowance;
+import io.neurocache.edge.cache.forwarding.Forwarder;
+import io.neurocache.edge.cache.purging.Invalidator;
+import io.neurocache.edge.cache.purging.WritePurges;
+import io.neurocache.edge.cache.request.CacheRequest;
+import io.neurocache.edge.cache.request.OriginLog;
+import io.neurocache.edge.cache.request.StoredResponses;
+import io.neurocache.edge.cache.request.Throttle;
+import io.neurocache.edge.cache.response.CacheErrors;
+import io.neurocache.edge.cache.response.Responder;
+import io.neurocache.edge.cache.slices.SliceSource;
+import io.neurocache.edge.cache.slices.SlicedBody;
 import io.neurocache.edge.cache.upstream.UpstreamSelector;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.PeerRequestInfo;

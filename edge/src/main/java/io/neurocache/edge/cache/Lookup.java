@@ -7,11 +7,20 @@ import io.neurocache.edge.cache.RequestRules.Mode;
 import io.neurocache.edge.cache.RequestRules.OriginState;
 import io.neurocache.edge.cache.RequestRules.Requester;
 import io.neurocache.edge.cache.RequestRules.Source;
+import io.neurocache.edge.cache.audit.Auditor;
+import io.neurocache.edge.cache.audit.Observer;
 import io.neurocache.edge.cache.fill.ActiveFills;
 import io.neurocache.edge.cache.fill.KeyHints;
 import io.neurocache.edge.cache.fill.KeyHints.Hint;
 import io.neurocache.edge.cache.fill.StaleResponse;
 import io.neurocache.edge.cache.fill.StaleResponse.Fallback;
+import io.neurocache.edge.cache.prefetch.Refresher;
+import io.neurocache.edge.cache.purging.Invalidator;
+import io.neurocache.edge.cache.request.CacheRequest;
+import io.neurocache.edge.cache.request.StoredResponses;
+import io.neurocache.edge.cache.response.CacheErrors;
+import io.neurocache.edge.cache.response.Responder;
+import io.neurocache.edge.cache.slices.SlicedBody;
 import io.neurocache.edge.client.OriginClient;
 import io.neurocache.edge.client.Purpose;
 import io.neurocache.edge.http.rules.CacheControl;
@@ -21,6 +30,7 @@ import io.neurocache.edge.http.rules.Reuse;
 import io.neurocache.edge.model.coherence.ActivePurges.Verdict;
 import io.neurocache.edge.model.coherence.Cluster;
 import io.neurocache.edge.model.config.Route;
+import io.neurocache.edge.model.config.RouteKey;
 import io.neurocache.edge.model.environment.EdgeContext;
 import io.neurocache.edge.model.environment.SteadyClock;
 import io.neurocache.edge.model.exchange.Exchange;
@@ -37,6 +47,7 @@ import io.neurocache.edge.store.StoredHead;
 import io.neurocache.edge.store.compression.Compressor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Looks up GET and HEAD requests in the cache and serves the hits.
@@ -200,7 +211,7 @@ final class Lookup {
         count(verdict, leasePermits);
         scrubber.served(object);
 
-        LeaseRule leaseRule = leasePermits ? LeaseRule.SERVE : request.withoutLease();
+        LeaseRule leaseRule = leasePermits ? LeaseRule.SERVE : withoutLease(request.route());
         Source source = sourceOf(request, head);
         Action action =
                 RequestRules.forResponse(
@@ -403,7 +414,7 @@ final class Lookup {
         if (action == Action.SERVE_AND_REVALIDATE || action == Action.SERVE_AUTO_STALE) {
             fills.refresh(
                     request.asOwn(Purpose.REVALIDATION, head)
-                            .toFetch(exchange.visitor(), invalidator),
+                            .toFetch(exchange.visitor(), invalidator::isUnsettled),
                     exchange.eventLoop(),
                     new StaleResponse(object, Fallback.ALLOWED),
                     (_, _) -> {});
@@ -501,5 +512,12 @@ final class Lookup {
         return hints.has(key, Hint.NOT_STORED) || hints.has(key, Hint.PRIVATE)
                 ? MissReason.UNCACHEABLE
                 : stored.whyAbsent(key);
+    }
+
+    /** Returns how a route handles requests once the edge's lease has expired. */
+    private static LeaseRule withoutLease(@Nullable Route route) {
+        return route == null || route.get(RouteKey.WHEN_PARTITIONED) == Route.WhenPartitioned.FAIL
+                ? LeaseRule.FAIL
+                : LeaseRule.REFETCH;
     }
 }

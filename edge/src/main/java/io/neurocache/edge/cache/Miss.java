@@ -10,6 +10,17 @@ import io.neurocache.edge.cache.fill.KeyHints.Hint;
 import io.neurocache.edge.cache.fill.StaleResponse;
 import io.neurocache.edge.cache.fill.StaleResponse.Fallback;
 import io.neurocache.edge.cache.fill.WaitingRequest;
+import io.neurocache.edge.cache.forwarding.Forwarder;
+import io.neurocache.edge.cache.forwarding.PassThrough;
+import io.neurocache.edge.cache.purging.Invalidator;
+import io.neurocache.edge.cache.request.CacheRequest;
+import io.neurocache.edge.cache.request.FetchPlanner;
+import io.neurocache.edge.cache.request.OriginLog;
+import io.neurocache.edge.cache.request.StoredResponses;
+import io.neurocache.edge.cache.request.Throttle;
+import io.neurocache.edge.cache.response.CacheErrors;
+import io.neurocache.edge.cache.response.Responder;
+import io.neurocache.edge.cache.slices.SlicedBody;
 import io.neurocache.edge.client.OriginCall;
 import io.neurocache.edge.client.OriginFailure;
 import io.neurocache.edge.client.OriginListener;
@@ -369,7 +380,7 @@ final class Miss implements WaitingRequest, SlicedBody.Owner {
 
     @Override
     public FillRequest toFetch() {
-        return toSend().toFetch(exchange.visitor(), invalidator);
+        return toSend().toFetch(exchange.visitor(), invalidator::isUnsettled);
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.neurocache.edge.cache;
 import io.neurocache.base.staleness.ContentKind;
 import io.neurocache.edge.cache.fill.ActiveFills;
 import io.neurocache.edge.cache.fill.ChangeTracker;
+import io.neurocache.edge.cache.request.CacheRequest;
 import io.neurocache.edge.client.OriginClient;
 import io.neurocache.edge.http.CopyVersion;
 import io.neurocache.edge.http.rules.CacheControl;

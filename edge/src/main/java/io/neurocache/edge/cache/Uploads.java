@@ -1,5 +1,6 @@
 package io.neurocache.edge.cache;
 
+import io.neurocache.edge.cache.request.CacheRequest;
 import io.neurocache.edge.model.exchange.Exchange;
 import io.neurocache.edge.store.ObjectRef;
 import java.util.function.Consumer;

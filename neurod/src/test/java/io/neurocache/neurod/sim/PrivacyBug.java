@@ -11,7 +11,7 @@ enum PrivacyBug implements SimulatedBug {
     SIGNED_IN_VISITOR_FILLS_THE_CACHE(
             2,
             new Place(
-                    "edge/cache/FetchPlanner.java",
+                    "edge/cache/request/FetchPlanner.java",
                     "if ([!request.storePolicy().mayStoreFrom(sender)])",
                     "false"),
             new Place(
@@ -79,12 +79,15 @@ enum PrivacyBug implements SimulatedBug {
             "[client.visitor().asStranger()]",
             "client.visitor()"),
     PEER_TAKES_OWN_REQUEST_FOR_A_VISITORS(
-            2, "edge/cache/CacheRequest.java", "[OwnRequest.ofPeer(head.fields())]", "null"),
+            2,
+            "edge/cache/request/CacheRequest.java",
+            "[OwnRequest.ofPeer(head.fields())]",
+            "null"),
     REFUSAL_OF_THE_NODE_IS_PASSED_ON(
             2, "edge/cache/fill/Fill.java", "[answer.status() < 300]", "true"),
     NEW_FILE_NEEDS_A_FIRST_VISIT(
             2,
-            "edge/cache/FetchPlanner.java",
+            "edge/cache/request/FetchPlanner.java",
             "[StaticFiles.hasExtension(request.key())]",
             "false"),
     CACHEABLE_PAGE_IS_FORGOTTEN(

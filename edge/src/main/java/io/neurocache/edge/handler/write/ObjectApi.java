@@ -1,7 +1,7 @@
 package io.neurocache.edge.handler.write;
 
 import io.netty.channel.EventLoop;
-import io.neurocache.edge.cache.Invalidator;
+import io.neurocache.edge.cache.purging.Invalidator;
 import io.neurocache.edge.cache.upstream.UpstreamSelector;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.UploadStep;

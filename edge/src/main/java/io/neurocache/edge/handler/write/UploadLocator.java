@@ -1,8 +1,8 @@
 package io.neurocache.edge.handler.write;
 
-import io.neurocache.edge.cache.CacheRequest;
 import io.neurocache.edge.cache.UploadBackoff;
 import io.neurocache.edge.cache.Uploads;
+import io.neurocache.edge.cache.request.CacheRequest;
 import io.neurocache.edge.model.coherence.Cluster;
 import io.neurocache.edge.model.coherence.ObjectCatalog;
 import io.neurocache.edge.model.coherence.ObjectCatalog.Known;

@@ -1,0 +1,750 @@
+package io.neurocache.edge.cache.forwarding;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.util.Attribute;
+import io.netty.util.AttributeKey;
+import io.neurocache.edge.cache.fill.KeyHints;
+import io.neurocache.edge.cache.purging.PurgeTicket;
+import io.neurocache.edge.cache.purging.WritePurges;
+import io.neurocache.edge.cache.request.CacheRequest;
+import io.neurocache.edge.cache.request.OriginLog;
+import io.neurocache.edge.cache.request.Throttle;
+import io.neurocache.edge.cache.response.CacheErrors;
+import io.neurocache.edge.cache.response.DecodingWriter;
+import io.neurocache.edge.cache.upstream.UpstreamCall;
+import io.neurocache.edge.cache.upstream.UpstreamSelector;
+import io.neurocache.edge.client.Caller;
+import io.neurocache.edge.client.OriginCall;
+import io.neurocache.edge.client.OriginFailure;
+import io.neurocache.edge.client.OriginListener;
+import io.neurocache.edge.http.AcceptEncoding;
+import io.neurocache.edge.http.Credentials;
+import io.neurocache.edge.http.Fields;
+import io.neurocache.edge.http.HopByHop;
+import io.neurocache.edge.http.HttpDate;
+import io.neurocache.edge.http.PeerRequestInfo;
+import io.neurocache.edge.http.PeerResponseInfo;
+import io.neurocache.edge.http.RequestHead;
+import io.neurocache.edge.http.ResponseHead;
+import io.neurocache.edge.http.UpstreamFields;
+import io.neurocache.edge.http.rules.CacheStatus;
+import io.neurocache.edge.http.rules.CompressionRules;
+import io.neurocache.edge.http.rules.ResponseTimes;
+import io.neurocache.edge.http.rules.SharingRules;
+import io.neurocache.edge.http.rules.Storability;
+import io.neurocache.edge.http.rules.SurrogateControl;
+import io.neurocache.edge.model.coherence.TagHashes;
+import io.neurocache.edge.model.config.EditPattern;
+import io.neurocache.edge.model.config.Route;
+import io.neurocache.edge.model.environment.EdgeContext;
+import io.neurocache.edge.model.environment.SteadyClock;
+import io.neurocache.edge.model.exchange.Exchange;
+import io.neurocache.edge.model.exchange.Outcome;
+import io.neurocache.edge.model.insight.EdgeCounters;
+import io.neurocache.edge.store.compression.GzipStream;
+import java.net.InetAddress;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongFunction;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Forwards a client's request to an origin and passes the response back without storing anything.
+ * Backpressure applies in both directions, so little memory is needed beyond the socket buffers.
+ *
+ * <p>The origin is not contacted until the request body is complete or has outgrown its {@link
+ * RequestBodyBuffer}.
+ *
+ * <p>Instances are confined to the exchange's event loop, on which the origin call also runs.
+ */
+public final class PassThrough implements OriginListener {
+
+    /**
+     * The number of bytes that an origin call buffers in each direction (in its flow-control window
+     * or its write queue) before it pauses.
+     */
+    private static final int CALL_BUFFER_BYTES = 64 << 10;
+
+    /** How long to wait for the response to an editor's write after the editor has disconnected. */
+    private static final long ABANDONED_WRITE_SECONDS = 30;
+
+    private static final AttributeKey<Login> LOGIN = AttributeKey.valueOf("login");
+
+    /**
+     * A client that has used connection-based authentication, such as NTLM. Its address is recorded
+     * because a proxy may send other clients' requests over the same connection. Instances are
+     * compared by identity.
+     */
+    private static final class Login {
+        private final InetAddress address;
+
+        Login(InetAddress address) {
+            this.address = address;
+        }
+    }
+
+    private final SteadyClock clock;
+    private final EdgeCounters counters;
+    private final UpstreamSelector upstreams;
+    private final WritePurges purges;
+    private final KeyHints hints;
+    private final Throttle throttle;
+    private final OriginLog originLog;
+    private final CacheErrors errors;
+
+    private final Exchange exchange;
+    private final CacheRequest request;
+    private final CacheStatus.Reason reason;
+    private final Storability.@Nullable Reason notStored;
+    private final long startNanos;
+    private @Nullable OriginCall call;
+    private Runnable giveUp = () -> {};
+    private @Nullable GzipStream gzip;
+    private @Nullable DecodingWriter decoding;
+
+    /**
+     * Whether the client has disconnected. The response is then needed only to determine what to
+     * purge.
+     */
+    private boolean isAbandoned;
+
+    private boolean responded;
+    private boolean ended;
+    private int heldBytes;
+    private long bodyLength;
+    private long receivedBytes;
+
+    /** The request body, if {@code purge-after} may examine it and it is short enough. */
+    private @Nullable String requestBody;
+
+    /** The response whose body is being collected for {@code purge-after}, if any. */
+    private @Nullable Examined examined;
+
+    /**
+     * The origin callbacks to run once the purges have completed, or null if the response is not
+     * waiting for a purge. The list stays short because the origin call is paused in the meantime.
+     */
+    private @Nullable List<Runnable> postponed;
+
+    private Runnable stopWaiting = () -> {};
+
+    /**
+     * The outcome of the response's purges for {@code Cache-Status}, or an empty string if it
+     * caused none.
+     */
+    private String purgeDetail = "";
+
+    /**
+     * Creates a pass-through, which the caller must start.
+     *
+     * @param reason the reason for forwarding, as reported in {@code Cache-Status}
+     * @param notStored the reason the response is not stored, or null if the request bypasses the
+     *     cache
+     * @param startNanos when the request started waiting for the origin
+     */
+    PassThrough(
+            EdgeContext context,
+            UpstreamSelector upstreams,
+            WritePurges purges,
+            KeyHints hints,
+            Throttle throttle,
+            OriginLog originLog,
+            CacheErrors errors,
+            Exchange exchange,
+            CacheRequest request,
+            CacheStatus.Reason reason,
+            Storability.@Nullable Reason notStored,
+            long startNanos) {
+        this.clock = context.clock();
+        this.counters = context.counters();
+        this.upstreams = upstreams;
+        this.purges = purges;
+        this.hints = hints;
+        this.throttle = throttle;
+        this.originLog = originLog;
+        this.errors = errors;
+        this.exchange = exchange;
+        this.request = request;
+        this.reason = reason;
+        this.notStored = notStored;
+        this.startNanos = startNanos;
+    }
+
+    /**
+     * Returns whether the client uses connection-based authentication. If so, all its requests must
+     * be forwarded, because the origin may personalize the responses regardless of the request
+     * headers.
+     */
+    public static boolean hasLogin(Exchange exchange, CacheRequest cacheRequest) {
+        return login(exchange, cacheRequest) != null;
+    }
+
+    /** Returns the identity under which the client has authenticated its connection, or null. */
+    static @Nullable Object login(Exchange exchange, CacheRequest cacheRequest) {
+        Attribute<Login> attribute = exchange.connection().attr(LOGIN);
+        InetAddress address = exchange.visitor().address();
+        Login known = attribute.get();
+        if (known != null && known.address.equals(address)) {
+            return known;
+        }
+        if (!Caller.authenticatesConnection(cacheRequest.head())) {
+            return null;
+        }
+        Login login = new Login(address);
+        attribute.set(login);
+        return login;
+    }
+
+    /**
+     * Sends the request to the origin, along with the client's request body.
+     *
+     * @param send starts the origin call, given the length of the request body in bytes or -1 if it
+     *     is unknown
+     */
+    void start(LongFunction<OriginCall> send) {
+        if (exchange.requestBodyLength() == 0) {
+            requestBody = "";
+            connect(send.apply(0));
+            return;
+        }
+        // Do not buffer a gRPC request, because the client may wait for a response before it sends
+        // its next message.
+        exchange.receiveBody(
+                exchange.request().isGrpc()
+                        ? new RequestBodyStream(connect(send.apply(exchange.requestBodyLength())))
+                        : new EarlyBody(send));
+    }
+
+    private OriginCall connect(OriginCall newCall) {
+        startBodyless(newCall, newCall::cancel);
+        return newCall;
+    }
+
+    /**
+     * Raises the buffer memory charged to the client to the given total. The exchange is aborted if
+     * this exceeds the memory budget.
+     */
+    private void hold(int bytes) {
+        if (bytes > heldBytes) {
+            ended |= !exchange.hold(bytes - heldBytes);
+            heldBytes = bytes;
+        }
+    }
+
+    /**
+     * Connects this pass-through to an origin call without forwarding any request body.
+     *
+     * @param unwanted cancels the call when the client disconnects or does not need the rest of the
+     *     response
+     */
+    public void startBodyless(OriginCall newCall, Runnable unwanted) {
+        call = newCall;
+        giveUp = unwanted;
+        newCall.waitForClient();
+        exchange.setListener(new Client());
+        exchange.holdOriginConnection();
+    }
+
+    @Override
+    public void interim(ResponseHead head) {
+        // Drop 100 (Continue), because the edge generates its own 100 responses.
+        if (head.status() != 100 && !isAbandoned) {
+            exchange.interim(head);
+        }
+    }
+
+    @Override
+    public void head(ResponseHead head, long bodyLength) {
+        if (bodyLength != 0 && WritePurges.needsBody(request, head)) {
+            examined = new Examined(head, bodyLength, new StringBuilder());
+            postponed = new ArrayList<>();
+        } else {
+            purgeAndRespond(head, bodyLength, null);
+        }
+    }
+
+    /** A response with the part of its body that has arrived, as one character for each byte. */
+    private record Examined(ResponseHead head, long bodyLength, StringBuilder body) {}
+
+    private void examine(ByteBuf data) {
+        if (examined != null) {
+            examined.body.append(data.toString(StandardCharsets.ISO_8859_1));
+            if (examined.body.length() > EditPattern.MAX_BODY_BYTES) {
+                stopExamining();
+            }
+        }
+    }
+
+    /** Continues with the part of the response's body that has been collected, if any. */
+    private void stopExamining() {
+        Examined response = examined;
+        examined = null;
+        if (response != null) {
+            purgeAndRespond(response.head, response.bodyLength, response.body.toString());
+        }
+    }
+
+    private void purgeAndRespond(ResponseHead head, long bodyLength, @Nullable String body) {
+        var write = new EditPattern.Write(exchange.request(), requestBody, head, body);
+        List<PurgeTicket> tickets = purges.responded(exchange, request, write);
+        if (ended) {
+            runPostponed();
+            giveUp.run();
+            return;
+        }
+        if (tickets.isEmpty()) {
+            respond(head, bodyLength);
+            runPostponed();
+            return;
+        }
+        OriginCall origin = Objects.requireNonNull(call);
+        postponed = Objects.requireNonNullElseGet(postponed, ArrayList::new);
+        origin.pause();
+        stopWaiting =
+                purges.await(
+                        exchange,
+                        tickets,
+                        detail -> {
+                            purgeDetail = detail;
+                            respond(head, bodyLength);
+                            runPostponed();
+                            if (exchange.isWritable()) {
+                                origin.resume();
+                            }
+                        });
+    }
+
+    private void runPostponed() {
+        List<Runnable> callbacks = postponed;
+        postponed = null;
+        if (callbacks != null) {
+            callbacks.forEach(Runnable::run);
+        }
+    }
+
+    private void respond(ResponseHead head, long bodyLength) {
+        responded = true;
+        this.bodyLength = bodyLength;
+        boolean bodyFollows =
+                bodyLength != 0
+                        && !exchange.request().method().equals("HEAD")
+                        && head.status() != 204
+                        && head.status() != 304;
+        ended = !bodyFollows;
+        ResponseHead sent = toClient(head);
+        if (head.status() == 101) {
+            Fields.Builder fields = sent.fields().toBuilder();
+            head.fields().all("Upgrade").forEach(line -> fields.add("Upgrade", line));
+            sent = sent.withFields(fields.build());
+        } else if (isDecoded(head)) {
+            decoding = bodyFollows ? new DecodingWriter(exchange) : null;
+            sent = sent.withFields(CompressionRules.ofDecoded(sent.fields()));
+        } else if (bodyFollows && isCompressed(head, bodyLength)) {
+            gzip = new GzipStream();
+            sent = sent.withFields(CompressionRules.ofPassing(sent.fields()));
+        }
+        exchange.respond(sent, Unpooled.EMPTY_BUFFER, bodyFollows);
+        if (ended && bodyLength != 0) {
+            // The client's HEAD request was sent upstream as a GET, so cancel the unneeded body.
+            giveUp.run();
+        } else if (head.status() == 101 && call != null) {
+            exchange.receiveBody(new RequestBodyStream(call));
+        }
+    }
+
+    /**
+     * Returns whether a fill has obtained a gzip response for a client that does not accept gzip.
+     */
+    private boolean isDecoded(ResponseHead head) {
+        if (!(call instanceof UpstreamCall fetch) || request.peer() != null) {
+            return false;
+        }
+        PeerResponseInfo info = fetch.peerInfo();
+        return (info == null || !info.isUpload())
+                && CompressionRules.needsDecoding(head.fields())
+                && AcceptEncoding.addsGzip(exchange.request().fields());
+    }
+
+    private boolean isCompressed(ResponseHead head, long bodyLength) {
+        Fields fields = exchange.request().fields();
+        return request.storePolicy().compresses()
+                && CompressionRules.isCompressibleInPassing(fields, head, bodyLength)
+                && !fields.contains(PeerRequestInfo.NAME)
+                && (!CompressionRules.mayBeCrossSite(fields, exchange.visitor().scheme())
+                        || isAnonymous());
+    }
+
+    /**
+     * Returns whether any client could obtain the same response, in which case its compressed
+     * length cannot leak a secret.
+     */
+    private boolean isAnonymous() {
+        Route route = request.route();
+        Fields fields = exchange.request().fields();
+        return route != null
+                && !route.access().isRestricted()
+                && Credentials.find(Credentials.withoutHarmlessCookies(fields)) == null
+                && !UpstreamFields.namesUser(fields)
+                && !exchange.visitor().isCertifiedFor(exchange.request().authority())
+                && !hasLogin(exchange, request);
+    }
+
+    private ResponseHead toClient(ResponseHead fromOrigin) {
+        String upstream = call == null ? "" : call.upstream();
+        exchange.describe(Outcome.PASS, upstream);
+        Storability.Reason why = notStored == null ? learnFrom(fromOrigin) : notStored;
+        if (why != null) {
+            // In observe mode, operators need to know what else would prevent caching.
+            Storability.Reason obstacle =
+                    why == Storability.Reason.OBSERVED && !isForEveryone(fromOrigin)
+                            ? whyNotStored(judge(fromOrigin))
+                            : null;
+            originLog.recordPass(
+                    exchange,
+                    request,
+                    startNanos,
+                    fromOrigin,
+                    upstream,
+                    obstacle == null ? why : obstacle);
+        }
+
+        return PeerRequestInfo.of(exchange.request().fields()) == null
+                ? forClient(fromOrigin, why)
+                : forPeer(fromOrigin);
+    }
+
+    /** Returns whether even signed-in visitors would get such a response from the cache. */
+    private boolean isForEveryone(ResponseHead response) {
+        var terms = judge(response).terms();
+        return terms != null && terms.includesSignedIn();
+    }
+
+    /**
+     * Updates the hints after a miss, and returns {@linkplain #whyNotStored why the response is not
+     * stored}.
+     */
+    private Storability.@Nullable Reason learnFrom(ResponseHead response) {
+        SharingRules.Decision decision = judge(response);
+        if (isMiss()) {
+            // A part of a response says as much about it as the whole.
+            boolean isPart = response.status() == 206;
+            ResponseHead whole = isPart ? new ResponseHead(200, response.fields()) : response;
+            hints.responded(
+                    request.client(exchange.visitor()),
+                    request.sender(),
+                    whole,
+                    isPart ? judge(whole) : decision);
+        }
+        return whyNotStored(decision);
+    }
+
+    /** Returns whether the request was looked up in the cache, as opposed to bypassing it. */
+    private boolean isMiss() {
+        return reason == CacheStatus.Reason.URI_MISS || reason == CacheStatus.Reason.STALE;
+    }
+
+    /** Returns the reason the response is not cacheable, or null if it could have been stored. */
+    private Storability.@Nullable Reason whyNotStored(SharingRules.Decision decision) {
+        RequestHead head = request.head();
+        Storability.Reason why = decision.notStored();
+        if (why != null && why != Storability.Reason.FIRST_VISIT) {
+            boolean isAsked = why == Storability.Reason.PARTIAL && head.fields().contains("Range");
+            return isAsked ? Storability.Reason.ONE_REQUEST : why;
+        }
+        if (exchange.requestBodyLength() != 0) {
+            return Storability.Reason.REQUEST_BODY;
+        }
+        return reason == CacheStatus.Reason.REQUEST ? Storability.Reason.BYPASSED : why;
+    }
+
+    private SharingRules.Decision judge(ResponseHead response) {
+        RequestHead head = request.head();
+        long now = clock.millis();
+        return SharingRules.decide(
+                request.sender(),
+                head.method().equals("HEAD") ? head.withMethod("GET") : head,
+                response,
+                new ResponseTimes(now, now, clock.wallMillis()),
+                request.storePolicy());
+    }
+
+    private ResponseHead forClient(ResponseHead fromOrigin, Storability.@Nullable Reason why) {
+        Fields.Builder fields =
+                HopByHop.endToEnd(fromOrigin.fields()).toBuilder()
+                        .remove(PeerRequestInfo.NAME)
+                        .remove(TagHashes.FIELD);
+        if (!SurrogateControl.isWantedBy(exchange.request().fields())) {
+            fields.remove(SurrogateControl.NAME);
+        }
+        if (!fromOrigin.fields().contains("Date")) {
+            fields.add("Date", HttpDate.format(clock.wallMillis()));
+        }
+        String detail = why == null || (notStored == null && !isMiss()) ? "" : why.detail();
+        CacheStatus status =
+                new CacheStatus.Forwarded(
+                        reason, fromOrigin.status(), purgeDetail.isEmpty() ? detail : purgeDetail);
+
+        fields.add(CacheStatus.NAME, status.fieldValue());
+        Fields all = fields.build();
+        return new ResponseHead(
+                fromOrigin.status(),
+                notStored == null || reason == CacheStatus.Reason.BYPASS
+                        ? all
+                        : request.toVisitor(fromOrigin.status(), all));
+    }
+
+    /**
+     * Returns the response headers for a peer. {@code Cache-Status} is not added, because the peer
+     * adds its own.
+     */
+    private ResponseHead forPeer(ResponseHead fromOrigin) {
+        int self = upstreams.self();
+        // If the response came from another edge, preserve its log index and checksum.
+        PeerResponseInfo next = call instanceof UpstreamCall fetch ? fetch.peerInfo() : null;
+        PeerResponseInfo info =
+                next == null ? PeerResponseInfo.relayedBy(self) : next.passedOnBy(self);
+        Fields.Builder fields = HopByHop.endToEnd(fromOrigin.fields()).toBuilder();
+        fields.set(PeerRequestInfo.NAME, info.fieldValue());
+        return new ResponseHead(fromOrigin.status(), fields.build());
+    }
+
+    @Override
+    public void data(ByteBuf data) {
+        examine(data);
+        if (ended) {
+            data.release();
+            return;
+        }
+        if (postponed != null) {
+            postponed.add(() -> data(data));
+            hold(heldBytes + data.readableBytes());
+            return;
+        }
+        receivedBytes += data.readableBytes();
+        boolean takesMore = write(data);
+        if (!ended && !(takesMore && exchange.isWritable()) && call != null) {
+            hold(CALL_BUFFER_BYTES);
+            call.pause();
+        }
+    }
+
+    /**
+     * Sends part of the body, and returns false if the next part has to wait for the client's turn.
+     */
+    private boolean write(ByteBuf data) {
+        if (decoding == null) {
+            return exchange.spendTurn(
+                    () -> exchange.writeBody(gzip == null ? data : gzip.compress(data)));
+        }
+        decoding.write(data);
+        return !decoding.hasBacklog();
+    }
+
+    @Override
+    public void halfClosed() {
+        exchange.shutdownOutput();
+    }
+
+    @Override
+    public void end(Fields trailers) {
+        stopExamining();
+        if (postponed != null) {
+            postponed.add(() -> end(trailers));
+        } else if (!ended) {
+            ended = true;
+            if (gzip != null) {
+                exchange.writeBody(gzip.end());
+            }
+            if (decoding == null) {
+                exchange.finish(trailers);
+            } else {
+                decoding.finish();
+            }
+        }
+    }
+
+    @Override
+    public void failed(OriginFailure failure) {
+        stopExamining();
+        if (postponed != null) {
+            postponed.add(() -> failed(failure));
+            return;
+        }
+        if (ended) {
+            return;
+        }
+        ended = true;
+        if (responded) {
+            exchange.abort();
+        } else {
+            counters.originFailures.increment();
+            originLog.recordFailure(request, failure);
+            exchange.describe(Outcome.LOCAL, failure.origin());
+            errors.originFailed(exchange, failure, failure.kind().status());
+        }
+    }
+
+    @Override
+    public void writable() {
+        // The origin has caught up, so the buffered start of the request body is no longer in
+        // memory. The call may still hold a write queue and a copy for a retry.
+        int surplus = heldBytes - 2 * CALL_BUFFER_BYTES;
+        if (surplus > 0 && postponed == null && !ended) {
+            exchange.release(surplus);
+            heldBytes -= surplus;
+        }
+        exchange.resumeBody();
+    }
+
+    /**
+     * Resumes the origin call when the client is ready for more data, and cancels it if the client
+     * disconnects.
+     */
+    private final class Client implements Exchange.Listener {
+        @Override
+        public void writable() {
+            if (decoding != null) {
+                decoding.resume();
+            }
+            if (call != null && postponed == null && (decoding == null || !decoding.hasBacklog())) {
+                call.resume();
+            }
+        }
+
+        @Override
+        public void closed(boolean complete) {
+            if (decoding != null) {
+                decoding.close();
+            }
+            if (!complete && !ended && isMiss()) {
+                throttle.abandoned(exchange, receivedBytes, bodyLength);
+            }
+            ended = true;
+            stopExamining();
+            stopWaiting.run();
+            // Now that the response has ended, the callbacks only release their buffers.
+            runPostponed();
+            isAbandoned =
+                    !complete
+                            && call != null
+                            && call.isServerAtWork()
+                            && purges.adopt(exchange, request);
+            if (isAbandoned) {
+                var _ =
+                        exchange.eventLoop()
+                                .schedule(giveUp, ABANDONED_WRITE_SECONDS, TimeUnit.SECONDS);
+            } else if (!complete) {
+                giveUp.run();
+            }
+        }
+    }
+
+    /** Buffers the beginning of the request body before starting the origin call. */
+    private final class EarlyBody implements Exchange.BodyReceiver {
+        private final LongFunction<OriginCall> send;
+        private final RequestBodyBuffer buffer = new RequestBodyBuffer(exchange, request.route());
+        private @Nullable RequestBodyStream bodyStream;
+
+        EarlyBody(LongFunction<OriginCall> send) {
+            this.send = send;
+        }
+
+        @Override
+        public void data(ByteBuf data) {
+            if (bodyStream != null || (!ended && !buffer.accepts(data.readableBytes()))) {
+                bodyStream(exchange.requestBodyLength()).data(data);
+                return;
+            }
+            if (!ended) {
+                buffer.add(data);
+                hold(buffer.capacity());
+            }
+            data.release();
+        }
+
+        /**
+         * Returns the stream to the origin, first starting the call with the given body length if
+         * necessary.
+         */
+        private RequestBodyStream bodyStream(long declaredLength) {
+            if (bodyStream == null) {
+                OriginCall origin = connect(send.apply(declaredLength));
+                buffer.drainTo(origin);
+                bodyStream = new RequestBodyStream(origin);
+            }
+            return bodyStream;
+        }
+
+        @Override
+        public void end(Fields trailers) {
+            if (bodyStream == null && WritePurges.needsBody(request)) {
+                requestBody = buffer.shortText();
+            }
+            if (bodyStream != null || !ended) {
+                bodyStream(buffer.declaredLength(trailers)).end(trailers);
+            }
+        }
+
+        @Override
+        public void failed(String reason) {
+            if (bodyStream != null) {
+                bodyStream.failed(reason);
+            }
+        }
+    }
+
+    /**
+     * Streams the request body to the origin, pausing the client whenever the origin cannot keep
+     * up.
+     */
+    private final class RequestBodyStream implements Exchange.BodyReceiver {
+        private final OriginCall origin;
+        private int sentBytes;
+
+        RequestBodyStream(OriginCall origin) {
+            this.origin = origin;
+        }
+
+        @Override
+        public void data(ByteBuf data) {
+            // Charge the client for the bytes that the call may retain for a retry.
+            sentBytes = Math.min(sentBytes + data.readableBytes(), CALL_BUFFER_BYTES);
+            if (!responded) {
+                hold(sentBytes);
+            }
+            origin.sendBody(data);
+            if (origin.isWritable()) {
+                return;
+            }
+            if (ended) {
+                // The response has ended, so cancel the call. Otherwise, the request body would
+                // queue up without limit, because the client must be allowed to finish sending it.
+                giveUp.run();
+            } else {
+                hold(CALL_BUFFER_BYTES);
+                exchange.pauseBody();
+            }
+        }
+
+        @Override
+        public void end(Fields trailers) {
+            // Filter trailers in the same way as headers, because some servers treat them as
+            // headers.
+            Route route = request.route();
+            List<String> changed = route == null ? List.of() : route.requestFields().names();
+            origin.endBody(
+                    UpstreamFields.forPassThrough(trailers, changed, UpstreamFields.Sender.CLIENT));
+        }
+
+        @Override
+        public void failed(String reason) {
+            ended = true;
+            stopWaiting.run();
+            giveUp.run();
+        }
+    }
+}

@@ -1,0 +1,577 @@
+package io.neurocache.edge.cache.prefetch;
+
+import io.netty.channel.EventLoop;
+import io.netty.channel.EventLoopGroup;
+import io.neurocache.edge.cache.fill.ActiveFills;
+import io.neurocache.edge.cache.fill.ChangeTracker;
+import io.neurocache.edge.cache.fill.FillRequest;
+import io.neurocache.edge.cache.fill.StaleResponse;
+import io.neurocache.edge.cache.purging.Invalidator;
+import io.neurocache.edge.cache.request.CacheRequest;
+import io.neurocache.edge.cache.request.HeapCopy;
+import io.neurocache.edge.cache.request.StoredResponses;
+import io.neurocache.edge.cache.upstream.UpstreamSelector;
+import io.neurocache.edge.client.OwnRequest;
+import io.neurocache.edge.client.Purpose;
+import io.neurocache.edge.http.Fields;
+import io.neurocache.edge.http.RequestHead;
+import io.neurocache.edge.http.Tokens;
+import io.neurocache.edge.http.UrlPath;
+import io.neurocache.edge.http.UrlText;
+import io.neurocache.edge.http.rules.CacheKey;
+import io.neurocache.edge.http.rules.Freshness;
+import io.neurocache.edge.http.rules.Slices;
+import io.neurocache.edge.http.rules.VaryKey;
+import io.neurocache.edge.model.coherence.ActivePurges.Verdict;
+import io.neurocache.edge.model.coherence.Cluster;
+import io.neurocache.edge.model.config.Route;
+import io.neurocache.edge.model.config.RouteKey;
+import io.neurocache.edge.model.config.Routes;
+import io.neurocache.edge.model.environment.EdgeContext;
+import io.neurocache.edge.model.environment.SteadyClock;
+import io.neurocache.edge.model.exchange.Outcome;
+import io.neurocache.edge.model.exchange.SelectedVariant;
+import io.neurocache.edge.model.exchange.Visitor;
+import io.neurocache.edge.model.insight.CacheRefresher;
+import io.neurocache.edge.model.insight.EdgeCounters;
+import io.neurocache.edge.store.Acquired;
+import io.neurocache.edge.store.ObjectRef;
+import io.neurocache.edge.store.ResponseStore;
+import io.neurocache.edge.store.StoredHead;
+import io.neurocache.edge.store.Variants;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayDeque;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Objects;
+import java.util.Queue;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.ObjLongConsumer;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Prefetches and refreshes objects in the background, without a client request.
+ *
+ * <p>A refresh runs as an ordinary fill (a shared upstream fetch), so it has the same protection
+ * against concurrent purges. The fill is routed through the peer that fetches the key for the whole
+ * cluster. As long as that fetch succeeds, the origin receives only one request, no matter how many
+ * edges refresh the object.
+ *
+ * <p>This class is thread-safe.
+ */
+public final class Refresher implements CacheRefresher {
+
+    private static final Logger LOG = LoggerFactory.getLogger(Refresher.class);
+    private static final int MAX_PLAYLIST_BYTES = 1 << 20;
+
+    private static final Result NOTHING = new Result(Outcome.HIT, 0, 0, 0, 0, 0);
+
+    /**
+     * The maximum number of queued manual prefetches. Additional prefetches are dropped, and their
+     * objects are fetched when a client requests them.
+     */
+    private static final int MAX_WAITING = 10_000;
+
+    /**
+     * The maximum total length of the queued names, which bounds memory use when names are long.
+     */
+    private static final int MAX_WAITING_CHARS = 1 << 20;
+
+    /**
+     * The maximum number of concurrent manual prefetches. It is kept low so that origins have
+     * capacity left for client requests.
+     */
+    private static final int MAX_RUNNING = 8;
+
+    /** The delay before copying from peers again. It exceeds a peer's longest default backoff. */
+    private static final int COPY_RETRY_SECONDS = 20;
+
+    /**
+     * The placeholder authority for objects under {@code /cache/}, which do not belong to a site.
+     */
+    private static final String NO_SITE = "localhost";
+
+    private final SteadyClock clock;
+    private final Cluster cluster;
+    private final EdgeCounters counters;
+    private final ResponseStore store;
+    private final Variants variants;
+    private final ActiveFills fills;
+    private final ChangeTracker changes;
+    private final Invalidator invalidator;
+    private final UpstreamSelector upstreams;
+    private final Supplier<Routes> routes;
+
+    private final EventLoopGroup loops;
+    private final StoredResponses stored;
+
+    // The state of the prefetches that operators have requested. Guarded by this.
+    private final Queue<String> waiting = new ArrayDeque<>();
+    private int waitingChars;
+    private int running;
+
+    /** Creates a refresher that runs its fills on the given event loops. */
+    public Refresher(
+            EdgeContext context,
+            ResponseStore store,
+            Variants variants,
+            ActiveFills fills,
+            ChangeTracker changes,
+            Invalidator invalidator,
+            UpstreamSelector upstreams,
+            Supplier<Routes> routes,
+            EventLoopGroup loops) {
+        this.clock = context.clock();
+        this.cluster = context.cluster();
+        this.counters = context.counters();
+        this.store = store;
+        this.variants = variants;
+        this.fills = fills;
+        this.changes = changes;
+        this.invalidator = invalidator;
+        this.upstreams = upstreams;
+        this.routes = routes;
+        this.loops = loops;
+        this.stored = new StoredResponses(store, variants);
+    }
+
+    /**
+     * Returns how long a newly fetched response can be served without waiting for the origin, or 0
+     * if the response is not eligible for refreshing.
+     */
+    public static long lifetimeMillis(@Nullable Route route, StoredHead head, long bodyBytes) {
+        Freshness freshness = head.freshness();
+        return route == null
+                        || !route.allowsExtraRequest(RouteKey.PREFETCH, head.terms())
+                        || head.status() != 200
+                        || head.isUpload()
+                        || freshness.alwaysValidate()
+                        || head.isSliced()
+                        || bodyBytes > MAX_BODY_BYTES
+                ? 0
+                : servedMillis(freshness);
+    }
+
+    /** Returns how much longer a response can be served without waiting for the origin. */
+    public static long freshMillis(Freshness freshness, long nowMillis) {
+        return freshness.alwaysValidate()
+                ? 0
+                : Math.max(0, servedMillis(freshness) - freshness.currentAgeMillis(nowMillis));
+    }
+
+    private static long servedMillis(Freshness freshness) {
+        return freshness.freshnessLifetimeMillis() + staleMillis(freshness);
+    }
+
+    /**
+     * Returns how long an expired response may still be served while it is revalidated in the
+     * background.
+     */
+    public static long staleMillis(Freshness freshness) {
+        return 1_000 * freshness.staleWhileRevalidateSeconds();
+    }
+
+    /**
+     * Returns whether it is too early to refresh a response. A refresh is due during the last tenth
+     * of the response's lifetime. For short lifetimes, this window is widened to one second or half
+     * the lifetime, whichever is less. {@code Warmer.maxLeadSeconds} must stay within the window.
+     */
+    public static boolean isYoung(Freshness freshness, long nowMillis) {
+        long lifetime = freshness.freshnessLifetimeMillis();
+        long lastPart = Math.max(lifetime / 10, Math.min(lifetime / 2, 1_000));
+        return freshness.isServable(nowMillis + lastPart);
+    }
+
+    @Override
+    public long keyHash(String key) {
+        return store.slab().keyHash(CacheKey.bytes(key));
+    }
+
+    @Override
+    public State state(String key, long variant) {
+        CacheRequest request = request(key, variant);
+        if (request == null || isLimited(request)) {
+            return State.FORBIDDEN;
+        }
+        try (ObjectRef object = stored.acquire(request)) {
+            if (object == null) {
+                return State.ABSENT;
+            }
+            Route route = Objects.requireNonNull(request.route());
+            return changes.makesRefreshUseless(route, key, object)
+                    ? State.SERVED_STALE
+                    : state(key, object.head());
+        }
+    }
+
+    @Override
+    public long bodyBytes(String key, long variant) {
+        CacheRequest request = request(key, variant);
+        try (ObjectRef object = request == null ? null : stored.acquire(request)) {
+            return object == null ? 0 : object.bodyLength();
+        }
+    }
+
+    @Override
+    public List<String> segmentsAfter(String playlist, String key, int count) {
+        CacheRequest list = request(playlist, SelectedVariant.NONE.id());
+        try {
+            String text = list == null ? null : text(playlist, list);
+            CacheRequest current = request(key, VaryKey.ANY);
+            if (text == null || current == null) {
+                return List.of();
+            }
+            URI base = URI.create(playlist);
+            Predicate<String> isCurrent =
+                    uri -> listedKey(base, uri, current).anyMatch(current.key()::equals);
+            List<String> uris =
+                    text.startsWith("#EXTM3U")
+                            ? listedAfter(text, key, isCurrent).limit(count).toList()
+                            : new DashSearch(key, isCurrent, count).in(base, text);
+            return uris.stream().flatMap(uri -> listedKey(base, uri, current)).toList();
+        } catch (UncheckedIOException | IllegalArgumentException e) {
+            LOG.debug("cannot read the playlist {}", UrlText.of(playlist));
+            return List.of();
+        }
+    }
+
+    /** Returns the text of a stored playlist, or null if it is absent, purged or too large. */
+    private @Nullable String text(String key, CacheRequest request) {
+        try (ObjectRef playlist = stored.acquire(request)) {
+            return playlist == null
+                            || state(key, playlist.head()) == State.ABSENT
+                            || playlist.bodyLength() > MAX_PLAYLIST_BYTES
+                    ? null
+                    : decode(playlist);
+        }
+    }
+
+    private static String decode(ObjectRef playlist) {
+        try {
+            return new String(
+                    HeapCopy.of(playlist).decode(MAX_PLAYLIST_BYTES), StandardCharsets.UTF_8);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** Returns the URIs that follow the current segment in an HLS media playlist (RFC 8216). */
+    static Stream<String> listedAfter(String text, String key, Predicate<String> isCurrent) {
+        String name = key.replaceAll("^[^?]*/|\\?.*", "");
+        return text.lines()
+                .filter(line -> !line.isBlank() && !line.startsWith("#"))
+                .filter(line -> line.length() <= DashSearch.MAX_URI_CHARS)
+                .distinct()
+                .dropWhile(uri -> !uri.contains(name) || !isCurrent.test(uri))
+                .skip(1);
+    }
+
+    /**
+     * Returns the cache key for a URI in a playlist. The stream is empty if the URI belongs to a
+     * different site or route, or contains dot segments.
+     */
+    private Stream<String> listedKey(URI playlist, String uri, CacheRequest current) {
+        URI url = playlist.resolve(uri.strip());
+        CacheRequest request = named(url.toString(), VaryKey.ANY);
+        return request != null
+                        && request.routeIdentity() == current.routeIdentity()
+                        && request.target().equals(UrlPath.withoutDotSegments(request.target()))
+                        && url.resolve("/").equals(playlist.resolve("/"))
+                ? Stream.of(request.key())
+                : Stream.empty();
+    }
+
+    /**
+     * Returns whether the origin is subject to {@code max-requests}. Objects from such origins are
+     * not refreshed, because a refresh could take capacity that a client needs.
+     */
+    private boolean isLimited(CacheRequest request) {
+        return upstreams.origins().isLimited(request.group());
+    }
+
+    private State state(String key, StoredHead head) {
+        if (head.isUpload()) {
+            return State.FORBIDDEN;
+        }
+        return switch (head.verdict(cluster.activePurges(), key)) {
+            case PURGED -> State.ABSENT;
+            case SOFT_PURGED -> State.STALE;
+            case CURRENT ->
+                    freshMillis(head.freshness(), clock.millis()) > 0 ? State.FRESH : State.STALE;
+        };
+    }
+
+    /**
+     * Returns a request for the given variant, falling back to the most recently stored variant.
+     * Returns null if the object may not be prefetched.
+     */
+    private @Nullable CacheRequest request(String key, long variant) {
+        CacheRequest usual = request(key, VaryKey.ANY);
+        if (usual == null) {
+            return null;
+        }
+        List<VaryKey> known = variants.varyKeys(key, usual.routeIdentity());
+        VaryKey vary =
+                known.stream()
+                        .filter(each -> stored.variant(usual, each).id() == variant)
+                        .findFirst()
+                        .orElse(known.isEmpty() ? VaryKey.ANY : known.getFirst());
+        return vary.names().isEmpty()
+                ? usual
+                : StoredResponses.isRepeatable(vary) ? request(key, vary) : null;
+    }
+
+    /** Returns the headers with which to prefetch a variant. */
+    private static Fields fieldsFor(String key, VaryKey vary) {
+        Fields own = OwnRequest.fields(Purpose.PREFETCH, key);
+        Fields.Builder fields = own.toBuilder();
+        for (int i = 0; i < vary.names().size(); i++) {
+            String name = vary.names().get(i);
+            String value = vary.values().get(i);
+            fields.remove(name);
+            if (!value.equals(VaryKey.ABSENT)) {
+                fields.add(name, value);
+            }
+        }
+        return fields.setAll(own.without(line -> !line.isNamed("Sec-Purpose"))).build();
+    }
+
+    private @Nullable CacheRequest request(String key, VaryKey vary) {
+        CacheRequest request = named(key, vary);
+        return request != null
+                        && request.key().equals(key)
+                        && mayAskOrigin(request)
+                        && cluster.isLeased(cluster.appliedIndex())
+                ? request
+                : null;
+    }
+
+    /**
+     * Returns a request for the given name, or null if the name is neither a valid URL nor a valid
+     * key under {@code /cache/}.
+     */
+    private @Nullable CacheRequest named(String name, VaryKey vary) {
+        String key = CacheKey.canonical(name);
+        if (!key.chars().allMatch(c -> Tokens.isVisible(c) && c != '#')
+                || key.equals(CacheKey.ALL_PAGES)) {
+            return null;
+        }
+        Fields fields = fieldsFor(key, vary);
+        if (!CacheKey.isPage(key)) {
+            var head =
+                    new RequestHead("GET", "http", NO_SITE, CacheRequest.CACHE_PATH + key, fields);
+            return CacheRequest.ofKey(routes.get(), head, key, 0);
+        }
+        return CacheKey.schemeLength(key) == 0 || CacheKey.authority(key).isEmpty()
+                ? null
+                : CacheRequest.ofUrl(routes.get(), key, fields);
+    }
+
+    /**
+     * Returns whether the route allows prefetching and its origin is healthy. Only client requests
+     * are used to probe whether a failing origin has recovered.
+     */
+    private boolean mayAskOrigin(CacheRequest request) {
+        Route route = request.route();
+        return route != null
+                && route.mayPrefetch()
+                && !upstreams.origins().isFailing(request.group());
+    }
+
+    @Override
+    public void refresh(String key, long variant, Consumer<Result> whenDone) {
+        execute(loop -> {
+            CacheRequest request = request(key, variant);
+            if (request == null || isLimited(request)) {
+                whenDone.accept(NOTHING);
+            } else {
+                long start = clock.millis();
+                refresh(
+                        request,
+                        loop,
+                        (source, bytes) -> whenDone.accept(result(request, source, bytes, start)));
+            }
+        });
+    }
+
+    @Override
+    public void copyFromPeers(List<String> keys) {
+        List<String> all = List.copyOf(keys);
+        // One failed connection makes all requests to that peer fail during its backoff, so the
+        // list is tried a second time. Objects that are still fresh are then skipped.
+        Runnable retry = () -> copy(all.iterator(), _ -> {});
+        copy(
+                all.iterator(),
+                loop -> {
+                    var _ = loop.schedule(retry, COPY_RETRY_SECONDS, TimeUnit.SECONDS);
+                });
+    }
+
+    private void copy(Iterator<String> keys, Consumer<EventLoop> whenDone) {
+        execute(loop -> {
+            if (!keys.hasNext()) {
+                whenDone.accept(loop);
+                return;
+            }
+            CacheRequest request = request(keys.next(), SelectedVariant.NONE.id());
+            if (request == null) {
+                copy(keys, whenDone);
+            } else {
+                refresh(
+                        request,
+                        toFetch(request).withoutOrigins(),
+                        loop,
+                        (_, _) -> copy(keys, whenDone));
+            }
+        });
+    }
+
+    private FillRequest toFetch(CacheRequest request) {
+        return request.asPrefetch()
+                .toFetch(Visitor.none(request.head().scheme()), invalidator::isUnsettled);
+    }
+
+    private void execute(Consumer<EventLoop> task) {
+        EventLoop loop = loops.next();
+        try {
+            loop.execute(() -> task.accept(loop));
+        } catch (RejectedExecutionException closed) {
+            LOG.debug("skipped a refresh because the edge has been closed");
+        }
+    }
+
+    /**
+     * Starts a fill on the current event loop, unless the stored response is not yet due for a
+     * refresh.
+     */
+    private void refresh(CacheRequest request, EventLoop loop, ObjLongConsumer<Outcome> whenDone) {
+        refresh(request, toFetch(request), loop, whenDone);
+    }
+
+    private void refresh(
+            CacheRequest request,
+            FillRequest fill,
+            EventLoop loop,
+            ObjLongConsumer<Outcome> whenDone) {
+        Acquired found = stored.tryAcquire(request);
+        if (found == Acquired.Nothing.ON_DISK) {
+            stored.load(request, loop, () -> refresh(request, fill, loop, whenDone));
+            return;
+        }
+        try (ObjectRef object = found instanceof ObjectRef acquired ? acquired : null) {
+            StoredHead head = object == null ? null : object.head();
+            if (head != null
+                    && head.verdict(cluster.activePurges(), request.key()) == Verdict.CURRENT
+                    && isYoung(head.freshness(), clock.millis())) {
+                whenDone.accept(Outcome.HIT, 0);
+                return;
+            }
+            counters.prefetches.increment();
+            fills.refresh(
+                    fill,
+                    loop,
+                    object == null
+                            ? null
+                            : new StaleResponse(object, StaleResponse.Fallback.FORBIDDEN),
+                    whenDone);
+        }
+    }
+
+    private Result result(CacheRequest request, Outcome source, long bodyBytes, long startMillis) {
+        SelectedVariant variant = stored.storedVariant(request);
+        try (ObjectRef object = stored.acquire(request)) {
+            // If the refresh failed, the cache still holds the old response, which is about to
+            // expire.
+            if (object == null
+                    || state(request.key(), object.head()) != State.FRESH
+                    || (source == Outcome.MISS
+                            && object.head().freshness().responseTimeMillis() < startMillis)) {
+                return new Result(source, 0, 0, 0, 0, bodyBytes);
+            }
+            Freshness freshness = object.head().freshness();
+            long lifetime = lifetimeMillis(request.route(), object.head(), object.bodyLength());
+            return new Result(
+                    source,
+                    freshMillis(freshness, clock.millis()),
+                    variant.isRefreshable() ? lifetime : 0,
+                    staleMillis(freshness),
+                    variant.id(),
+                    bodyBytes);
+        }
+    }
+
+    /**
+     * Queues objects for prefetching and returns immediately. The objects are fetched a few at a
+     * time, including the slices of large objects. Names that do not fit in the queue are dropped.
+     *
+     * @param names absolute URLs, or keys under {@code /cache/}
+     */
+    public synchronized void prefetch(List<String> names) {
+        for (String name : names) {
+            if (waiting.size() < MAX_WAITING && waitingChars + name.length() <= MAX_WAITING_CHARS) {
+                waiting.add(name);
+                waitingChars += name.length();
+            } else {
+                counters.prefetchesDropped.increment();
+            }
+        }
+        startPrefetches();
+    }
+
+    private void startPrefetches() {
+        for (; running < MAX_RUNNING && !waiting.isEmpty(); running++) {
+            String name = waiting.remove();
+            waitingChars -= name.length();
+            execute(loop -> prefetch(name, loop));
+        }
+    }
+
+    private synchronized void prefetchEnded() {
+        running--;
+        startPrefetches();
+    }
+
+    private void prefetch(String name, EventLoop loop) {
+        CacheRequest request = named(name, VaryKey.ANY);
+        if (request != null
+                && (request.route() == null ? upstreams.hasPeers() : mayAskOrigin(request))) {
+            refresh(request, loop, (_, _) -> fetchSlices(request, stored.slices(request), 0));
+        } else {
+            counters.prefetchesDropped.increment();
+            prefetchEnded();
+        }
+    }
+
+    /**
+     * Fetches the slices of a large object sequentially, starting at the given offset. Stops at an
+     * offset equal to a quarter of the cache size, or as soon as a slice could not be stored.
+     */
+    private void fetchSlices(CacheRequest request, @Nullable Slices slices, long position) {
+        if (slices == null || position >= Math.min(slices.length(), store.slab().maxBodyBytes())) {
+            prefetchEnded();
+            return;
+        }
+        CacheRequest slice = request.ofSlice(slices.at(position));
+        byte[] key = CacheKey.bytes(slice.key());
+        long end = position + slices.sliceBytes();
+        ObjLongConsumer<Outcome> next =
+                (_, _) -> fetchSlices(request, variants.exists(key) ? slices : null, end);
+        execute(loop -> {
+            if (variants.exists(key)) {
+                next.accept(Outcome.HIT, 0);
+            } else {
+                refresh(slice, loop, next);
+            }
+        });
+    }
+}

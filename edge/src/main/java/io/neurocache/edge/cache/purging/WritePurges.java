@@ -1,0 +1,423 @@
+package io.neurocache.edge.cache.purging;
+
+import io.netty.channel.EventLoop;
+import io.neurocache.base.Pace;
+import io.neurocache.edge.cache.purging.Invalidator.Change;
+import io.neurocache.edge.cache.request.CacheRequest;
+import io.neurocache.edge.http.Credentials;
+import io.neurocache.edge.http.Fields;
+import io.neurocache.edge.http.RequestHead;
+import io.neurocache.edge.http.ResponseHead;
+import io.neurocache.edge.http.Tokens;
+import io.neurocache.edge.http.address.HostMap;
+import io.neurocache.edge.http.rules.CacheGroups;
+import io.neurocache.edge.http.rules.CacheKey;
+import io.neurocache.edge.http.rules.Invalidation;
+import io.neurocache.edge.model.coherence.LongUrls;
+import io.neurocache.edge.model.coherence.Purge;
+import io.neurocache.edge.model.config.EditPattern;
+import io.neurocache.edge.model.config.EditPattern.Effect;
+import io.neurocache.edge.model.config.Route;
+import io.neurocache.edge.model.config.RouteKey;
+import io.neurocache.edge.model.config.Routes;
+import io.neurocache.edge.model.config.Site;
+import io.neurocache.edge.model.environment.SteadyClock;
+import io.neurocache.edge.model.exchange.Exchange;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.SequencedMap;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Determines what a forwarded request has changed, based on the origin's response, and passes the
+ * resulting purges to the {@link Invalidator}.
+ *
+ * <p>Every successful unsafe request invalidates its own URL, and no client waits for that. In
+ * addition, the origin can <i>announce</i> a change with {@code Cache-Group-Invalidation}, with
+ * Ghost's {@code X-Cache-Invalidate}, or with a response that matches {@code purge-after}. The
+ * response then waits for the cluster's confirmation, so that the editor's next request shows the
+ * change on any node. An announcement affects only the site that received the request.
+ *
+ * <p>An origin may announce changes that anyone can make, such as comments, and anyone can make up
+ * a cookie. Copies are therefore kept for an outage, unless a signed-in visitor has sent a DELETE
+ * or made an edit that {@code purge-after} says to purge. Repeated purges of the same key, prefix
+ * or tag are merged and delayed, but never skipped. Anonymous visitors have a separate {@link
+ * PurgeBackoff} that grows to minutes, so that they can neither keep the pages expired nor delay an
+ * editor's purge. A client that makes changes too often gets that backoff too.
+ *
+ * <p>This class is thread-safe.
+ */
+public final class WritePurges {
+    private static final Logger LOG = LoggerFactory.getLogger(WritePurges.class);
+
+    private static final long MAX_WAIT_MILLIS = 5_000;
+    private static final long MAX_POLL_MILLIS = 100;
+
+    /** The shortest average interval between changes that a signed-in visitor may sustain. */
+    private static final Duration SUSTAINED_INTERVAL = Duration.ofMinutes(1);
+
+    /**
+     * The interval between repeated purges for signed-in visitors. It is shorter than {@link
+     * #MAX_WAIT_MILLIS}, so that a delayed purge can still be confirmed in time.
+     */
+    private static final Duration EDITOR_INTERVAL = Duration.ofSeconds(3);
+
+    private static final int MAX_PACED_NAMES = 4096;
+    private static final int MAX_PACED_CLIENTS = 4096;
+
+    /**
+     * The number of rapid changes after which a signed-in visitor is paced like an anonymous one.
+     */
+    private static final int EDITOR_BURST = 100;
+
+    private static final int ABANDONED_BURST = 8;
+
+    /**
+     * The placeholder client for a delayed purge, which may combine the changes of many clients.
+     */
+    private static final Object SEVERAL_CLIENTS = "several clients";
+
+    /**
+     * The rate limiter for repeated purges of the same content, together with any delayed purge
+     * that later requests can join.
+     */
+    private static final class Repeats {
+        final PurgeBackoff backoff;
+        @Nullable PurgeTicket delayed;
+
+        Repeats(PurgeBackoff backoff) {
+            this.backoff = backoff;
+        }
+    }
+
+    private final Invalidator invalidator;
+    private final Supplier<Routes> routes;
+    private final SteadyClock clock;
+
+    // These fields are guarded by this. The maps are ordered from least to most recently used.
+    private final SequencedMap<Change, Repeats> recent = new LinkedHashMap<>();
+    private final SequencedMap<Object, Pace> editors = new LinkedHashMap<>();
+    private final Pace abandoned;
+    private final Pace warnings;
+
+    public WritePurges(SteadyClock clock, Invalidator invalidator, Supplier<Routes> routes) {
+        this.clock = clock;
+        this.invalidator = invalidator;
+        this.routes = routes;
+        this.abandoned = new Pace(ABANDONED_BURST, Duration.ofSeconds(1), clock.nanoTime());
+        this.warnings = new Pace(1, Duration.ofMinutes(1), clock.nanoTime());
+    }
+
+    /** Returns whether {@link #responded} needs the body of the given request. */
+    public static boolean needsBody(CacheRequest request) {
+        return editPatterns(request).stream().anyMatch(edit -> edit.matchesRequest(request.head()));
+    }
+
+    /** Returns whether {@link #responded} needs the body of the given response. */
+    public static boolean needsBody(CacheRequest request, ResponseHead response) {
+        return editPatterns(request).stream()
+                .anyMatch(edit -> edit.needsBody(request.head(), response));
+    }
+
+    private static List<EditPattern> editPatterns(CacheRequest request) {
+        Route route = request.route();
+        return route == null ? List.of() : route.get(RouteKey.PURGE_AFTER);
+    }
+
+    /**
+     * Starts the purges that a response calls for.
+     *
+     * @return the tickets to {@link #await} before sending the response, usually an empty list
+     */
+    public List<PurgeTicket> responded(
+            Exchange exchange, CacheRequest request, EditPattern.Write write) {
+        ResponseHead response = write.response();
+        RequestHead head = exchange.request();
+        for (String target : Invalidation.targets(head, response)) {
+            for (String name : routes.get().keysOf("//" + head.authority() + target)) {
+                invalidator.invalidate(exchange, name);
+            }
+        }
+        if (!CacheKey.isPage(request.key()) || head.authority().isEmpty()) {
+            return List.of();
+        }
+        Effect effect = effectOf(exchange, request, write);
+        List<String> paths =
+                switch (effect) {
+                    case NOTHING -> Invalidation.announcedPaths(head, response);
+                    case PURGE_SITE -> List.of("/*");
+                    case EXPIRE_SOON, EXPIRE, PURGE_PAGES -> List.of();
+                };
+        List<String> groups = new ArrayList<>(Invalidation.announcedGroups(head, response));
+        if (effect != Effect.NOTHING && effect != Effect.PURGE_SITE) {
+            groups.add(CacheGroups.PAGES);
+        }
+        if (paths.isEmpty() && groups.isEmpty()) {
+            return List.of();
+        }
+        long now = clock.nanoTime();
+
+        return changes(exchange, request, effect, paths, groups).stream()
+                .map(change -> purge(exchange, change, now))
+                .toList();
+    }
+
+    /** Returns the effect of the first entry of {@code purge-after} that matches. */
+    private static Effect effectOf(
+            Exchange exchange, CacheRequest request, EditPattern.Write write) {
+        for (EditPattern edit : editPatterns(request)) {
+            Effect effect = edit.effectOf(write);
+            if (effect != null
+                    && !Invalidation.isCanonicalRedirect(
+                            write.request(), exchange.visitor().scheme(), write.response())) {
+                return effect;
+            }
+        }
+        return Effect.NOTHING;
+    }
+
+    /**
+     * Returns whether to keep waiting for the response to a request whose client has disconnected,
+     * because the response may announce an editor's change. Only about one request per second is
+     * accepted, because its origin connection is no longer charged to a client.
+     */
+    public boolean adopt(Exchange exchange, CacheRequest request) {
+        RequestHead head = exchange.request();
+        boolean isWrite =
+                !head.isSafe()
+                        || editPatterns(request).stream()
+                                .anyMatch(edit -> edit.matchesRequest(head));
+        if (!isWrite || head.isGrpc() || !isSignedIn(exchange, request)) {
+            return false;
+        }
+        synchronized (this) {
+            return abandoned.tryTake(clock.nanoTime());
+        }
+    }
+
+    /** Returns whether the visitor is signed in to the application or to this edge. */
+    private static boolean isSignedIn(Exchange exchange, CacheRequest request) {
+        // A write keeps all of its cookies, including those that do not count.
+        Route route = request.route();
+        if (route == null) {
+            return false;
+        }
+        Fields counted =
+                route.storePolicy()
+                        .keyFields()
+                        .removeFrom(route.filterCookies(exchange.request().fields()));
+        return Credentials.find(counted) != null || exchange.identity().count() > 0;
+    }
+
+    /**
+     * Records a change by a client, and returns whether the client is still treated as an editor. A
+     * client that exceeds the rate limit is paced like an anonymous visitor until it pauses.
+     */
+    private synchronized boolean admitEditor(Object client) {
+        long now = clock.nanoTime();
+        Pace pace =
+                editors.computeIfAbsent(
+                        client, _ -> new Pace(EDITOR_BURST, SUSTAINED_INTERVAL, now));
+        editors.putLast(client, pace);
+        if (editors.size() > MAX_PACED_CLIENTS) {
+            editors.pollFirstEntry();
+        }
+        if (pace.tryTake(now)) {
+            return true;
+        }
+        pace.empty(now);
+        return false;
+    }
+
+    private Set<Change> changes(
+            Exchange exchange,
+            CacheRequest request,
+            Effect effect,
+            List<String> paths,
+            List<String> groups) {
+        boolean isSignedIn = isSignedIn(exchange, request);
+        boolean removes =
+                switch (effect) {
+                    case NOTHING -> exchange.request().method().equals("DELETE");
+                    case EXPIRE_SOON, EXPIRE -> false;
+                    case PURGE_PAGES, PURGE_SITE -> true;
+                };
+        Purge.Mode mode = isSignedIn && removes ? Purge.Mode.HARD : Purge.Mode.INVALIDATE;
+        boolean isEditor =
+                isSignedIn
+                        && effect != Effect.EXPIRE_SOON
+                        && admitEditor(exchange.visitor().client());
+        var cause = isEditor ? Invalidator.Cause.EDITOR : Invalidator.Cause.ANONYMOUS;
+        Set<Change> changes = new LinkedHashSet<>();
+        // Take the host from the cache key. With share-hosts, a client could otherwise get a new
+        // rate limit for the same pages by making up a port.
+        for (String authority : authoritiesOfSite(CacheKey.authority(request.key()))) {
+            for (String group : groups) {
+                changes.add(
+                        new Change(
+                                Purge.Target.TAGS, CacheGroups.tag(authority, group), mode, cause));
+            }
+            for (String path : paths) {
+                changes.add(changeOf("//" + authority, path, mode, cause));
+            }
+        }
+        return changes;
+    }
+
+    /**
+     * Returns the purge for a path, which is a prefix purge if the path contains an asterisk. A
+     * long URL is also shortened to a prefix, because every node has to store the purge in its Raft
+     * log.
+     */
+    private static Change changeOf(
+            String host, String path, Purge.Mode mode, Invalidator.Cause cause) {
+        int end = Math.min(Tokens.indexOf(path, '*', 0, path.length()), LongUrls.MAX_CHARS);
+        Purge.Target target = end < path.length() ? Purge.Target.PREFIX : Purge.Target.KEYS;
+        return new Change(target, host + path.substring(0, end), mode, cause);
+    }
+
+    /**
+     * Returns the hosts and ports under which the requested site may be cached. Of the hosts that
+     * match a wildcard, only the requested host is included, because the rest may belong to other
+     * tenants.
+     */
+    private Set<String> authoritiesOfSite(String requested) {
+        // A host without a port matches all ports on which the cluster serves sites. The requested
+        // port is added because a proxy may expose the site on yet another port.
+        Set<String> authorities =
+                new LinkedHashSet<>(List.of(HostMap.normalized(requested), requested));
+        Site site = routes.get().sites().find(requested);
+        if (site != null) {
+            authorities.addAll(site.namedHosts());
+        }
+        return authorities;
+    }
+
+    private synchronized PurgeTicket purge(Exchange exchange, Change change, long nowNanos) {
+        Repeats repeats = repeatsOf(change, nowNanos);
+        if (repeats.delayed != null) {
+            return ticketForClient(change, repeats.delayed);
+        }
+        EventLoop loop = exchange.eventLoop();
+        long delayNanos = repeats.backoff.reserve(nowNanos);
+        if (delayNanos == 0) {
+            return invalidator.purge(loop, exchange.visitor().client(), change);
+        }
+        repeats.delayed = new PurgeTicket();
+        Runnable later = () -> submitDelayed(loop, change, repeats);
+        var _ = loop.schedule(later, delayNanos, TimeUnit.NANOSECONDS);
+        return ticketForClient(change, repeats.delayed);
+    }
+
+    /**
+     * Returns the ticket that a client gets for a delayed purge. Anonymous visitors do not wait for
+     * such a purge, because every comment on a busy site would then take seconds.
+     */
+    private static PurgeTicket ticketForClient(Change change, PurgeTicket delayed) {
+        if (change.cause() != Invalidator.Cause.ANONYMOUS) {
+            return delayed;
+        }
+        PurgeTicket ticket = new PurgeTicket();
+        ticket.complete(PurgeTicket.State.DEFERRED);
+        return ticket;
+    }
+
+    private Repeats repeatsOf(Change change, long nowNanos) {
+        Repeats repeats = recent.get(change);
+        if (repeats == null) {
+            repeats =
+                    new Repeats(
+                            change.cause() == Invalidator.Cause.ANONYMOUS
+                                    ? PurgeBackoff.forAnonymous(nowNanos)
+                                    : new PurgeBackoff(EDITOR_INTERVAL, EDITOR_INTERVAL, nowNanos));
+        }
+        recent.putLast(change, repeats);
+        if (recent.size() > MAX_PACED_NAMES) {
+            recent.pollFirstEntry();
+        }
+        return repeats;
+    }
+
+    private synchronized void submitDelayed(EventLoop loop, Change change, Repeats repeats) {
+        Objects.requireNonNull(repeats.delayed)
+                .mergeInto(invalidator.purge(loop, SEVERAL_CLIENTS, change));
+        repeats.delayed = null;
+    }
+
+    /**
+     * Waits up to five seconds for purges to complete. The purges continue after a timeout.
+     *
+     * @param done receives the outcome as a detail for {@code Cache-Status}. It is called later, on
+     *     the exchange's event loop.
+     * @return an action that cancels the wait, which must run on the same event loop
+     */
+    public Runnable await(Exchange exchange, List<PurgeTicket> tickets, Consumer<String> done) {
+        Wait wait = new Wait(exchange, tickets, done);
+        wait.schedule();
+        return () -> wait.isCanceled = true;
+    }
+
+    private synchronized void warn(String authority, long nowNanos) {
+        if (warnings.tryTake(nowNanos)) {
+            LOG.warn(
+                    "the purge after a change to {} was not confirmed in time, so some nodes may"
+                            + " still serve the old pages; check \"neuroctl status\" unless the"
+                            + " site is receiving many writes (logged at most once a minute)",
+                    authority);
+        }
+    }
+
+    /** Polls the tickets of one response at growing intervals. */
+    private final class Wait {
+        private final Exchange exchange;
+        private final List<PurgeTicket> tickets;
+        private final Consumer<String> done;
+        private long waitedMillis;
+        private boolean isCanceled;
+
+        Wait(Exchange exchange, List<PurgeTicket> tickets, Consumer<String> done) {
+            this.exchange = exchange;
+            this.tickets = tickets;
+            this.done = done;
+        }
+
+        void schedule() {
+            long millis = Math.clamp(waitedMillis / 4, 1, MAX_POLL_MILLIS);
+            millis = Math.min(millis, MAX_WAIT_MILLIS - waitedMillis);
+            waitedMillis += millis;
+            var _ = exchange.eventLoop().schedule(this::poll, millis, TimeUnit.MILLISECONDS);
+        }
+
+        private void poll() {
+            if (isCanceled) {
+                return;
+            }
+            if (waitedMillis < MAX_WAIT_MILLIS && has(PurgeTicket.State.WAITING)) {
+                schedule();
+            } else if (tickets.stream().allMatch(it -> it.state() == PurgeTicket.State.CONFIRMED)) {
+                done.accept("purged");
+            } else {
+                // Anonymous visitors' purges are deferred on purpose, so the delay says nothing
+                // about the cluster's health.
+                if (has(PurgeTicket.State.FAILED) || !has(PurgeTicket.State.DEFERRED)) {
+                    warn(exchange.request().authority(), clock.nanoTime());
+                }
+                done.accept(has(PurgeTicket.State.FAILED) ? "purge-failed" : "purge-pending");
+            }
+        }
+
+        private boolean has(PurgeTicket.State state) {
+            return tickets.stream().anyMatch(ticket -> ticket.state() == state);
+        }
+    }
+}

@@ -1,0 +1,7 @@
+/**
+ * Expires and purges responses without an operator asking. {@link WritePurges} reacts to writes and
+ * {@link BuildWatcher} to deployments, and {@link Invalidator} submits their purges to the cluster.
+ *
+ * <p>These three classes are thread-safe.
+ */
+package io.neurocache.edge.cache.purging;

@@ -1,0 +1,124 @@
+package io.neurocache.edge.cache.request;
+
+import io.neurocache.edge.cache.fill.Excerpt;
+import io.neurocache.edge.cache.fill.KeyHints;
+import io.neurocache.edge.cache.fill.KeyHints.Hint;
+import io.neurocache.edge.cache.fill.Outlook;
+import io.neurocache.edge.client.OwnRequest;
+import io.neurocache.edge.client.Purpose;
+import io.neurocache.edge.http.Fields;
+import io.neurocache.edge.http.Signatures;
+import io.neurocache.edge.http.UpstreamFields;
+import io.neurocache.edge.http.rules.Sender;
+import io.neurocache.edge.http.rules.SharingRules;
+import io.neurocache.edge.http.rules.StaticFiles;
+import io.neurocache.edge.http.rules.Storability;
+import io.neurocache.edge.store.StoredHead;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Chooses the request that goes upstream after a miss. There are three possibilities:
+ *
+ * <ul>
+ *   <li>The node's {@linkplain OwnRequest own request} replaces the visitor's, if the visitor may
+ *       get the expected response from the cache but the {@link SharingRules} would not store it
+ *       from the visitor's request.
+ *   <li>The visitor's request fills the cache, if its response may turn out to be storable.
+ *   <li>Otherwise, the visitor's request is forwarded unchanged.
+ * </ul>
+ *
+ * <p>A wrong expectation costs only a hit, because the rules judge the response that really
+ * arrives. This class is thread-safe.
+ */
+public final class FetchPlanner {
+    private final KeyHints hints;
+
+    public FetchPlanner(KeyHints hints) {
+        this.hints = hints;
+    }
+
+    /**
+     * Returns the node's own request if it should replace the given request, or else null.
+     *
+     * @param stale the expired copy that the visitor could get, or null if there is none
+     */
+    public @Nullable CacheRequest replacement(CacheRequest request, @Nullable StoredHead stale) {
+        if (request.route() == null || request.own() != null) {
+            return null;
+        }
+        Sender sender = request.sender();
+        Outlook outlook = outlook(request, stale);
+        if (request.isForBucket()) {
+            return request.asOwn(
+                    Purpose.REPLACEMENT,
+                    (outlook == null ? Outlook.ofNewFile(request.head()) : outlook).varied());
+        }
+        if (outlook == null
+                && sender == Sender.ANONYMOUS
+                && StaticFiles.hasExtension(request.key())
+                && !SharingRules.hasToken(request.target())) {
+            outlook = Outlook.ofNewFile(request.head());
+        }
+        if (outlook == null || !needsOwnRequest(request, sender, outlook)) {
+            return null;
+        }
+        CacheRequest own = request.asOwn(Purpose.REPLACEMENT, outlook.varied());
+        // If the response varies by the visitor's credentials, no anonymous request can stand in.
+        return own.isSignedIn() || hints.isRefused(own.key(), own.head().fields()) ? null : own;
+    }
+
+    private static boolean needsOwnRequest(CacheRequest request, Sender sender, Outlook outlook) {
+        return outlook.terms().allowServingTo(sender)
+                && !outlook.terms().allowStoringFrom(sender)
+                && outlook.fits(request.head().fields())
+                && !Storability.asksForEvents(request.head());
+    }
+
+    /**
+     * Returns what to expect, judging by the stale copy unless a later response calls for the
+     * node's own request.
+     */
+    private @Nullable Outlook outlook(CacheRequest request, @Nullable StoredHead stale) {
+        Outlook hinted = hints.outlook(request.key());
+        if (stale == null) {
+            return hinted;
+        }
+        boolean isDoubted = hinted != null && hinted.terms().storedFrom() == Sender.NODE;
+        return Outlook.of(
+                isDoubted ? stale.terms().fromNodeOnly() : stale.terms(),
+                request.head(),
+                stale.fields());
+    }
+
+    /**
+     * Returns whether a request that is not replaced should be forwarded unchanged, with its range,
+     * its preconditions and all of its cookies.
+     *
+     * @param hasCopy whether there is an expired copy, which only a fill can serve during an outage
+     */
+    public boolean forwards(CacheRequest request, boolean hasCopy) {
+        Sender sender = request.sender();
+        if (!request.storePolicy().mayStoreFrom(sender)) {
+            return true;
+        }
+        if (request.peer() != null) {
+            return false;
+        }
+        Fields fields = request.head().fields();
+        if (Signatures.isSigned(request.head())) {
+            return true;
+        }
+        if (hasCopy) {
+            return false;
+        }
+        Outlook outlook = hints.outlook(request.key());
+        if (outlook != null) {
+            return !outlook.terms().allowStoringFrom(sender);
+        }
+        // A fill asks for the whole object. If that cannot be stored, it must still answer the
+        // request.
+        return hints.has(request.key(), Hint.PRIVATE)
+                || !Excerpt.isAlwaysPossible(fields)
+                || (fields.contains("Authorization") && UpstreamFields.hasUnsharedField(fields));
+    }
+}

@@ -1,0 +1,116 @@
+package io.neurocache.edge.cache.request;
+
+import io.netty.channel.EventLoop;
+import io.neurocache.edge.http.rules.CacheKey;
+import io.neurocache.edge.http.rules.Slices;
+import io.neurocache.edge.http.rules.VaryKey;
+import io.neurocache.edge.model.exchange.MissReason;
+import io.neurocache.edge.model.exchange.SelectedVariant;
+import io.neurocache.edge.store.Acquired;
+import io.neurocache.edge.store.ObjectRef;
+import io.neurocache.edge.store.ResponseStore;
+import io.neurocache.edge.store.Variants;
+import java.nio.charset.StandardCharsets;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds the stored response that matches a request's cache key, route and headers. This class
+ * adapts {@link Variants} to {@link CacheRequest} and is thread-safe.
+ */
+public final class StoredResponses {
+    /**
+     * The request headers that a refresh may replay to select a variant. None of them identifies a
+     * client.
+     */
+    private static final Set<String> REPEATED =
+            Set.of("accept", "accept-encoding", "accept-language", "origin");
+
+    private final ResponseStore store;
+    private final Variants variants;
+
+    public StoredResponses(ResponseStore store, Variants variants) {
+        this.store = store;
+        this.variants = variants;
+    }
+
+    /**
+     * Returns a reference to the stored response, or null if there is none. The caller must close
+     * the reference. This method may block on disk I/O.
+     */
+    public @Nullable ObjectRef acquire(CacheRequest request) {
+        return variants.acquire(request.key(), request.routeIdentity(), request.head().fields());
+    }
+
+    /**
+     * Finds the stored response without blocking. If the result is {@code ON_DISK}, call {@link
+     * #load} and try again.
+     */
+    public Acquired tryAcquire(CacheRequest request) {
+        return variants.tryAcquire(request.key(), request.routeIdentity(), request.head().fields());
+    }
+
+    /**
+     * Reads the response into memory on a disk thread, and then runs an action on the event loop.
+     */
+    public void load(CacheRequest request, EventLoop loop, Runnable again) {
+        variants.load(request.key(), request.routeIdentity(), request.head().fields(), loop, again);
+    }
+
+    /**
+     * Returns the slices of the stored response, or null if there is none or it is stored whole.
+     */
+    public @Nullable Slices slices(CacheRequest request) {
+        try (ObjectRef object = acquire(request)) {
+            return object == null ? null : object.head().slices();
+        }
+    }
+
+    /** Returns the stored variant that matches the request. */
+    public SelectedVariant storedVariant(CacheRequest request) {
+        return variant(
+                request,
+                variants.vary(request.key(), request.routeIdentity(), request.head().fields()));
+    }
+
+    /**
+     * Returns an identifier that a later refresh can use to request the variant with the given
+     * header values.
+     */
+    public SelectedVariant variant(CacheRequest request, VaryKey vary) {
+        String text =
+                request.routeIdentity()
+                        + "\n"
+                        + String.join(",", vary.names())
+                        + "\n"
+                        + String.join("\n", vary.values());
+        return new SelectedVariant(
+                store.slab().keyHash(text.getBytes(StandardCharsets.ISO_8859_1)),
+                isRepeatable(vary));
+    }
+
+    /**
+     * Returns whether a refresh can request a variant without sending any client's personal data.
+     */
+    public static boolean isRepeatable(VaryKey vary) {
+        for (int i = 0; i < vary.names().size(); i++) {
+            String value = vary.values().get(i);
+            if (!value.equals(VaryKey.ABSENT)
+                    && (value.startsWith(VaryKey.ABSENT)
+                            || !REPEATED.contains(vary.names().get(i)))) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /** Returns the most likely reason why no response was found for a key. */
+    public MissReason whyAbsent(String cacheKey) {
+        byte[] key = CacheKey.bytes(cacheKey);
+        MissReason removal = store.removedKeys().reason(store.slab().keyHash(key));
+        if (removal != null) {
+            return removal;
+        }
+        return variants.exists(key) ? MissReason.VARIANT : MissReason.FIRST;
+    }
+}

@@ -1,0 +1,698 @@
+package io.neurocache.edge.cache.slices;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.EventLoop;
+import io.neurocache.edge.cache.fill.FillResult;
+import io.neurocache.edge.cache.request.CacheRequest;
+import io.neurocache.edge.cache.request.OriginLog;
+import io.neurocache.edge.cache.request.Throttle;
+import io.neurocache.edge.cache.response.CacheErrors;
+import io.neurocache.edge.cache.response.Responder;
+import io.neurocache.edge.client.OriginCall;
+import io.neurocache.edge.client.OriginFailure;
+import io.neurocache.edge.client.OriginListener;
+import io.neurocache.edge.client.Purpose;
+import io.neurocache.edge.http.Fields;
+import io.neurocache.edge.http.ResponseHead;
+import io.neurocache.edge.http.Signatures;
+import io.neurocache.edge.http.rules.ByteRanges;
+import io.neurocache.edge.http.rules.CacheStatus;
+import io.neurocache.edge.http.rules.ResponseTimes;
+import io.neurocache.edge.http.rules.Slice;
+import io.neurocache.edge.http.rules.Slices;
+import io.neurocache.edge.http.rules.Storability;
+import io.neurocache.edge.model.environment.EdgeContext;
+import io.neurocache.edge.model.environment.SteadyClock;
+import io.neurocache.edge.model.exchange.Exchange;
+import io.neurocache.edge.model.exchange.MissReason;
+import io.neurocache.edge.model.exchange.Outcome;
+import io.neurocache.edge.model.insight.EdgeCounters;
+import io.neurocache.edge.store.BodyReader;
+import io.neurocache.edge.store.Pins;
+import io.neurocache.edge.store.SelectedResponse;
+import io.neurocache.edge.store.StoredHead;
+import java.util.ArrayDeque;
+import java.util.Objects;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads the body of a large response that is stored in {@link Slices}, on behalf of one client. The
+ * reader holds the current slice and, if that slice had to be fetched, reads ahead by up to two
+ * slices within the requested range.
+ *
+ * <p>The response does not start until its first slice is available, so most problems can be
+ * handled without the client noticing:
+ *
+ * <ul>
+ *   <li>If the origin sends a different version of the object, the stored metadata is purged and
+ *       the lookup is repeated.
+ *   <li>If a different version arrives right after the metadata was fetched, the origin's servers
+ *       either hold different versions or ignore ranges. The lookup is then repeated, and the
+ *       object is fetched without slicing.
+ *   <li>If the origin sends an error or an uncacheable response, the request is forwarded. It is
+ *       also forwarded if a slice is missing and the client is {@linkplain Throttle throttled}.
+ * </ul>
+ *
+ * <p>If any of these problems occurs after the response has started, the remainder is passed
+ * through from an origin server that has the right version. The response is aborted if no such
+ * server is found.
+ *
+ * <p>In a request for multiple ranges, missing slices are fetched only for the first range. Missing
+ * data for the remaining ranges is passed through, because sixteen two-byte ranges could otherwise
+ * cause 32 slices to be fetched.
+ *
+ * <p>The stored metadata is purged or removed only after a {@link VersionCheck} confirms the
+ * problem.
+ *
+ * <p>Instances are confined to the exchange's event loop.
+ */
+public final class SlicedBody implements BodyReader {
+    private static final int MAX_HELD_SLICES = 3;
+    private static final long MAX_OVERLOAD_MILLIS = 30_000;
+
+    /** The maximum number of lookups before a request is forwarded to the origin instead. */
+    private static final int MAX_LOOKUPS = 4;
+
+    /**
+     * The maximum number of times to request the remainder of a range while trying to reach a
+     * server with the right version.
+     */
+    private static final int MAX_RELAY_ATTEMPTS = 8;
+
+    /** The number of queued pass-through bytes above which reading from the origin is paused. */
+    private static final int RELAY_BYTES = 64 << 10;
+
+    /**
+     * The status codes that a range request can receive after the file has been replaced. This
+     * excludes 404, because some origins use it to turn away unwanted clients.
+     */
+    private static final Set<Integer> CHANGED_FILE_STATUSES = Set.of(200, 206, 416);
+
+    /**
+     * The 4xx status codes that are treated like server errors rather than as a denial of access.
+     * They indicate temporary conditions that a client can provoke.
+     */
+    private static final Set<Integer> BUSY = Set.of(408, 429);
+
+    private final SteadyClock clock;
+    private final EdgeCounters counters;
+    private final SliceSource sliceSource;
+    private final Throttle throttle;
+    private final Responder responder;
+    private final OriginLog originLog;
+    private final CacheErrors errors;
+
+    private final Exchange exchange;
+    private final CacheRequest request;
+    private final Slices slices;
+    private final CacheRequest toOrigin;
+    private final SelectedResponse whole;
+
+    /** The slice that is being read, followed by any read-ahead slices. */
+    private final ArrayDeque<SliceLookup> held = new ArrayDeque<>(MAX_HELD_SLICES);
+
+    /** The reader for the first held slice, or null until that slice is available. */
+    private @Nullable BodyReader reader;
+
+    private @Nullable Remainder rest;
+    private Runnable onProgress = () -> {};
+    private OptionalLong refusedNanos = OptionalLong.empty();
+
+    /**
+     * The request's first range, which is the only range for which missing slices are fetched and
+     * stored.
+     */
+    private ByteRanges.@Nullable Single firstPart;
+
+    private boolean isPaused;
+    private boolean isHeadNew;
+    private boolean hasRead;
+    private boolean isSeeking;
+    private boolean isBroken;
+
+    /** Creates sliced bodies and supplies them with the cache components that they depend on. */
+    public interface Factory {
+        /**
+         * Creates a reader for the slices that the stored response refers to, taking ownership of
+         * that response.
+         */
+        SlicedBody create(Exchange exchange, CacheRequest request, SelectedResponse stored);
+    }
+
+    /** Resumes handling a request whose first slice turns out to be unavailable. */
+    public interface Owner extends Exchange.Listener {
+        /** Returns how many upstream fetches the request has already waited for. */
+        int attempts();
+
+        /** Returns whether the client disconnected while this owner was the exchange's listener. */
+        boolean isGone();
+
+        /** Repeats the cache lookup. */
+        void retry();
+
+        /** Forwards the original request to the origin. */
+        void forward();
+
+        /** Completes the request after the upstream has failed to respond. */
+        void fail(OriginFailure failure, boolean isPurged);
+    }
+
+    /**
+     * Creates a reader for the slices of a stored response. Copies the response's metadata and then
+     * releases the response.
+     */
+    public SlicedBody(
+            EdgeContext context,
+            SliceSource sliceSource,
+            Throttle throttle,
+            Responder responder,
+            OriginLog originLog,
+            CacheErrors errors,
+            Exchange exchange,
+            CacheRequest request,
+            SelectedResponse stored) {
+        this.clock = context.clock();
+        this.counters = context.counters();
+        this.sliceSource = sliceSource;
+        this.throttle = throttle;
+        this.responder = responder;
+        this.originLog = originLog;
+        this.errors = errors;
+        this.exchange = exchange;
+        this.slices = Objects.requireNonNull(stored.head().slices());
+        byte[] meta = stored.head().withoutSlices();
+        stored.release();
+        StoredHead head = StoredHead.of(meta);
+        this.toOrigin = request.forSlicesOf(head).inCodingOf(head.fields());
+        this.request = request;
+        this.whole = new SelectedResponse(head, this, slices.length());
+    }
+
+    /**
+     * Sends the response once its first slice is available. If the slice cannot be obtained, the
+     * request is handed back to its owner.
+     *
+     * @param source how the response's metadata was obtained
+     */
+    public void send(Owner owner, CacheStatus status, Outcome source) {
+        isHeadNew = source == Outcome.MISS || source == Outcome.REVALIDATED;
+        ByteRanges.Single part = Responder.firstPart(exchange, whole, clock.millis());
+        if (part == null) {
+            responder.send(exchange, request, whole, status);
+            return;
+        }
+        firstPart = part;
+        if (Signatures.isSigned(toOrigin.head())) {
+            // Forward signed requests, because the origin would reject the modified request for a
+            // missing slice and the body would be cut short.
+            owner.forward();
+            return;
+        }
+        follow(() -> {
+            SliceLookup first = hold(part.first(), part.last() + 1);
+            if (first.response != null) {
+                responder.send(exchange, request, whole, describe(first.filled, status));
+            } else if (first.isDone()) {
+                release();
+                withoutSlice(owner, first);
+            } else {
+                exchange.setListener(_ -> release());
+            }
+        });
+    }
+
+    /**
+     * Returns the cache status to report. A hit on the metadata counts as a miss if the first slice
+     * had to be fetched.
+     */
+    private CacheStatus describe(@Nullable FillResult filled, CacheStatus ofHead) {
+        if (filled == null
+                || !(ofHead instanceof CacheStatus.Hit hit)
+                || !(filled.status() instanceof CacheStatus.Forwarded slice)) {
+            return ofHead;
+        }
+        exchange.missed(MissReason.FIRST);
+        exchange.describe(filled.outcome(), filled.source().address());
+        return new CacheStatus.Partial(hit, slice);
+    }
+
+    private void withoutSlice(Owner owner, SliceLookup first) {
+        if (first.failure != null) {
+            owner.fail(first.failure, false);
+        } else if (request.isOnlyIfCached()) {
+            exchange.describe(Outcome.LOCAL, "");
+            errors.onlyIfCached(exchange);
+        } else if (first.rejected == null
+                || !isSuspect(first.slice, first.rejected)
+                || owner.attempts() >= MAX_LOOKUPS) {
+            owner.forward();
+        } else {
+            exchange.setListener(owner);
+            new VersionCheck(first.slice, first.rejected, isOther -> checked(owner, isOther))
+                    .start();
+        }
+    }
+
+    private void checked(Owner owner, boolean isOther) {
+        if (isOther && isHeadNew) {
+            sliceSource.stopSlicing(request, slices);
+        } else if (isOther) {
+            sliceSource.invalidate(exchange, request, slices);
+        }
+        if (isOther && !owner.isGone()) {
+            owner.retry();
+        } else if (!owner.isGone()) {
+            owner.forward();
+        }
+    }
+
+    /**
+     * Returns whether the response to a slice request suggests that the object has changed, which
+     * calls for a {@link VersionCheck}.
+     */
+    private static boolean isSuspect(Slice slice, ResponseHead received) {
+        return !slice.isIn(received) && CHANGED_FILE_STATUSES.contains(received.status());
+    }
+
+    @Override
+    public void seek(long position, long end) {
+        if (isBroken
+                || isPaused
+                || (rest != null && rest.position == position && rest.range.last() >= position)) {
+            return;
+        }
+        closeRest();
+        SliceLookup first = hold(position, end);
+        if (pausesAfter(first.failure)) {
+            return;
+        }
+        SelectedResponse found = first.response;
+        // Fall back to the origin only if nothing has been read from the failed slice. If part of
+        // the slice has been sent, the response must be aborted because those bytes may be corrupt.
+        if (found == null ? first.isDone() : !hasRead && found.body().state() == State.BROKEN) {
+            relayRest(first, position, end);
+        } else if (found != null && reader == null) {
+            reader = found.body();
+            isSeeking = true;
+            found.body().follow(this::progress);
+            isSeeking = false;
+        }
+        if (reader != null) {
+            reader.seek(position - first.slice.first(), end - first.slice.first());
+        }
+    }
+
+    /**
+     * Gets the rest of a range straight from the origin, because its first slice is not available.
+     */
+    private void relayRest(SliceLookup first, long position, long end) {
+        closeSlices();
+        long delayNanos = throttle.delayNanos(exchange, request);
+        isBroken = request.isOnlyIfCached() || delayNanos > Throttle.MAX_DELAY_NANOS;
+        if (!isBroken && delayNanos > 0) {
+            isPaused = true;
+            var _ = exchange.eventLoop().schedule(this::endPause, delayNanos, TimeUnit.NANOSECONDS);
+        } else if (!isBroken) {
+            Remainder relayed = new Remainder(new Slice(slices.id(), position, end - 1));
+            rest = relayed;
+            ResponseHead rejected = first.rejected;
+            relayed.start(rejected != null && isSuspect(first.slice, rejected) ? rejected : null);
+        }
+    }
+
+    /**
+     * Schedules a retry if the origin is overloaded, because it is too late to respond with 503.
+     * Returns whether a retry was scheduled.
+     */
+    private boolean pausesAfter(@Nullable OriginFailure failure) {
+        if (failure == null || failure.kind() != OriginFailure.Kind.OVERLOADED) {
+            return false;
+        }
+        long now = clock.nanoTime();
+        refusedNanos = OptionalLong.of(refusedNanos.orElse(now));
+        long millis = TimeUnit.NANOSECONDS.toMillis(now - refusedNanos.getAsLong());
+        isPaused = millis < MAX_OVERLOAD_MILLIS;
+        if (isPaused) {
+            closeSlices();
+            closeRest();
+            long pause = Math.clamp(millis / 2, 10, 500);
+            var _ = exchange.eventLoop().schedule(this::endPause, pause, TimeUnit.MILLISECONDS);
+        }
+        return isPaused;
+    }
+
+    private void endPause() {
+        isPaused = false;
+        progress();
+    }
+
+    /**
+     * Returns the lookup for the slice that contains the given position. Also releases earlier
+     * slices and starts reading ahead.
+     */
+    private SliceLookup hold(long position, long end) {
+        Slice wanted = slices.at(position);
+        while (!held.isEmpty() && held.getFirst().slice.first() != wanted.first()) {
+            closeFirst();
+        }
+        boolean mayFetch = firstPart != null && end == firstPart.last() + 1;
+        if (held.isEmpty()) {
+            add(wanted, mayFetch);
+        }
+        SliceLookup first = held.getFirst();
+        while ((!first.isDone() || first.filled != null)
+                && refusedNanos.isEmpty()
+                && held.size() < maxHeld()
+                && held.getLast().slice.last() + 1 < end
+                && !throttle.isOverAllowance(exchange)) {
+            add(slices.at(held.getLast().slice.last() + 1), mayFetch);
+        }
+        return first;
+    }
+
+    /**
+     * Returns how many slices may be held concurrently. The limit is at most half of {@code
+     * max-requests}, because a client that used more could have its oldest fetch shed.
+     */
+    private int maxHeld() {
+        int max = request.route() == null ? 0 : request.group().rules().maxRequests();
+        return max == 0 ? MAX_HELD_SLICES : Math.clamp(max / 2, 1, MAX_HELD_SLICES);
+    }
+
+    private void add(Slice slice, boolean mayFetch) {
+        held.add(sliceSource.lookup(exchange, toOrigin, slice));
+        if (!mayFetch) {
+            held.getLast().forbidFetch();
+        }
+        isSeeking = true;
+        held.getLast().start(this::progress);
+        isSeeking = false;
+    }
+
+    private void progress() {
+        if (!isSeeking) {
+            onProgress.run();
+        }
+    }
+
+    @Override
+    public long available() {
+        if (rest != null) {
+            return rest.received;
+        }
+        return reader == null ? 0 : held.getFirst().slice.first() + reader.available();
+    }
+
+    @Override
+    public State state() {
+        return isBroken || (reader != null && hasRead && reader.state() == State.BROKEN)
+                ? State.BROKEN
+                : State.GROWING;
+    }
+
+    @Override
+    public @Nullable ByteBuf read(long position, int maxBytes) {
+        refusedNanos = OptionalLong.empty();
+        if (rest != null) {
+            return rest.read(maxBytes);
+        }
+        hasRead = true;
+        return Objects.requireNonNull(reader)
+                .read(position - held.getFirst().slice.first(), maxBytes);
+    }
+
+    @Override
+    public boolean isLoading(long position, EventLoop loop, Runnable again) {
+        return rest == null
+                && reader != null
+                && reader.isLoading(position - held.getFirst().slice.first(), loop, again);
+    }
+
+    @Override
+    public OptionalInt checksum() {
+        return OptionalInt.empty();
+    }
+
+    @Override
+    public void follow(Runnable action) {
+        onProgress = action;
+        action.run();
+    }
+
+    /** Returns null, because each slice is pinned separately. */
+    @Override
+    public Pins.@Nullable Pin pin(Object client, Runnable onRevoked) {
+        return null;
+    }
+
+    @Override
+    public void release() {
+        isBroken = true;
+        onProgress = () -> {};
+        closeSlices();
+        if (rest != null && rest.position <= rest.range.last()) {
+            throttle.abandoned(exchange, rest.received - rest.range.first(), rest.range.length());
+        }
+        closeRest();
+    }
+
+    private void closeSlices() {
+        while (!held.isEmpty()) {
+            closeFirst();
+        }
+    }
+
+    private void closeFirst() {
+        reader = null;
+        hasRead = false;
+        held.removeFirst().close();
+    }
+
+    private void closeRest() {
+        Remainder relayed = rest;
+        rest = null;
+        if (relayed != null) {
+            relayed.cancel();
+            relayed.queue.forEach(ByteBuf::release);
+        }
+    }
+
+    /**
+     * Streams the remainder of a range from the origin in a single response, without storing it.
+     */
+    private final class Remainder implements OriginListener {
+        private final Slice range;
+        private final ArrayDeque<ByteBuf> queue = new ArrayDeque<>();
+        private @Nullable OriginCall call;
+        private @Nullable ResponseHead suspect;
+        private int attempts;
+
+        // The start (inclusive) and end (exclusive) of the queued bytes, as offsets into the whole
+        // body.
+        private long position;
+        private long received;
+
+        Remainder(Slice range) {
+            this.range = range;
+            this.position = range.first();
+            this.received = position;
+        }
+
+        void start(@Nullable ResponseHead after) {
+            suspect = after;
+            attempts++;
+            call = sliceSource.askOrigin(exchange, toOrigin, range, this);
+
+            call.waitForClient();
+        }
+
+        @Override
+        public void head(ResponseHead response, long bodyLength) {
+            if (range.isIn(response)) {
+                if (suspect != null) {
+                    new VersionCheck(range, suspect, this::checkedAfterMatch).start();
+                }
+                // If either of these calls exceeds the client's budget, the exchange is aborted.
+                exchange.holdOriginConnection();
+                var _ = exchange.hold(2 * RELAY_BYTES);
+                return;
+            }
+            cancel();
+            if (!isSuspect(range, response)) {
+                abort();
+            } else if (attempts < MAX_RELAY_ATTEMPTS) {
+                start(response);
+            } else {
+                new VersionCheck(range, response, this::checkedWithoutMatch).start();
+            }
+        }
+
+        @Override
+        public void data(ByteBuf data) {
+            if (call == null || !data.isReadable()) {
+                data.release();
+                return;
+            }
+            received += data.readableBytes();
+            queue.add(data);
+            if (received - position > RELAY_BYTES) {
+                call.pause();
+            }
+            progress();
+        }
+
+        /**
+         * Disables slicing if the origin's servers disagree, that is, if one server sent the
+         * expected version but the {@link VersionCheck} found a different version.
+         */
+        private void checkedAfterMatch(boolean isOther) {
+            if (isOther) {
+                sliceSource.stopSlicing(request, slices);
+            }
+        }
+
+        private void checkedWithoutMatch(boolean isOther) {
+            if (isOther) {
+                sliceSource.invalidate(exchange, request, slices);
+            }
+            abort();
+        }
+
+        ByteBuf read(int maxBytes) {
+            ByteBuf first = queue.getFirst();
+            ByteBuf bytes = first.readRetainedSlice(Math.min(maxBytes, first.readableBytes()));
+            if (!first.isReadable()) {
+                queue.removeFirst().release();
+            }
+            position += bytes.readableBytes();
+            if (queue.isEmpty()) {
+                // Resume in a separate task, because the origin call could otherwise deliver more
+                // data before the returned bytes have been written.
+                exchange.execute(this::resume);
+            }
+            return bytes;
+        }
+
+        private void resume() {
+            if (call != null && received - position <= RELAY_BYTES) {
+                call.resume();
+            }
+        }
+
+        @Override
+        public void end(Fields trailers) {
+            call = null;
+            if (received <= range.last()) {
+                abort();
+            }
+        }
+
+        @Override
+        public void failed(OriginFailure failure) {
+            counters.originFailures.increment();
+            originLog.recordFailure(request, failure);
+            if (received > range.first() || !pausesAfter(failure)) {
+                end(Fields.EMPTY);
+            }
+        }
+
+        private void abort() {
+            isBroken = true;
+            progress();
+        }
+
+        void cancel() {
+            if (call != null) {
+                call.cancel();
+                call = null;
+            }
+        }
+    }
+
+    /**
+     * Asks the origin whether it still has the version of the object that a slice belongs to.
+     *
+     * <p>A client can influence the origin's response through its request headers, so that response
+     * alone must not invalidate slices that other clients use. The check therefore sends a separate
+     * request with the edge's own headers. It relies on the response to the client's request only
+     * if the origin rejects the separate request, for example because credentials are required. The
+     * check continues even if the client disconnects.
+     */
+    private final class VersionCheck implements OriginListener {
+        private final CacheRequest own = toOrigin.asOwn(Purpose.SLICE, whole.head());
+        private final Slice slice;
+        private final ResponseHead toClient;
+        private final Consumer<Boolean> whenDone;
+        private @Nullable OriginCall call;
+
+        /**
+         * Creates a check, which the caller must start.
+         *
+         * @param toClient the response that the origin sent for the client instead of the slice
+         * @param whenDone receives true if the origin sent a different version or ignored the range
+         */
+        VersionCheck(Slice slice, ResponseHead toClient, Consumer<Boolean> whenDone) {
+            this.slice = slice;
+            this.toClient = toClient;
+            this.whenDone = whenDone;
+        }
+
+        void start() {
+            call = sliceSource.askOrigin(exchange, own, slice, this);
+        }
+
+        @Override
+        public void head(ResponseHead response, long bodyLength) {
+            Objects.requireNonNull(call).cancel();
+            int status = response.status();
+            // Treat an uncacheable 200 as a rejection, because it is a page specific to this
+            // request, such as a login form.
+            boolean isRefused =
+                    status == 200
+                            ? !slice.isIn(response) && !isStorable(own, response)
+                            : status >= 300
+                                    && status < 500
+                                    && status != 416
+                                    && !BUSY.contains(status);
+            whenDone.accept(isRefused ? isProvenByClient() : isSuspect(slice, response));
+        }
+
+        private boolean isProvenByClient() {
+            Fields stored = whole.head().fields();
+            String name = stored.contains("ETag") ? "ETag" : "Last-Modified";
+            String validator = toClient.fields().first(name);
+            // A wrong range alone does not prove that the object changed, because a client header
+            // such as Azure's x-ms-range may have overridden the edge's Range header.
+            return (isHeadNew || (validator != null && !validator.equals(stored.first(name))))
+                    && isStorable(toOrigin, toClient);
+        }
+
+        private boolean isStorable(CacheRequest sent, ResponseHead response) {
+            long now = clock.millis();
+            return Storability.decide(
+                            sent.ofSlice(slice).head(),
+                            new ResponseHead(200, response.fields()),
+                            new ResponseTimes(now, now, clock.wallMillis()),
+                            request.storePolicy())
+                    instanceof Storability.Store;
+        }
+
+        @Override
+        public void data(ByteBuf data) {
+            data.release();
+        }
+
+        @Override
+        public void end(Fields trailers) {}
+
+        @Override
+        public void failed(OriginFailure failure) {
+            whenDone.accept(false);
+        }
+    }
+}
