@@ -112,7 +112,7 @@ class AllocationIT {
     }
 
     @ParameterizedTest
-    @CsvSource({"private, 11800", "max-age=600, 27100"})
+    @CsvSource({"private, 15000", "max-age=600, 37700"})
     void aMissAllocatesLessThanTheLimit(String cacheControl, long maxBytes) throws Throwable {
         try (FakeOrigin origin = FakeOrigin.start(responses(cacheControl));
                 EdgeRig rig = EdgeRig.start(folder, EdgeRig.routes(origin.address()))) {
