@@ -137,7 +137,7 @@ class UploadCopiesIT {
     void fullEdgeServesAPeersUploadForAnyRequest() throws Exception {
         start(LARGE, SMALL, LARGE);
         edge(1).send("PUT", PATH, LONG);
-        assertTrue(LONG.equals(edge(2).get(PATH, "Range", "bytes=0-3").body()));
+        assertEquals(LONG.substring(0, 4), edge(2).get(PATH, "Range", "bytes=0-3").body());
 
         try (FakeOrigin origin = FakeOrigin.start(FakeOrigin.ok("of the origin"))) {
             Rule rule = Rules.of(Glob.of("**"), List.of(origin.address()));
