@@ -16,8 +16,9 @@ recognize:
 
 # The lifetime is short, because Django views often show live data without any caching headers.
 default-ttl: 10s
-# Changes made outside Django's admin do not trigger a purge, so expired pages must not be served.
-stale-while-revalidate: off
+# Changes made outside Django's admin do not trigger a purge, so no page may be older than
+# half a minute.
+stale-while-revalidate: 20s
 # The usual list of tracking parameters includes pk_*, which in Django often means a primary key.
 ignore-query: ["!pk_*", "pk_{campaign,kwd}"]
 # If csrftoken were removed from a request, Django would replace it and so invalidate open forms.

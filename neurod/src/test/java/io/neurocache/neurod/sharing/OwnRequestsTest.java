@@ -68,9 +68,11 @@ class OwnRequestsTest {
     }
 
     private Routes site(String keys) throws Exception {
-        String text =
-                "sites: [{ hosts: '*', origin: '%s', stale-while-revalidate: off, check-hits: off, %s }]"
-                        .formatted(origin.address(), keys);
+        return routes("stale-while-revalidate: off, check-hits: off, " + keys);
+    }
+
+    private Routes routes(String keys) throws Exception {
+        String text = "sites: [{ hosts: '*', origin: '%s', %s }]".formatted(origin.address(), keys);
         return OriginsFile.read(Files.writeString(folder.resolve("origins.yaml"), text)).routes();
     }
 
@@ -300,5 +302,23 @@ class OwnRequestsTest {
         assertThat(response.statusCode()).isEqualTo(status);
         assertThat(response.body()).isEqualTo(body);
         assertThat(senders).containsExactly("visitor");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "Server: app, 25, true",
+        "Server: app, 31, false",
+        "Cache-Control: max-age=10, 11, false"
+    })
+    void aPresetServesOnlyItsOwnGuessesStale(String header, int seconds, boolean isStale)
+            throws Exception {
+        rig.edge().activate(routes("preset: django"));
+        answer(200, "Content-Type: text/html\r\n" + header);
+        visit(2, "/p");
+        rig.pass(Duration.ofSeconds(seconds));
+        answer(404, PAGE);
+        assertThat(rig.get("/p").statusCode()).isEqualTo(isStale ? 200 : 404);
+        rig.pass(Duration.ofSeconds(1));
+        assertThat(rig.get("/p").statusCode()).isEqualTo(404);
     }
 }

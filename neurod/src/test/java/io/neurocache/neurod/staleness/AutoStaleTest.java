@@ -427,7 +427,7 @@ class AutoStaleTest {
                     preset: wordpress                              | Cache-Control: max-age=10 |  11 | false
                     preset: wordpress, default-ttl: 10s            | Server: app               |  11 | false
                     preset: wordpress, stale-while-revalidate: off | Server: app               | 121 | false
-                    preset: django                                 | Server: app               |  11 | false
+                    preset: django                                 | Server: app               |  31 | false
                     preset: django, stale-while-revalidate: auto   | Server: app               |  11 | true
                     preset: astro                                  | Server: app               |  11 | false
                     preset: nextjs                                 | Cache-Control: max-age=99 |  11 | false
@@ -454,7 +454,7 @@ class AutoStaleTest {
     @CsvSource({
         "WORDPRESS, 121, true",
         "GHOST, 121, true",
-        "DJANGO, 11, false",
+        "DJANGO, 31, false",
         "ASTRO, 11, false"
     })
     void recognizedPresetsHaveTheSameDefaults(Preset preset, int seconds, boolean isOn)

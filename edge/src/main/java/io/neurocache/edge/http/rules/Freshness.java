@@ -210,7 +210,7 @@ public record Freshness(
         boolean shared = directives.sharedMaxAge() != CacheControl.ABSENT && shortenedSeconds == 0;
         long whileRevalidate = directives.staleWhileRevalidate();
         if (whileRevalidate == CacheControl.ABSENT) {
-            whileRevalidate = policy.staleWhileRevalidateSeconds();
+            whileRevalidate = staleSecondsOfRoute(fields, directives, lifetime.source(), policy);
         }
         return new Freshness(
                 responseTimes.responseTimeMillis(),
@@ -226,6 +226,31 @@ public record Freshness(
                 directives.allowsReuse(ignored) && !directives.allowsReuse(Set.of())
                         ? Source.OVERRIDDEN
                         : lifetime.source());
+    }
+
+    private static long staleSecondsOfRoute(
+            Fields response,
+            CacheControl.Response directives,
+            Source lifetime,
+            StorePolicy policy) {
+        boolean isGuessed =
+                (lifetime == Source.DEFAULT
+                                && policy.caching() == StorePolicy.Caching.DEFAULT_FOR_PAGES)
+                        || (lifetime == Source.EXPLICIT && isDefaultOfNextJs(response, directives));
+        return isGuessed || !policy.isStaleOnlyIfGuessed()
+                ? policy.staleWhileRevalidateSeconds()
+                : 0;
+    }
+
+    /**
+     * Returns whether a response has the {@code s-maxage} that Next.js gives every static page,
+     * even if middleware restricts access to it.
+     */
+    static boolean isDefaultOfNextJs(Fields response, CacheControl.Response directives) {
+        return directives.sharedMaxAge() > 0
+                && !directives.isPublic()
+                && (response.contains("X-Nextjs-Cache")
+                        || Tokens.has(response, "X-Powered-By", "Next.js"));
     }
 
     /** Applies the route's {@code max-ttl} and {@code min-ttl} to an explicit lifetime. */

@@ -83,7 +83,7 @@ public final class SharingRules {
         boolean isStated =
                 ofOrigin.source().isExplicit()
                         && ofOrigin.freshnessLifetimeMillis() > 0
-                        && !isDefaultOfNextJs(head.fields(), directives);
+                        && !Freshness.isDefaultOfNextJs(head.fields(), directives);
         boolean isPromised = isStated && directives.allowsReuse(Set.of());
         if (isPromised && policy.sharing() == StorePolicy.Sharing.AS_STATED) {
             return SharingTerms.UNRESTRICTED;
@@ -97,17 +97,6 @@ public final class SharingRules {
         return new SharingTerms(
                 hasLifetime ? Sender.ANONYMOUS : Sender.NODE,
                 isForEveryone && StatusCodes.isSuccess(head.status()));
-    }
-
-    /**
-     * Next.js gives every static page an {@code s-maxage}, even if middleware restricts access to
-     * it.
-     */
-    private static boolean isDefaultOfNextJs(Fields response, CacheControl.Response directives) {
-        return directives.sharedMaxAge() != CacheControl.ABSENT
-                && !directives.isPublic()
-                && (response.contains("X-Nextjs-Cache")
-                        || Tokens.has(response, "X-Powered-By", "Next.js"));
     }
 
     private static boolean isFromOperator(Storability.Store storable, StorePolicy policy) {

@@ -18,6 +18,8 @@ import org.jspecify.annotations.Nullable;
  *     or by its first digit
  * @param staleWhileRevalidateSeconds how long a stale response may be served during revalidation,
  *     unless the response specifies its own limit
+ * @param isStaleOnlyIfGuessed whether that period applies only to a preset's guesses, because a
+ *     preset must not extend a lifetime that somebody chose
  * @param ignored the directives to ignore in responses that have a lifetime
  * @param keyFields the headers and cookies that select a variant in addition to those listed in
  *     Vary
@@ -34,6 +36,7 @@ public record StorePolicy(
         boolean compresses,
         Map<Integer, Long> ttlByStatus,
         long staleWhileRevalidateSeconds,
+        boolean isStaleOnlyIfGuessed,
         Set<Directive> ignored,
         KeyFields keyFields,
         long minTtlSeconds,
@@ -57,6 +60,7 @@ public record StorePolicy(
                     /* compresses= */ false,
                     Map.of(),
                     0,
+                    /* isStaleOnlyIfGuessed= */ false,
                     Set.of(),
                     KeyFields.NONE,
                     0,

@@ -177,9 +177,7 @@ public final class Route {
         Duration ttl = find(RouteKey.TTL);
         Duration lifetime = ttl == null ? find(RouteKey.DEFAULT_TTL) : ttl;
         Caching byDefault =
-                isPresetLifetime(Freshness.Source.DEFAULT)
-                        ? Caching.DEFAULT_FOR_PAGES
-                        : Caching.AS_STATED;
+                isFromPreset(RouteKey.DEFAULT_TTL) ? Caching.DEFAULT_FOR_PAGES : Caching.AS_STATED;
         Map<Integer, Long> byStatus = new HashMap<>();
         get(RouteKey.TTL_BY_STATUS)
                 .forEach((status, each) ->
@@ -196,6 +194,7 @@ public final class Route {
                 get(RouteKey.COMPRESS),
                 byStatus,
                 get(RouteKey.STALE_WHILE_REVALIDATE, StaleWindow.OFF).fixed().toSeconds(),
+                isFromPreset(RouteKey.STALE_WHILE_REVALIDATE),
                 Set.copyOf(get(RouteKey.IGNORE_CACHE_CONTROL)),
                 keyFields,
                 hasSecret ? 0 : get(RouteKey.MIN_TTL).toSeconds(),
@@ -480,7 +479,9 @@ public final class Route {
             return window.isAuto();
         }
         return find(RouteKey.MAX_TTL) == null
-                && (lifetime == Freshness.Source.HEURISTIC || isPresetLifetime(lifetime));
+                && (lifetime == Freshness.Source.HEURISTIC
+                        || (lifetime == Freshness.Source.DEFAULT
+                                && isFromPreset(RouteKey.DEFAULT_TTL)));
     }
 
     /**
@@ -494,12 +495,11 @@ public final class Route {
                         !rule.source().preset().isEmpty() && rule.has(RouteKey.DEFAULT_TTL));
     }
 
-    /** Returns whether a lifetime with the given source is an application preset's default. */
-    private boolean isPresetLifetime(Freshness.Source lifetime) {
-        return lifetime == Freshness.Source.DEFAULT
-                && applied.stream()
-                        .filter(each -> each.keys.contains(RouteKey.DEFAULT_TTL))
-                        .anyMatch(each -> !each.rule.source().preset().isEmpty());
+    /** Returns whether a setting's value comes from a preset. */
+    private boolean isFromPreset(RouteKey<?> key) {
+        return applied.stream()
+                .anyMatch(
+                        each -> each.keys.contains(key) && !each.rule.source().preset().isEmpty());
     }
 
     /** Returns the setting for serving stale responses when the origin fails. */

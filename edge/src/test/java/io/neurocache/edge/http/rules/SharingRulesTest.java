@@ -163,6 +163,7 @@ final class SharingRulesTest {
                 /* compresses= */ false,
                 Map.of(),
                 0,
+                /* isStaleOnlyIfGuessed= */ false,
                 given.contains("lenient") ? Set.of(StorePolicy.Directive.PRIVATE) : Set.of(),
                 KeyFields.NONE,
                 0,

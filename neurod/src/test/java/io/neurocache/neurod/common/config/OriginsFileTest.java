@@ -149,6 +149,7 @@ final class OriginsFileTest {
                         /* compresses= */ false,
                         Map.of(),
                         0,
+                        /* isStaleOnlyIfGuessed= */ false,
                         Set.of(),
                         KeyFields.NONE,
                         0,
