@@ -84,7 +84,7 @@ enum NodeBug implements SimulatedBug {
             858,
             NodeBug::hasPartitions,
             "edge/cache/Lookup.java",
-            "boolean isMatchedByPurge = [mayServe]",
+            "boolean leasePermits = [mayServe]",
             "true"),
     FILL_IS_JOINED_WITHOUT_A_LEASE(
             10574,

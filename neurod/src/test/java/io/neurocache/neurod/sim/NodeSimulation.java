@@ -83,6 +83,7 @@ final class NodeSimulation implements Edges {
     private @Nullable Function<RequestHead, Origin.Response> scriptedOrigin;
     private boolean isStalled;
     private long losses;
+    private long lastPurgeIndex;
     private long confirmedIndex;
 
     /** A file operation that is not expected to fail. */
@@ -555,10 +556,10 @@ origins:
         }
     }
 
-    /** Records that a request to an origin or a peer has failed. */
-    void connectionFailed(RequestHead request) {
+    /** Records that the response to a request was lost, or may have been purged on its way. */
+    void allowRetry(RequestHead request) {
         if (visitors != null) {
-            visitors.rules().connectionFailed(request);
+            visitors.rules().allowRetry(request);
         }
     }
 
@@ -589,7 +590,12 @@ origins:
 
     /** Records a purge that an edge has applied. A PUT appears in the log as a purge of its key. */
     void applied(long index, Purge purge) {
+        lastPurgeIndex = Math.max(lastPurgeIndex, index);
         purge.names().forEach(name -> purgeIndexes.merge(name, index, Math::max));
+    }
+
+    long lastPurgeIndex() {
+        return lastPurgeIndex;
     }
 
     /** Records that a node has discarded older objects because of {@link ForgottenPurges}. */

@@ -54,8 +54,11 @@ final class PrivacyRules {
         this.hasOperatorLifetime = hasOperatorLifetime;
     }
 
-    /** Allows one retry of a GET or HEAD request whose connection has failed (RFC 9110 §9.2.2). */
-    void connectionFailed(RequestHead request) {
+    /**
+     * Allows one retry of a GET or HEAD request whose response was lost or purged on its way (RFC
+     * 9110 §9.2.2).
+     */
+    void allowRetry(RequestHead request) {
         if (request.isRead()) {
             arrivals.merge(Application.visitOf(request), -1, Integer::sum);
         }
@@ -68,12 +71,10 @@ final class PrivacyRules {
             checkOwnRequest(page, request);
         } else {
             visited.add(page.number());
-            // The slices of a stored film are separate requests for different bytes.
-            boolean isSlice =
-                    page.isFilm()
-                            && onceGivenLifetime.contains(page.number())
-                            && request.fields().contains("Range");
-            if (!isSlice && arrivals.merge(visit, 1, Integer::sum) > 1) {
+            // A film with a lifetime takes one request for each slice, and another one if a slice
+            // fails.
+            boolean isSliced = page.isFilm() && onceGivenLifetime.contains(page.number());
+            if (!isSliced && arrivals.merge(visit, 1, Integer::sum) > 1) {
                 world.violated("NoRepeatedRequest", request + " arrives again for " + page);
             }
         }

@@ -176,6 +176,17 @@ final class SimUpstreams implements OriginClient, PeerClient {
         }
     }
 
+    /**
+     * Returns whether a response is a peer's stored copy that is older than a purge that this edge
+     * may have applied.
+     */
+    private boolean isOvertakenCopy(ResponseHead head) {
+        PeerResponseInfo info = PeerResponseInfo.of(head.fields());
+        return info != null
+                && info.asOfIndex() != PeerResponseInfo.NOW
+                && info.asOfIndex() < simulation.lastPurgeIndex();
+    }
+
     private static int member(PeerAddress address) {
         return Traffic.number(address.host());
     }
@@ -230,12 +241,13 @@ final class SimUpstreams implements OriginClient, PeerClient {
         void head(ResponseHead head) {
             String length = head.fields().first("Content-Length");
             hasHead = true;
-            deliver(() ->
-                    listener.head(
-                            head,
-                            head.status() == 304
-                                    ? 0
-                                    : length == null ? -1 : Long.parseLong(length)));
+            long bodyLength = length == null ? -1 : Long.parseLong(length);
+            deliver(() -> {
+                if (isOvertakenCopy(head)) {
+                    simulation.allowRetry(request);
+                }
+                listener.head(head, head.status() == 304 ? 0 : bodyLength);
+            });
             afterHead.run();
         }
 
@@ -258,7 +270,7 @@ final class SimUpstreams implements OriginClient, PeerClient {
         void fail(OriginFailure.Kind kind) {
             deliver(() -> {
                 isOver = true;
-                simulation.connectionFailed(request);
+                simulation.allowRetry(request);
                 listener.failed(new OriginFailure(kind, upstream, "simulated"));
             });
         }
