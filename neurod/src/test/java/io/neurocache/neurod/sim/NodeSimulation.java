@@ -48,6 +48,11 @@ final class NodeSimulation implements Edges {
     /** The timeout of a request to the leader. */
     private static final int REQUEST_SECONDS = 5;
 
+    /**
+     * How long a guessed page passes through after the node's own request has met a server error.
+     */
+    private static final int PASS_THROUGH_SECONDS = 5;
+
     private static final int MAX_SMALL_HOSTS = 7;
 
     private static final Map<String, Routes> ROUTES = new ConcurrentHashMap<>();
@@ -395,7 +400,7 @@ final class NodeSimulation implements Edges {
         for (int id : members) {
             insist(
                     "n" + id + " serves no hit",
-                    REQUEST_SECONDS,
+                    PASS_THROUGH_SECONDS + REQUEST_SECONDS,
                     done ->
                             traffic.read(
                                     id,
