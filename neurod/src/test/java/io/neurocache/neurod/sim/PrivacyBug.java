@@ -30,14 +30,14 @@ enum PrivacyBug implements SimulatedBug {
 
     // Rule 3
     GUESS_IS_STORED_FROM_A_VISITOR(
-            2,
+            38,
             "edge/http/rules/SharingRules.java",
             "[terms.allowStoringFrom(sender)] ? null",
             "true"),
     LIFETIME_OF_NEXTJS_IS_TRUSTED(
-            2,
+            38,
             "edge/http/rules/SharingRules.java",
-            "[!isDefaultOfNextJs(head.fields(), directives)]",
+            "[!Freshness.isDefaultOfNextJs(head.fields(), directives)]",
             "true"),
     RELAYED_RESPONSE_COUNTS_AS_A_COPY(
             2,
@@ -45,13 +45,13 @@ enum PrivacyBug implements SimulatedBug {
             "[isCopy()] ? Sender.IRRELEVANT",
             "peer != null"),
     TOKEN_GETS_A_GUESS(
-            2, "edge/http/rules/SharingRules.java", "isGuess && [hasToken(target)]", "false"),
+            94, "edge/http/rules/SharingRules.java", "isGuess && [hasToken(target)]", "false"),
 
     // Rule 4
     SIGNED_IN_VISITOR_GETS_ANY_HIT(
             2, "edge/cache/Lookup.java", "[request.mayGet(object.head())]", "true"),
     SIGNED_IN_VISITOR_GETS_ANY_FILL(
-            2, "edge/cache/Miss.java", "[request.mayGet(response)]", "true"),
+            52, "edge/cache/Miss.java", "[request.mayGet(response)]", "true"),
     EXTENSION_MAKES_A_STATIC_FILE(
             2,
             "edge/http/rules/SharingRules.java",
@@ -65,7 +65,10 @@ enum PrivacyBug implements SimulatedBug {
 
     // Rule 5
     VISITOR_REMOVES_THE_COPY(
-            2, "edge/http/rules/SharingRules.java", "[sender.compareTo(Sender.NODE) >= 0]", "true"),
+            210,
+            "edge/http/rules/SharingRules.java",
+            "[sender.compareTo(Sender.NODE) >= 0]",
+            "true"),
 
     // The node's own request
     OWN_REQUEST_KEEPS_A_HEADER(
@@ -86,14 +89,14 @@ enum PrivacyBug implements SimulatedBug {
     REFUSAL_OF_THE_NODE_IS_PASSED_ON(
             2, "edge/cache/fill/Fill.java", "[answer.status() < 300]", "true"),
     NEW_FILE_NEEDS_A_FIRST_VISIT(
-            2,
+            38,
             "edge/cache/request/FetchPlanner.java",
             "[StaticFiles.hasExtension(request.key())]",
             "false"),
     CACHEABLE_PAGE_IS_FORGOTTEN(
             2, "edge/cache/fill/KeyHints.java", "[put(key, Hint.CACHEABLE, outlook, LONG);]", ""),
     RANGE_REQUEST_IS_REPEATED(
-            2, "edge/cache/fill/Fill.java", "wantsPart && [excerpt == null]", "true");
+            38, "edge/cache/fill/Fill.java", "wantsPart && [excerpt == null]", "true");
 
     private final long seed;
     private final List<Place> places;

@@ -11,7 +11,14 @@ import io.neurocache.cluster.sim.World;
 import io.neurocache.edge.EdgeConfig;
 import io.neurocache.edge.EdgeCore;
 import io.neurocache.edge.cache.Cache;
+import io.neurocache.edge.cache.audit.Auditor;
 import io.neurocache.edge.cache.fill.ActiveFills;
+import io.neurocache.edge.cache.forwarding.Forwarder;
+import io.neurocache.edge.cache.prefetch.Refresher;
+import io.neurocache.edge.cache.purging.Invalidator;
+import io.neurocache.edge.cache.request.CacheRequest;
+import io.neurocache.edge.cache.response.Responder;
+import io.neurocache.edge.cache.slices.SlicedBody;
 import io.neurocache.edge.cache.upstream.PeerSet;
 import io.neurocache.edge.handler.access.AccessToken;
 import io.neurocache.edge.http.RequestHead;
@@ -76,6 +83,13 @@ final class SimEdge implements EdgeEnvironment, EdgeClock {
             Set.of(
                     Cache.class.getPackageName(),
                     ActiveFills.class.getPackageName(),
+                    Auditor.class.getPackageName(),
+                    Forwarder.class.getPackageName(),
+                    Refresher.class.getPackageName(),
+                    Invalidator.class.getPackageName(),
+                    CacheRequest.class.getPackageName(),
+                    Responder.class.getPackageName(),
+                    SlicedBody.class.getPackageName(),
                     SimEdge.class.getPackageName());
 
     /** Classes in other packages that also hold no lock while they read the clock. */
