@@ -16,12 +16,12 @@ def install():
         run("npm", "install", "--ignore-scripts", "--no-save", "--prefix", DOWNLOADS, "undici@7.30.4")
 
 
-def test(logs):
+def test(logs, settings=None):
     env = {"npm_config_protocol": "http", "npm_config_port": str(ORIGIN_PORT), "npm_config_pidfile": f"{logs}/pid"}
     origin = server(
         "node", "test-engine/server/server.mjs", port=ORIGIN_PORT, log=logs / "origin.log", cwd=SOURCE.path, env=env)
     report = logs / "report.json"
-    with origin, Node(logs):
+    with origin, Node(logs, settings):
         url = f"http://127.0.0.1:{HTTP_PORT}"
         client("node", ADAPTERS / "cache-tests.mjs", SOURCE.path, url, report, log=logs / "client.log")
     return [Result(*each) for each in json.loads(report.read_text())]
