@@ -9,7 +9,7 @@ import java.util.function.Predicate;
 @SuppressWarnings("ImmutableEnumChecker") // a function without state, and a record of strings
 enum NodeBug implements SimulatedBug {
     LEASE_COVERS_AN_EARLIER_LOOKUP(
-            1619111,
+            1717934,
             NodeBug::hasStalls,
             "edge/cache/Lookup.java",
             "leased = cluster.isLeased([seenIndex])",
@@ -21,13 +21,13 @@ enum NodeBug implements SimulatedBug {
             "|| [!purgeGuard.isCurrent()])",
             "false"),
     PURGED_VALIDATION_IS_SHARED(
-            29714,
+            29897,
             NodeBug::keepsObjects,
             "edge/cache/fill/FillDelivery.java",
             "boolean isCurrent = [purgeGuard.isCurrent()];",
             "true"),
     PURGED_RESPONSE_REPLACES_AN_ERROR(
-            6569,
+            9572,
             NodeBug::keepsObjects,
             "edge/cache/fill/FillDelivery.java",
             "[isPurged()] ? WaitingRequest::retry",
@@ -39,7 +39,7 @@ enum NodeBug implements SimulatedBug {
             "purgeGuard.lowerIndex([peer.asOfIndex()]);",
             "Long.MAX_VALUE"),
     LAGGING_PEER_SENDS_COPIES(
-            147987,
+            168484,
             NodeBug::hasLongLeases,
             "edge/cache/Cache.java",
             "[cluster.appliedIndex() >= peer.lastPurgeIndex()]",
@@ -87,7 +87,7 @@ enum NodeBug implements SimulatedBug {
             "boolean leasePermits = [mayServe]",
             "true"),
     FILL_IS_JOINED_WITHOUT_A_LEASE(
-            10574,
+            14133,
             NodeBug::hasPartitions,
             "edge/cache/fill/ActiveFills.java",
             "-> [mayJoin] ||",
@@ -129,7 +129,7 @@ enum NodeBug implements SimulatedBug {
             "[Math.max(settledIndex, skippedIndex)]",
             "index"),
     OLDER_SLAB_IS_TRUSTED(
-            65115,
+            69075,
             NodeBug::hasOldSlabs,
             "edge/store/SlabPosition.java",
             "[Math.min(volume.mark(CHECKPOINT), appliedIndex)]",

@@ -58,7 +58,7 @@ enum PrivacyBug implements SimulatedBug {
             "[StaticFiles.isStatic(target, head.fields())]",
             "StaticFiles.hasExtension(target)"),
     PUBLIC_NEEDS_NO_LIFETIME(
-            2,
+            52,
             "edge/http/rules/SharingRules.java",
             "[isPromised] && directives.isPublic()",
             "true"),
@@ -87,7 +87,7 @@ enum PrivacyBug implements SimulatedBug {
             "[OwnRequest.ofPeer(head.fields())]",
             "null"),
     REFUSAL_OF_THE_NODE_IS_PASSED_ON(
-            2, "edge/cache/fill/Fill.java", "[answer.status() < 300]", "true"),
+            38, "edge/cache/fill/Fill.java", "[answer.status() < 300]", "true"),
     NEW_FILE_NEEDS_A_FIRST_VISIT(
             38,
             "edge/cache/request/FetchPlanner.java",

@@ -11,7 +11,6 @@ import io.neurocache.cluster.sim.World;
 import io.neurocache.edge.EdgeConfig;
 import io.neurocache.edge.EdgeCore;
 import io.neurocache.edge.cache.Cache;
-import io.neurocache.edge.cache.audit.Auditor;
 import io.neurocache.edge.cache.fill.ActiveFills;
 import io.neurocache.edge.cache.forwarding.Forwarder;
 import io.neurocache.edge.cache.prefetch.Refresher;
@@ -83,7 +82,6 @@ final class SimEdge implements EdgeEnvironment, EdgeClock {
             Set.of(
                     Cache.class.getPackageName(),
                     ActiveFills.class.getPackageName(),
-                    Auditor.class.getPackageName(),
                     Forwarder.class.getPackageName(),
                     Refresher.class.getPackageName(),
                     Invalidator.class.getPackageName(),
