@@ -1,12 +1,12 @@
 application: Ghost
 summary: >-
-  Public pages are cached for 2 minutes for anonymous visitors. Previews and admin pages bypass the
+  Public pages are cached for 10 minutes for anonymous visitors. Previews and admin pages bypass the
   cache. Edits expire the pages.
 recognize:
   - tag: '^<meta name="generator" content="Ghost \d'
 
 # By default, Ghost sends "public, max-age=0" with its public pages.
-default-ttl: 2m
+default-ttl: 10m
 # Requesting a cacheable page has no side effects.
 prefetch: on
 check-hits: on

@@ -1,6 +1,6 @@
 application: WordPress
 summary: >-
-  Pages without a lifetime are cached for 2 minutes for anonymous visitors. Carts, previews and
+  Pages without a lifetime are cached for 10 minutes for anonymous visitors. Carts, previews and
   admin pages bypass the cache. Edits expire the pages.
 recognize:
   - headers: { Link: '>; rel="https://api\.w\.org/"' }
@@ -8,8 +8,9 @@ recognize:
   - tag: '^<meta name="generator" content="WordPress'
   - tag: '^<link rel="https://api\.w\.org/"'
 
-# WordPress does not specify a lifetime. Two minutes is also the default in Varnish.
-default-ttl: 2m
+# WordPress does not specify a lifetime. Edits expire the pages, so this one only limits the delay
+# of other changes, such as a scheduled post.
+default-ttl: 10m
 # Requesting a cacheable page has no side effects.
 prefetch: on
 check-hits: on
@@ -29,7 +30,7 @@ routes:
   - query: "{preview,nocache,add-to-cart,wc-ajax,wc-api,edd_action}"
     cache: off
 
-# Only responses that WordPress sends to nobody but an editor may remove anything.
+# A response may remove copies only if WordPress sends it to editors alone.
 purge-after:
   # The block editor uses the REST API, which sends an Expires date in 1984 only to signed-in users
   # and with errors. The _envelope parameter is excluded because it makes errors return status 200.

@@ -226,8 +226,16 @@ final class Combination {
                         .filter(name -> !name.pattern().equals("none"))
                         .toList(),
                 logins,
-                isForFiles ? joined(RouteKey.KEY_COOKIES) : List.of(),
+                harmlessCookies(),
                 ofOperator(RouteKey.PASS_COOKIES).isEmpty() ? byDefault : CookieFilter.Others.NONE);
+    }
+
+    /** Returns the cookies that do not count on this route even if they are not in its key. */
+    private List<Glob> harmlessCookies() {
+        if (find(RouteKey.SET_COOKIE) == SetCookie.STORE_LANGUAGE) {
+            return List.of(KeyFields.LANGUAGE_COOKIES);
+        }
+        return isForFiles ? joined(RouteKey.KEY_COOKIES) : List.of();
     }
 
     KeyFields keyFields() {

@@ -181,7 +181,7 @@ public final class Recognizer implements OriginSample.Selector {
         Optional<Preset> current = Preset.of(site.rules());
         Optional<Preset> seen = Preset.recognize(sample);
         if (seen.isPresent()) {
-            return !seen.equals(current);
+            return !seen.equals(current) && !seen.equals(current.map(Preset::base));
         }
         ResponseHead head = sample.head();
         String coding = head.fields().first("Content-Encoding");

@@ -3,6 +3,7 @@ package io.neurocache.neurod.common.config;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.Tokens;
 import io.neurocache.edge.http.TrackingParameters;
+import io.neurocache.edge.http.glob.Glob;
 import io.neurocache.edge.http.rules.KeyFields;
 import io.neurocache.edge.model.config.KeyNormalizer;
 import io.neurocache.edge.model.config.RouteKey;
@@ -38,8 +39,9 @@ import java.util.zip.GZIPInputStream;
  *   <li>{@code recognize}: a list of {@link Signature}s, any of which identifies the application
  * </ul>
  *
- * <p>Every preset also ignores campaign parameters and has the common language cookies in its key.
- * Its rules are the same whether the operator names it or the node recognizes the application.
+ * <p>Every preset also ignores campaign parameters and normally has the common language cookies in
+ * its key. Its rules are the same whether the operator names it or the node recognizes the
+ * application.
  */
 public enum Preset {
     WORDPRESS,
@@ -48,7 +50,13 @@ public enum Preset {
     GHOST,
     DJANGO,
     NEXTJS,
-    ASTRO;
+    ASTRO,
+
+    /**
+     * The rules of {@link #WORDPRESS} for a site whose URLs determine the language, so that no
+     * cookie needs to be in the key.
+     */
+    POLYLANG;
 
     /** The value of the {@code preset} key that enables recognition. It is the default. */
     static final String AUTO = "auto";
@@ -107,6 +115,9 @@ public enum Preset {
         List<String> tags = isHtml ? Signature.headTags(decodedBody(sample)) : List.of();
         List<Preset> found =
                 Stream.of(values()).filter(each -> each.matches(fields, tags)).toList();
+        if (found.contains(POLYLANG)) {
+            return Optional.of(POLYLANG);
+        }
         return found.size() == 1 ? Optional.of(found.getFirst()) : Optional.empty();
     }
 
@@ -126,6 +137,11 @@ public enum Preset {
             // A body that cannot be decoded says nothing about the application.
             return "";
         }
+    }
+
+    /** Returns the preset whose rules this one uses, which is usually this preset itself. */
+    public Preset base() {
+        return this == POLYLANG ? WORDPRESS : this;
     }
 
     /** Returns the preset's name in origins.yaml, such as {@code nextjs}. */
@@ -165,7 +181,7 @@ public enum Preset {
     /** Works like {@link #around(Rule, int)}, but gives the preset's rules the given source. */
     List<Rule> around(Rule rule, Rule.Source source) {
         Rule empty = new Rule(rule.pattern(), rule.conditions(), source);
-        List<Rule> rules = rules(definition().yaml, empty);
+        List<Rule> rules = rules(base().definition().yaml, empty);
         Rule siteWide = rules.removeLast();
         rules.replaceAll(route -> route.when(rule.conditions()));
         var ignored = joined(CAMPAIGN_PARAMETERS, siteWide, RouteKey.IGNORE_QUERY);
@@ -177,7 +193,8 @@ public enum Preset {
             rules.add(empty.with(RouteKey.IGNORE_QUERY, extended));
         }
         rules.add(rule);
-        var keyed = joined(List.of(KeyFields.LANGUAGE_COOKIES), siteWide, RouteKey.KEY_COOKIES);
+        List<Glob> languages = this == POLYLANG ? List.of() : List.of(KeyFields.LANGUAGE_COOKIES);
+        var keyed = joined(languages, siteWide, RouteKey.KEY_COOKIES);
         rules.add(siteWide.with(RouteKey.IGNORE_QUERY, ignored).with(RouteKey.KEY_COOKIES, keyed));
         return rules;
     }

@@ -84,6 +84,8 @@ class RecognitionTest {
                     """
                     WORDPRESS | X-Redirect-By: WordPress | ''
                     DRUPAL | X-Generator: Drupal 10 (https://www.drupal.org) | ''
+                    POLYLANG | Set-Cookie: pll_language=en | <meta name="generator" content="WordPress"><link rel="alternate" href="/de/" hreflang="de" />
+                    WORDPRESS | Set-Cookie: pll_language=en | <meta name="generator" content="WordPress">
                     NEXTJS | Vary: RSC, Next-Router-State-Tree | ''
                     DJANGO | Server: gunicorn~X-Frame-Options: DENY~Referrer-Policy: same-origin~X-Content-Type-Options: nosniff | ''
                     MEDIAWIKI | Cache-Control: private | <script>a<b</script><meta name="generator" content="MediaWiki 1.43">
