@@ -136,7 +136,7 @@ final class Lookup {
             startWhenLoaded(exchange, request, attempt);
         } else if (acquired instanceof ObjectRef forOthers) {
             forOthers.close();
-            absent(exchange, request, attempt, Miss::startUnreplaced);
+            absent(exchange, request, attempt, Miss::passBy);
         } else {
             absent(exchange, request, attempt, Miss::start);
         }
@@ -412,8 +412,11 @@ final class Lookup {
             String detail) {
         StoredHead head = object.head();
         if (action == Action.SERVE_AND_REVALIDATE || action == Action.SERVE_AUTO_STALE) {
+            CacheRequest own = request.asOwn(Purpose.REVALIDATION, head);
+            // With "sharing: as-stated", a copy may vary by credentials, which the node never sends
+            // in its own name.
             fills.refresh(
-                    request.asOwn(Purpose.REVALIDATION, head)
+                    (own.isSignedIn() ? request : own)
                             .toFetch(exchange.visitor(), invalidator::isUnsettled),
                     exchange.eventLoop(),
                     new StaleResponse(object, Fallback.ALLOWED),

@@ -172,11 +172,8 @@ final class Miss implements WaitingRequest, SlicedBody.Owner {
         startUnreplaced();
     }
 
-    /**
-     * Works like {@link #start}, but does not consider the node's own request, because its answer
-     * is already stored for others.
-     */
-    void startUnreplaced() {
+    /** Works like {@link #start}, but always sends the visitor's request. */
+    private void startUnreplaced() {
         // A fill can find uploaded objects on other edges, but it cannot find an unpublished
         // version on this edge.
         if (CacheKey.isPage(key())
@@ -185,6 +182,13 @@ final class Miss implements WaitingRequest, SlicedBody.Owner {
         } else {
             uploads.locate(exchange, request, this::located);
         }
+    }
+
+    /**
+     * Forwards the request, because the stored response is meant for others and must stay in place.
+     */
+    void passBy() {
+        askUpstream(/* byFill= */ false);
     }
 
     private void located(Location location) {
@@ -381,6 +385,11 @@ final class Miss implements WaitingRequest, SlicedBody.Owner {
     @Override
     public FillRequest toFetch() {
         return toSend().toFetch(exchange.visitor(), invalidator::isUnsettled);
+    }
+
+    @Override
+    public boolean isSignedIn() {
+        return request.isSignedIn();
     }
 
     @Override

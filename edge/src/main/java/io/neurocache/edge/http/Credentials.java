@@ -9,9 +9,8 @@ import org.jspecify.annotations.Nullable;
  * or value looks like a secret, and cookies. A visitor who sends any is <i>signed in</i>, and any
  * other visitor is <i>anonymous</i>.
  *
- * <p>Harmless cookies are {@linkplain #withoutHarmlessCookies(Fields) removed} from a request
- * before the cache sees it. Every remaining cookie reaches the origin and counts as a credential,
- * even a harmless cookie that the route explicitly lets through.
+ * <p>Every cookie counts here, so callers must first remove the cookies that the route ignores or
+ * has in its key.
  */
 public final class Credentials {
 

@@ -623,7 +623,7 @@ public final class Variants {
         addition.dropped().forEach(old -> remove(key, old));
         VariantSet set = addition.set();
         while (set.variants().size() > maxVariants) {
-            VariantSet.Variant oldest = set.variants().getLast();
+            VariantSet.Variant oldest = set.firstToDrop(added);
             remove(key, oldest);
             set = set.without(oldest.variantId());
         }

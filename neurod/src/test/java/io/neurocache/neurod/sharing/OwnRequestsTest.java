@@ -321,4 +321,95 @@ class OwnRequestsTest {
         rig.pass(Duration.ofSeconds(1));
         assertThat(rig.get("/p").statusCode()).isEqualTo(404);
     }
+
+    @Test
+    void aGeneratedScriptIsNotAStaticFile() throws IOException {
+        answer(200, "Content-Type: text/javascript\r\nETag: W/\"1\"");
+        visit(1, "/settings.js");
+        assertThat(visit(2, "/settings.js", SIGNED_IN)).isEqualTo("visitor visitor");
+    }
+
+    @Test
+    void aPageThatIsRenderedForEachRequestKeepsItsLanguage() throws IOException {
+        answer(200, "Content-Type: text/html\r\nETag: W/\"1\"");
+        assertThat(visit(3, "/p", "Accept-Language", "de")).isEqualTo("visitor node node");
+        assertThat(origin.requests())
+                .hasSize(3)
+                .allMatch(request -> "de".equals(request.field("Accept-Language")));
+    }
+
+    @Test
+    void aTrackingPixelIsReplacedOnlyOnce() throws IOException {
+        answer(200, "Cache-Control: no-store\r\nVary: User-Agent");
+        for (int number = 0; number < 3; number++) {
+            visit(1, "/pixel.gif?n=" + number, "User-Agent", "browser");
+        }
+        assertThat(senders).containsExactly("node", "visitor", "visitor");
+    }
+
+    @Test
+    void aPageThatHasBecomePrivateGetsAllCookies() throws IOException {
+        answer(200, STATED);
+        visit(1, "/p");
+        rig.pass(Duration.ofMinutes(2));
+        answer(200, "Cache-Control: private");
+        visit(3, "/p", "Cookie", "_ga=1");
+        assertThat(lastSent("Cookie")).isEqualTo("_ga=1");
+    }
+
+    @Test
+    void aVisitorsValidationDoesNotRemoveTheCopy() throws IOException {
+        answer(200, STATED + "\r\nETag: \"1\"");
+        visit(1, "/p");
+        rig.pass(Duration.ofMinutes(2));
+        toVisitor = response(304, "Vary: Origin", "");
+        visit(1, "/p", "Origin", "https://example.com");
+        answer(503, PAGE);
+        assertThat(rig.get("/p").statusCode()).isEqualTo(200);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "/a.min.css?ver=1.2, node",
+        "/caf%C3%A9%20b@2x.png, node",
+        "/libx2_1.2-1+deb12u1_amd64.deb, node",
+        "/a.css?id=1+union+select, visitor",
+        "/a%27b.css, visitor",
+        "/index.php/a.css, visitor",
+        "/1a2b3c4d5e6f7a8b.zip, visitor"
+    })
+    void onlyAPlainUrlIsReplacedAtOnce(String path, String sender) throws IOException {
+        assertThat(visit(1, path)).isEqualTo(sender);
+    }
+
+    @Test
+    void inventedLanguagesNeitherDisplaceThePageNorGetTheNodeBanned() throws Exception {
+        rig.edge().activate(site("preset: wordpress"));
+        visit(2, "/p");
+        toNode = response(200, PAGE, "other");
+        for (int number = 0; number < 40; number++) {
+            visit(1, "/p", "Cookie", "lang=x" + number);
+        }
+        assertThat(visit(1, "/p")).isEqualTo("node");
+        assertThat(visit(1, "/p", "Cookie", "lang=1'or'1")).isEqualTo("visitor");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"wordpress, 3", "polylang, 2"})
+    void aLanguageCookieIsStoredOnlyFromTheNodesRequest(String preset, int requests)
+            throws Exception {
+        rig.edge().activate(site("preset: " + preset));
+        answer(200, STATED + "\r\nSet-Cookie: pll_language=en");
+        assertThat(visit(3, "/p")).isEqualTo("visitor node node");
+        assertThat(visit(2, "/p", "Cookie", "pll_language=de")).isEqualTo("node node");
+        assertThat(senders).hasSize(requests);
+    }
+
+    @Test
+    void anotherFormDoesNotReplaceThePage() throws IOException {
+        visit(2, "/p");
+        answer(200, STATED);
+        visit(2, "/p", "Accept", "application/json");
+        assertThat(visit(1, "/p")).isEqualTo("node");
+    }
 }

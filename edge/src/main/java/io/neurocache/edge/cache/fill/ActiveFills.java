@@ -390,7 +390,7 @@ public final class ActiveFills {
         return budget.heldBy(client);
     }
 
-    /** Returns the number of requests that are waiting for a fill . */
+    /** Returns the number of requests that are waiting for a fill. */
     public int waiting() {
         return waiting.get();
     }

@@ -33,7 +33,6 @@ import io.neurocache.edge.client.OriginFailure;
 import io.neurocache.edge.client.OriginFailure.Kind;
 import io.neurocache.edge.client.OriginListener;
 import io.neurocache.edge.http.ChangeRecord;
-import io.neurocache.edge.http.Credentials;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.PeerResponseInfo;
 import io.neurocache.edge.http.RequestHead;
@@ -730,6 +729,9 @@ final class Fill implements OriginListener {
         stopFetching(state);
         if (updated != null) {
             learn(updated.head(), updated.decision());
+            if (!stale.isRenewed() && request.sender() == Sender.ANONYMOUS) {
+                hints.expect(request.key(), stale.inDoubt());
+            }
         }
         Runnable outcome =
                 updated != null
@@ -1037,7 +1039,7 @@ final class Fill implements OriginListener {
         } else if (request.sender() == Sender.NODE
                 && !call.isForUpload()
                 && initiator.isReplaced()
-                && !standsIn(head, asked)) {
+                && (head.status() >= 300 || initiator.isSignedIn())) {
             close(initiator::fallBack);
         } else if (head.fields().contains(Slices.FIELD)) {
             // A peer sent only the metadata of a sliced response, so there is no body to pass
@@ -1059,20 +1061,6 @@ final class Fill implements OriginListener {
                 endIfCutOff(passing.response());
             }
         }
-    }
-
-    /**
-     * Returns whether an answer to the node's own request may go to a visitor although it is not
-     * stored. It must be a success, and the visitor must be anonymous and have asked for the same
-     * variant.
-     */
-    private boolean standsIn(ResponseHead answer, RequestHead visitors) {
-        Fields fields = answer.fields();
-        return answer.status() < 300
-                && Credentials.find(request.storePolicy().keyFields().removeFrom(visitors.fields()))
-                        == null
-                && (!VaryKey.isUsable(fields)
-                        || VaryKey.of(fields, request.head().fields()).matches(visitors.fields()));
     }
 
     /** Closes the fill once the client has received the part of the response that it requested. */

@@ -27,8 +27,8 @@ import org.jspecify.annotations.Nullable;
  * Remembers how the origin has answered for each key, so that later requests can choose a better
  * way to fetch the object.
  *
- * <p>Hints may be lost or outdated. They therefore affect only how a response is fetched, never
- * whether it is stored or who may receive it. This class is thread-safe.
+ * <p>Hints may be lost or outdated. A wrong hint can cost a hit, but cannot cause a response to be
+ * shared against the rules. This class is thread-safe.
  */
 public final class KeyHints {
     /**
@@ -43,7 +43,13 @@ public final class KeyHints {
      */
     private static final Duration AFTER_ERROR = Duration.ofSeconds(5);
 
-    private static final Duration LONG = Duration.ofDays(30);
+    private static final Duration OF_OUTLOOKS = Duration.ofDays(30);
+
+    /**
+     * This is shorter than {@link #OF_OUTLOOKS}, so that a scan for missing files does not displace
+     * the outlooks.
+     */
+    private static final Duration OF_REFUSALS = Duration.ofDays(1);
 
     private static final int MAX_VARIED_CHARS = 256;
 
@@ -133,33 +139,34 @@ public final class KeyHints {
         if (route == null || Slice.isKey(request.key())) {
             return;
         }
-        if (terms != null && terms.allowServingTo(sender)) {
-            Outlook outlook =
-                    Outlook.of(
-                            terms,
-                            request.head(),
-                            route.storePolicy().keyFields().addToVary(response.fields()));
-            expect(request.key(), outlook);
-            String variant =
-                    variant(
-                            request.key(),
-                            new OwnRequest(Purpose.REPLACEMENT, outlook.varied())
-                                    .replacing(request.head(), route)
-                                    .fields());
+        if (terms == null || !terms.allowServingTo(sender)) {
+            if (route.storePolicy().mayStoreFrom(sender)
+                    && mayDependOnCookies(response.status())
+                    && LASTING.contains(decision.notStored())) {
+                add(request.key(), Hint.PRIVATE);
+            }
+            return;
+        }
+        Outlook outlook = Outlook.of(terms, request.head(), decision.fields());
+        expect(request.key(), outlook);
+        if (decision.notStored() != null) {
+            var own = new OwnRequest(Purpose.REPLACEMENT, outlook.varied());
+            String variant = variant(request.key(), own.replacing(request.head(), route).fields());
             if (get(variant, Hint.REFUSED) instanceof Long retryNanos
                     && clock.nanoTime() - retryNanos >= 0) {
                 table.remove(hash(variant, Hint.REFUSED));
             }
-        } else if (route.storePolicy().mayStoreFrom(sender)
-                && response.status() < 404
-                && LASTING.contains(decision.notStored())) {
-            add(request.key(), Hint.PRIVATE);
         }
+    }
+
+    private static boolean mayDependOnCookies(int status) {
+        return status < 400 || status == 401 || status == 403;
     }
 
     void expect(String key, Outlook outlook) {
         if (outlook.varied().stream().mapToInt(String::length).sum() <= MAX_VARIED_CHARS) {
-            put(key, Hint.CACHEABLE, outlook, LONG);
+            put(key, Hint.CACHEABLE, outlook, OF_OUTLOOKS);
+            table.remove(hash(key, Hint.PRIVATE));
         }
     }
 
@@ -172,7 +179,22 @@ public final class KeyHints {
                 variant(own.key(), own.head().fields()),
                 Hint.REFUSED,
                 clock.nanoTime() + BRIEF.toNanos(),
-                status < 500 ? LONG : AFTER_ERROR);
+                status < 500 ? OF_REFUSALS : AFTER_ERROR);
+        if (status < 300 && own.key().contains("?")) {
+            put(withoutQuery(own.key()), Hint.REFUSED, Hint.REFUSED, OF_REFUSALS);
+        }
+    }
+
+    /**
+     * Returns whether the same path has proved uncacheable with another query, as a tracking pixel
+     * does.
+     */
+    public boolean isGenerated(String key) {
+        return key.contains("?") && has(withoutQuery(key), Hint.REFUSED);
+    }
+
+    private static String withoutQuery(String key) {
+        return key.substring(0, key.indexOf('?'));
     }
 
     /**

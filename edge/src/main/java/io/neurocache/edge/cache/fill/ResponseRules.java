@@ -123,6 +123,7 @@ final class ResponseRules {
                             new SharingRules.Decision(
                                     new Storability.DoNotStore(Reason.ONE_REQUEST),
                                     decision.terms(),
+                                    decision.fields(),
                                     /* removesCopy= */ true));
             case Storability.Store storable ->
                     howToStore(request, received, storable, decision, facts);
@@ -130,9 +131,7 @@ final class ResponseRules {
     }
 
     private static Pass never(Reason reason, boolean removesCopy) {
-        return new Pass(
-                reason,
-                new SharingRules.Decision(new Storability.DoNotStore(reason), null, removesCopy));
+        return new Pass(reason, SharingRules.Decision.never(reason, removesCopy));
     }
 
     private static ResponsePlan howToStore(

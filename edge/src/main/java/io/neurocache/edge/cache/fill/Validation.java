@@ -208,6 +208,11 @@ final class Validation implements AutoCloseable {
         return updated;
     }
 
+    /** Returns whether a 304 has renewed the stored response. */
+    boolean isRenewed() {
+        return selecting != null;
+    }
+
     /** Returns the metadata after a 304 has been applied to it. */
     StoredHead confirmed() {
         return StoredHead.of(meta);
@@ -223,8 +228,8 @@ final class Validation implements AutoCloseable {
     }
 
     /**
-     * Returns the outlook under which the node's own request decides whether the stored response
-     * stays.
+     * Returns an outlook that makes the node send its own request next, because only that may
+     * remove the copy.
      */
     Outlook inDoubt() {
         return Outlook.of(
@@ -239,9 +244,12 @@ final class Validation implements AutoCloseable {
 
     private void select(VaryKey vary) {
         if (!vary(stored()).names().containsAll(vary.names())) {
-            // Discard the response, because it now varies on a header that was not part of its
-            // variant key. This can happen when the origin starts sending CORS headers.
-            stale.discard();
+            // The response now varies on a header that was not part of its variant key, so it
+            // cannot be
+            // renewed. This can happen when the origin starts sending CORS headers.
+            if (request.own() != null) {
+                stale.discard();
+            }
             return;
         }
         // The response is valid for the waiting requests even if a purge, a replacement or a lack

@@ -61,6 +61,9 @@ public interface WaitingRequest {
      */
     boolean isReplaced();
 
+    /** Returns whether the request has credentials that count. */
+    boolean isSignedIn();
+
     /**
      * Sends an interim (1xx) response to the client. This is called only for the request that
      * started the fill.

@@ -19,6 +19,7 @@ import io.neurocache.edge.model.config.Routes;
 import io.neurocache.edge.model.environment.EdgeContext;
 import io.neurocache.edge.model.exchange.Exchange;
 import io.neurocache.edge.model.exchange.MissReason;
+import io.neurocache.edge.model.exchange.Visitor;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -141,7 +142,11 @@ public final class Forwarder {
 
     /** Returns the request that the origin receives when a client's request bypasses the cache. */
     public RequestHead toOrigin(Exchange exchange, CacheRequest request) {
-        ClientRequest sent = request.unshared(exchange.request()).client(exchange.visitor());
+        // A peer stores the answer to its own request, so the origin must not see the visitor
+        // behind it.
+        Visitor shown =
+                request.own() == null ? exchange.visitor() : exchange.visitor().asStranger();
+        ClientRequest sent = request.unshared(exchange.request()).client(shown);
         RequestHead plain =
                 upstreams.requests().forwarded(sent, sender(exchange), exchange.identity());
         return exchange.upgrade().isEmpty() ? plain : plain.with("Upgrade", exchange.upgrade());

@@ -14,6 +14,7 @@ import io.neurocache.edge.http.rules.SharingRules;
 import io.neurocache.edge.http.rules.StaticFiles;
 import io.neurocache.edge.http.rules.Storability;
 import io.neurocache.edge.store.StoredHead;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,6 +32,15 @@ import org.jspecify.annotations.Nullable;
  * arrives. This class is thread-safe.
  */
 public final class FetchPlanner {
+    /**
+     * Matches the URLs that the node requests without having seen a response. They have no script
+     * in the path and nothing that a firewall would take for an attack, for which it would ban the
+     * node.
+     */
+    private static final Pattern PLAIN_URL =
+            Pattern.compile(
+                    "(?i)(?!.*(?:\\.php|\\.\\.|/\\.|%(?!20|[89a-f])))[\\w/.@~+,%-]++(?:\\?[\\w.=&-]*+)?");
+
     private final KeyHints hints;
 
     public FetchPlanner(KeyHints hints) {
@@ -53,10 +63,7 @@ public final class FetchPlanner {
                     Purpose.REPLACEMENT,
                     (outlook == null ? Outlook.ofNewFile(request.head()) : outlook).varied());
         }
-        if (outlook == null
-                && sender == Sender.ANONYMOUS
-                && StaticFiles.hasExtension(request.key())
-                && !SharingRules.hasToken(request.target())) {
+        if (outlook == null && sender == Sender.ANONYMOUS && looksLikeFile(request)) {
             outlook = Outlook.ofNewFile(request.head());
         }
         if (outlook == null || !needsOwnRequest(request, sender, outlook)) {
@@ -65,6 +72,14 @@ public final class FetchPlanner {
         CacheRequest own = request.asOwn(Purpose.REPLACEMENT, outlook.varied());
         // If the response varies by the visitor's credentials, no anonymous request can stand in.
         return own.isSignedIn() || hints.isRefused(own.key(), own.head().fields()) ? null : own;
+    }
+
+    private boolean looksLikeFile(CacheRequest request) {
+        String target = request.target();
+        return StaticFiles.hasExtension(target)
+                && PLAIN_URL.matcher(target).matches()
+                && !SharingRules.hasToken(target)
+                && !hints.isGenerated(request.key());
     }
 
     private static boolean needsOwnRequest(CacheRequest request, Sender sender, Outlook outlook) {
@@ -111,14 +126,16 @@ public final class FetchPlanner {
         if (hasCopy) {
             return false;
         }
+        if (hints.has(request.key(), Hint.PRIVATE)) {
+            return true;
+        }
         Outlook outlook = hints.outlook(request.key());
         if (outlook != null) {
             return !outlook.terms().allowStoringFrom(sender);
         }
         // A fill asks for the whole object. If that cannot be stored, it must still answer the
         // request.
-        return hints.has(request.key(), Hint.PRIVATE)
-                || !Excerpt.isAlwaysPossible(fields)
+        return !Excerpt.isAlwaysPossible(fields)
                 || (fields.contains("Authorization") && UpstreamFields.hasUnsharedField(fields));
     }
 }

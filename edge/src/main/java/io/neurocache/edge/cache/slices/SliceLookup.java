@@ -295,6 +295,11 @@ public final class SliceLookup implements WaitingRequest {
     }
 
     @Override
+    public boolean isSignedIn() {
+        return request.isSignedIn();
+    }
+
+    @Override
     public boolean isReplaced() {
         return false;
     }

@@ -77,14 +77,11 @@ public record KeyFields(List<String> names, List<Glob> cookies) {
                 .anyMatch(pair -> selects(pair) && !sent.contains(pair));
     }
 
-    /**
-     * Returns whether a response sets nothing but language codes in language cookies of this key.
-     */
-    boolean setsOnlyLanguage(Fields response) {
+    /** Returns whether a response sets nothing but language codes in language cookies. */
+    static boolean setsOnlyLanguage(Fields response) {
         return Cookies.setBy(response).stream()
                 .allMatch(pair ->
-                        selects(pair)
-                                && LANGUAGE_COOKIES.matches(Cookies.name(pair))
+                        LANGUAGE_COOKIES.matches(Cookies.name(pair))
                                 && LANGUAGE_PAIR.matcher(pair).matches());
     }
 
@@ -100,11 +97,26 @@ public record KeyFields(List<String> names, List<Glob> cookies) {
         Fields.Builder rest = request.toBuilder().remove(COOKIE);
         names.forEach(rest::remove);
         for (String pair : Tokens.cookies(request)) {
-            if (!selects(pair) || Cookies.isMalformed(pair)) {
+            if (!selects(pair) || Cookies.isMalformed(pair) || isOddLanguage(pair)) {
                 rest.add(COOKIE, pair);
             }
         }
         return rest.build();
+    }
+
+    /**
+     * A value such as an SQL injection must not be sent in the node's name, or the origin might ban
+     * the node.
+     */
+    private boolean isOddLanguage(String pair) {
+        for (int at = pair.indexOf('=') + 1; at < pair.length(); at++) {
+            char next = pair.charAt(at);
+            if (!Character.isLetterOrDigit(next) && next != '-' && next != '_') {
+                return cookies.contains(LANGUAGE_COOKIES)
+                        && LANGUAGE_COOKIES.matches(Cookies.name(pair));
+            }
+        }
+        return false;
     }
 
     private boolean selects(String pair) {

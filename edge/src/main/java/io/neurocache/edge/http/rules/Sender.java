@@ -3,7 +3,8 @@ package io.neurocache.edge.http.rules;
 import io.neurocache.edge.http.Credentials;
 
 /**
- * Whose request an origin has answered, in ascending order of how widely its answer may be stored.
+ * Who sent the request that an origin answered. Responses to later constants may be stored in more
+ * cases.
  */
 public enum Sender {
     /** A visitor with {@linkplain Credentials credentials}. */
@@ -20,5 +21,9 @@ public enum Sender {
      * a stored response, which have already passed the rules, and to a bucket, which never sees a
      * visitor.
      */
-    IRRELEVANT
+    IRRELEVANT;
+
+    boolean isVisitor() {
+        return this == SIGNED_IN || this == ANONYMOUS;
+    }
 }

@@ -7,6 +7,7 @@ import io.neurocache.edge.http.Tokens;
 import io.neurocache.edge.http.UrlText;
 import io.neurocache.edge.http.rules.Storability.Reason;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,10 +36,20 @@ public final class SharingRules {
      * @param storage whether the response is stored
      * @param terms the terms on which such a response is shared, or null if it would not be stored
      *     whoever had requested it
+     * @param fields the headers that would be stored, which are empty if there are no terms
      * @param removesCopy whether the copy that the response fails to replace must be removed
      */
     public record Decision(
-            Storability.Decision storage, @Nullable SharingTerms terms, boolean removesCopy) {
+            Storability.Decision storage,
+            @Nullable SharingTerms terms,
+            Fields fields,
+            boolean removesCopy) {
+        /** Returns the decision for a response that is not stored from anyone's request. */
+        public static Decision never(Reason reason, boolean removesCopy) {
+            return new Decision(
+                    new Storability.DoNotStore(reason), null, Fields.EMPTY, removesCopy);
+        }
+
         /** Returns why the response is not stored, or null if it is stored. */
         public @Nullable Reason notStored() {
             return storage instanceof Storability.DoNotStore(Reason reason) ? reason : null;
@@ -57,20 +68,20 @@ public final class SharingRules {
             ResponseTimes times,
             StorePolicy policy) {
         Storability.Decision allowed = Storability.decide(request, response, times, policy);
-        boolean mayRemove =
-                sender.compareTo(Sender.NODE) >= 0 && !StaleIfError.isOutage(response.status());
+        boolean mayRemove = !sender.isVisitor() && !StaleIfError.isOutage(response.status());
         if (!(allowed instanceof Storability.Store storable)) {
-            return new Decision(allowed, null, mayRemove);
+            return new Decision(allowed, null, Fields.EMPTY, mayRemove);
         }
         SharingTerms terms = termsOf(request.target(), storable, times, policy);
         Reason unfit = whyUnfit(sender, request.target(), storable, terms);
         if (unfit != null) {
-            return new Decision(new Storability.DoNotStore(unfit), null, mayRemove);
+            return Decision.never(unfit, mayRemove);
         }
         Reason notYet = whyNotFrom(sender, request.fields(), response.fields(), terms);
         return new Decision(
                 notYet == null ? storable : new Storability.DoNotStore(notYet),
                 terms,
+                storable.head().fields(),
                 /* removesCopy= */ false);
     }
 
@@ -80,6 +91,11 @@ public final class SharingRules {
         Freshness freshness = storable.freshness();
         CacheControl.Response directives = CacheControl.ofResponse(head.fields());
         Freshness ofOrigin = Freshness.of(head, directives, times, StorePolicy.DEFAULT);
+        // The language that the origin has chosen for one visitor must not become everyone's.
+        if (policy.setCookie() == StorePolicy.SetCookie.STORE_LANGUAGE
+                && head.fields().contains("Set-Cookie")) {
+            return SharingTerms.STRICTEST;
+        }
         boolean isStated =
                 ofOrigin.source().isExplicit()
                         && ofOrigin.freshnessLifetimeMillis() > 0
@@ -91,12 +107,21 @@ public final class SharingRules {
         boolean hasLifetime =
                 Storability.isEverFresh(freshness)
                         && (isStated || isFromOperator(storable, policy));
-        boolean isForEveryone =
-                StaticFiles.isStatic(target, head.fields())
-                        || (isPromised && directives.isPublic());
+        boolean isForEveryone = isFile(target, storable) || (isPromised && directives.isPublic());
         return new SharingTerms(
                 hasLifetime ? Sender.ANONYMOUS : Sender.NODE,
                 isForEveryone && StatusCodes.isSuccess(head.status()));
+    }
+
+    /**
+     * A script or an image with neither a lifetime nor a modification date was probably generated,
+     * perhaps for one user.
+     */
+    private static boolean isFile(String target, Storability.Store storable) {
+        Fields fields = storable.head().fields();
+        return StaticFiles.isStatic(target, fields)
+                && (Storability.isEverFresh(storable.freshness())
+                        || fields.contains("Last-Modified"));
     }
 
     private static boolean isFromOperator(Storability.Store storable, StorePolicy policy) {
@@ -112,8 +137,8 @@ public final class SharingRules {
     }
 
     /**
-     * Returns why the node does not guess about this response or trust its own request, or null if
-     * it does.
+     * Returns why the response may be neither guessed about nor stored from the node's request, or
+     * null if nothing prevents that.
      */
     private static @Nullable Reason whyUnfit(
             Sender sender, String target, Storability.Store storable, SharingTerms terms) {
@@ -128,12 +153,20 @@ public final class SharingRules {
         if (isGuess && hasToken(target)) {
             return Reason.TOKEN;
         }
-        // Many frameworks put an ETag on every API response. Such a copy saves no request, so it is
-        // not worth hiding the client's address and headers from the API.
-        boolean isLiveData =
-                MediaTypes.isJson(storable.head().fields())
-                        && !Storability.isEverFresh(storable.freshness());
-        return isLiveData ? Reason.NOT_REUSABLE : null;
+        return isLive(storable) ? Reason.NOT_REUSABLE : null;
+    }
+
+    /**
+     * Returns whether a copy would neither save a request nor show a page during an outage. It is
+     * then not worth hiding the visitor's address and headers from the application.
+     */
+    private static boolean isLive(Storability.Store storable) {
+        Fields fields = storable.head().fields();
+        Freshness freshness = storable.freshness();
+        return !Storability.isEverFresh(freshness)
+                && (MediaTypes.isJson(fields)
+                        || (freshness.staleForbidden()
+                                && MediaTypes.of(fields).equals("text/html")));
     }
 
     /**
@@ -159,15 +192,18 @@ public final class SharingRules {
     }
 
     /**
-     * Returns whether a path and query may contain a token. The name of a static file does not
-     * count, because it often contains a version or a hash of the content.
+     * Returns whether a path and query may contain a token. A version in the name of a static file
+     * does not count, nor does a hash in the name of a script, style sheet, font or image.
      */
     public static boolean hasToken(String target) {
+        if (!StaticFiles.hasExtension(target)) {
+            return UrlText.mayContainToken(target);
+        }
         int query = Tokens.indexOf(target, '?', 0, target.length());
-        return UrlText.mayContainToken(
-                StaticFiles.hasExtension(target)
-                        ? target.substring(0, target.lastIndexOf('/', query) + 1)
-                                + target.substring(query)
-                        : target);
+        int name = target.lastIndexOf('/', query) + 1;
+        return UrlText.mayContainToken(target.substring(0, name) + target.substring(query))
+                || (StaticFiles.isDownload(target)
+                        && Stream.of(target.substring(name, query).split("[._+]"))
+                                .anyMatch(UrlText::looksRandom));
     }
 }

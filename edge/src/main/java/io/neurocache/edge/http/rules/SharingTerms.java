@@ -6,11 +6,11 @@ import java.util.List;
  * The terms on which a response is shared. {@link SharingRules} sets them, and they are stored with
  * the response.
  *
- * @param storedFrom the first {@link Sender} whose request may put such a response in the cache
+ * @param storedFrom the least trusted sender whose response may be stored
  * @param includesSignedIn whether signed-in visitors may get the stored response
  */
 public record SharingTerms(Sender storedFrom, boolean includesSignedIn) {
-    /** The terms of an uploaded object, to which the sharing rules do not apply. */
+    /** The terms of an upload, or of a stated lifetime under {@code sharing: as-stated}. */
     public static final SharingTerms UNRESTRICTED = new SharingTerms(Sender.SIGNED_IN, true);
 
     /** The terms that allow the least. */

@@ -12,11 +12,16 @@ import java.util.Set;
  * Documents such as PDF files are not included, because they are often personal.
  */
 public final class StaticFiles {
-    private static final Set<String> EXTENSIONS =
+    private static final Set<String> ASSETS =
             words(
                     """
                     js mjs cjs wasm css woff woff2 ttf otf eot
                     apng avif bmp gif heic ico jpeg jpg jxl png svg tif tiff webp
+                    """);
+
+    private static final Set<String> DOWNLOADS =
+            words(
+                    """
                     aac avi flac m4a m4s m4v mkv mov mp3 mp4 mpeg mpg oga ogg ogv opus ts wav webm
                     7z apk bz2 deb dmg gz iso jar rar rpm tar tgz whl xz zip zst
                     """);
@@ -49,11 +54,22 @@ public final class StaticFiles {
      * file.
      */
     public static boolean hasExtension(String url) {
+        String extension = extension(url);
+        return ASSETS.contains(extension) || DOWNLOADS.contains(extension);
+    }
+
+    /** Returns whether a URL has the extension of a media file or an archive. */
+    static boolean isDownload(String url) {
+        return DOWNLOADS.contains(extension(url));
+    }
+
+    private static String extension(String url) {
         String target = CacheKey.unconditional(url);
         int end = Tokens.indexOf(target, '?', 0, target.length());
         int dot = target.lastIndexOf('.', end);
         return dot > target.lastIndexOf('/', end)
-                && EXTENSIONS.contains(Tokens.lower(target.substring(dot + 1, end)));
+                ? Tokens.lower(target.substring(dot + 1, end))
+                : "";
     }
 
     private static boolean hasType(String type) {

@@ -218,6 +218,15 @@ public final class Storability {
         CacheControl.Response directives = CacheControl.ofResponse(response.fields());
         Freshness freshness = Freshness.of(response, directives, responseTimes, policy);
 
+        if (!isEverFresh(freshness)
+                && MediaTypes.of(response.fields()).equals("text/html")
+                && !response.fields().contains("Last-Modified")) {
+            // An application that renders a page for every request often chooses its language
+            // without saying so in Vary.
+            response =
+                    response.withFields(
+                            CompressionRules.withVary(response.fields(), "Accept-Language"));
+        }
         Reason reason = forbiddenByMessages(request, response, directives, freshness, policy);
 
         if (reason != null) {
@@ -246,7 +255,7 @@ public final class Storability {
         KeyFields key = policy.keyFields();
         return switch (policy.setCookie()) {
             case REFUSE -> false;
-            case STORE_LANGUAGE -> key.setsOnlyLanguage(response);
+            case STORE_LANGUAGE -> KeyFields.setsOnlyLanguage(response);
             case STRIP -> !key.areChanged(request, response);
             case STORE ->
                     !key.areChanged(request, response)

@@ -14,9 +14,9 @@ import org.jspecify.annotations.Nullable;
  * An immutable index of the responses that are stored under one cache key. The responses differ in
  * their route or in the request headers listed in Vary (RFC 9111 §4.1).
  *
- * <p>When the set would exceed {@link #MAX_VARIANTS}, the oldest variant is dropped and reported to
- * the caller. This prevents a client from filling the cache with variants of one resource by
- * inventing header values.
+ * <p>When the set would exceed {@link #MAX_VARIANTS}, an old variant is dropped and reported to the
+ * caller. This prevents a client from filling the cache with variants of one resource by inventing
+ * header values.
  *
  * <p>The encoding is big-endian and starts with a version (1 byte) and the number of variants (2
  * bytes). Each variant consists of its route identity, ID and storage time (8 bytes each), the
@@ -104,10 +104,29 @@ public record VariantSet(List<Variant> variants) {
             boolean replaced =
                     (variant.isOf(added.route()) && variant.key().equals(added.key()))
                             || variant.variantId() == added.variantId();
-            (replaced || kept.size() == MAX_VARIANTS ? dropped : kept).add(variant);
+            (replaced ? dropped : kept).add(variant);
         }
         kept.sort((one, other) -> Long.compare(other.storedAtMillis(), one.storedAtMillis()));
+        if (kept.size() > MAX_VARIANTS) {
+            Variant surplus = new VariantSet(kept).firstToDrop(added);
+            kept.remove(surplus);
+            dropped.add(surplus);
+        }
         return new Addition(new VariantSet(kept), dropped);
+    }
+
+    /**
+     * Returns the variant that should make room for the one that was added. This is the oldest that
+     * needs a cookie, or else the oldest, so that invented cookies cannot displace the copy for new
+     * visitors.
+     */
+    public Variant firstToDrop(Variant added) {
+        List<Variant> others =
+                variants.reversed().stream().filter(each -> !each.equals(added)).toList();
+        return others.stream()
+                .filter(each -> each.key().needsCookie())
+                .findFirst()
+                .orElse(others.getFirst());
     }
 
     /** Returns a copy of this set without the variant that has the given ID. */

@@ -161,4 +161,10 @@ public record VaryKey(List<String> names, List<String> values) {
     private static String hash(String value) {
         return ABSENT + "sha-256:" + HexFormat.of().formatHex(Sha256.of(value));
     }
+
+    /** Returns whether only a request with a cookie can match this key. */
+    boolean needsCookie() {
+        int at = names.indexOf("cookie");
+        return at >= 0 && !values.get(at).equals(ABSENT);
+    }
 }

@@ -51,7 +51,7 @@ final class SharingRulesTest {
                     SIGNED_IN  | /a                      | 200 | html |                      | default-ttl        | signed-in
                     SIGNED_IN  | /a                      | 200 | html | public               | ttl                | signed-in
                     SIGNED_IN  | /a                      | 200 | html |                      | old                | signed-in
-                    SIGNED_IN  | /a                      | 200 | html | no-cache             | etag               | signed-in
+                    SIGNED_IN  | /a                      | 200 | html | no-cache             | etag               | no-freshness-no-validator
                     SIGNED_IN  | /a                      | 200 | html | public, s-maxage=60  | password           | signed-in
                     # Rule 2
                     ANONYMOUS  | /a                      | 200 | html | max-age=60           |                    | for anonymous
@@ -66,7 +66,7 @@ final class SharingRulesTest {
                     ANONYMOUS  | /a                      | 200 | html | private              | preset lenient     | first-visit
                     ANONYMOUS  | /a.css                  | 200 | css  |                      | old                | first-visit
                     ANONYMOUS  | /a                      | 200 | html |                      | etag               | first-visit
-                    ANONYMOUS  | /a                      | 200 | html | no-cache, max-age=60 | etag               | first-visit
+                    ANONYMOUS  | /a                      | 200 | html | no-cache, max-age=60 | etag               | no-freshness-no-validator
                     ANONYMOUS  | /a                      | 200 | html | s-maxage=60          | next               | first-visit
                     ANONYMOUS  | /a                      | 200 | html |                      | old as-stated      | first-visit
                     NODE       | /a                      | 200 | html |                      | preset             | for anonymous
