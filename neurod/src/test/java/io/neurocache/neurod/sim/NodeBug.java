@@ -45,7 +45,7 @@ enum NodeBug implements SimulatedBug {
             "[cluster.appliedIndex() >= peer.lastPurgeIndex()]",
             "true"),
     PEER_JOINS_ANY_FILL(
-            31454,
+            38380,
             NodeBug::hasOneZone,
             "edge/cache/fill/Fill.java",
             "&& [path.hasReached(firstHop)]",
