@@ -104,9 +104,16 @@ purge-after:
     method: [GET, POST]
     status: 302
     response-header: "Location=*[?&]{message,{,settings-}updated,deleted,{,un}{trashed,approved,spammed},activated,{,de}activate{,-multi}}=*"
-    unless: { path: "**.php/?**", response-header: "Location=*{wp-login.php,redirect_to=}*" }
+    unless:
+      path: "**.php/?**"
+      # On any URL, these WooCommerce actions redirect to an address that the visitor chooses.
+      query: "{{remove,undo}_item,cancel_order,add-to-cart,wc-ajax}"
+      response-header: "Location=*{wp-login.php,redirect_to=}*"
     then: purge-pages
     cases:
+      # Any plugin may redirect like that, but WordPress adds Referrer-Policy only after it has
+      # checked the login.
+      - { response-header: X-Redirect-By, unless: { response-header: Referrer-Policy }, then: expire }
       - { path: "**/{upload,themes,plugins}.php", then: purge-site }
       - { path: "**/post.php", response-header: "Location=*[?&]deleted=*", then: purge-site }
       - { response-header: "Location=*[?&]{{trashed,deleted}=*,message={8,9,10}}", then: purge-pages }
