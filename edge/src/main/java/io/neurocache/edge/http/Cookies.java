@@ -1,6 +1,7 @@
 package io.neurocache.edge.http;
 
 import java.util.List;
+import java.util.stream.Stream;
 
 /** What can be said about a cookie on any site, from its name and form alone. */
 public final class Cookies {
@@ -66,5 +67,28 @@ public final class Cookies {
             }
         }
         return cookie.indexOf('=') <= 0;
+    }
+
+    /**
+     * Returns whether a Set-Cookie line deletes its cookie (RFC 6265 §5.3). A line that cannot be
+     * understood does not.
+     */
+    public static boolean isDeletion(String line, long nowMillis) {
+        String maxAge = attribute(line, "Max-Age");
+        if (!maxAge.isEmpty()) {
+            return maxAge.matches("0+|-\\d+");
+        }
+        // Cookies often have hyphens between the day, the month and the year.
+        long expires = HttpDate.parse(attribute(line, "Expires").replace('-', ' '), nowMillis);
+        return expires != HttpDate.INVALID && expires < nowMillis;
+    }
+
+    /** Returns the last value of an attribute in a Set-Cookie line, or an empty string. */
+    private static String attribute(String line, String name) {
+        return Stream.of(line.split(";"))
+                .skip(1)
+                .filter(each -> name(each).equalsIgnoreCase(name))
+                .map(each -> Tokens.trim(each.substring(each.indexOf('=') + 1)))
+                .reduce("", (_, last) -> last);
     }
 }

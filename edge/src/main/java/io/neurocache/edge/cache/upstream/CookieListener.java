@@ -11,7 +11,7 @@ import io.neurocache.edge.model.config.LearnedCookies;
  * Learns the cookies that an origin's response sets before passing the response on, so that they
  * already count in the visitor's next request.
  */
-record CookieListener(LearnedCookies cookies, String site, OriginListener next)
+record CookieListener(LearnedCookies cookies, String site, long sentMillis, OriginListener next)
         implements OriginListener {
     @Override
     public void interim(ResponseHead head) {
@@ -20,7 +20,7 @@ record CookieListener(LearnedCookies cookies, String site, OriginListener next)
 
     @Override
     public void head(ResponseHead head, long bodyLength) {
-        cookies.learn(site, head.fields());
+        cookies.learn(site, head.fields(), sentMillis);
         next.head(head, bodyLength);
     }
 

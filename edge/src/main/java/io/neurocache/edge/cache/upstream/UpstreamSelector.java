@@ -419,7 +419,9 @@ public final class UpstreamSelector {
                         && head.isRead()
                         && bodyLength == 0
                         && !head.fields().contains("Upgrade");
-        var learning = new CookieListener(learnedCookies, group.site().name(), listener);
+        var learning =
+                new CookieListener(
+                        learnedCookies, group.site().name(), clock.wallMillis(), listener);
         return mayFollow
                 ? new RedirectingCall(origins, loop, group, head, caller, learning).start()
                 : origins.send(loop, group, head, bodyLength, caller, learning);

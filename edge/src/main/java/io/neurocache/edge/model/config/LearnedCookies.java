@@ -2,6 +2,7 @@ package io.neurocache.edge.model.config;
 
 import io.neurocache.edge.http.Cookies;
 import io.neurocache.edge.http.Fields;
+import io.neurocache.edge.http.HttpDate;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -96,17 +97,24 @@ public final class LearnedCookies {
         onChange = listener;
     }
 
-    /** Records the cookies in a response from one of a site's origins. */
-    public void learn(String site, Fields response) {
+    /**
+     * Records the cookies that a response from one of a site's origins sets. Deletions are left
+     * out, because some applications delete whatever cookies a visitor sends.
+     */
+    public void learn(String site, Fields response, long nowMillis) {
         if (!response.contains("Set-Cookie")) {
             return;
         }
         Set<CookieFilter> ofSite = filters.getOrDefault(site, Set.of());
-        for (String cookie : Cookies.setBy(response)) {
-            String name = Cookies.name(cookie);
+        // A cookie must not look expired just because the origin's clock is slow.
+        long date = HttpDate.parse(response, "Date", nowMillis);
+        long sentMillis = date == HttpDate.INVALID ? nowMillis : Math.min(date, nowMillis);
+        for (String line : response.all("Set-Cookie")) {
+            String name = Cookies.name(line.split(";", 2)[0]);
             if (!Cookies.isMalformed(name + "=")
                     && !mayHaveSet(site, name)
-                    && ofSite.stream().anyMatch(filter -> filter.isUnknown(name))) {
+                    && ofSite.stream().anyMatch(filter -> filter.isUnknown(name))
+                    && !Cookies.isDeletion(line, sentMillis)) {
                 update(site, names -> names.with(shortened(name)));
                 onChange.run();
             }

@@ -20,6 +20,7 @@ import io.neurocache.neurod.cluster.ClusterStore;
 import io.neurocache.neurod.cluster.FakeClusterAccess;
 import io.neurocache.raft.ByteString;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -30,6 +31,8 @@ import java.util.function.LongFunction;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Replicates learned cookies between nodes in virtual time. */
 class CookieReplicatorTest {
@@ -96,7 +99,7 @@ class CookieReplicatorTest {
         }
 
         void sees(String name) {
-            cookies.learn(SITE, Fields.of("Set-Cookie", name + "=1; Path=/"));
+            cookies.learn(SITE, Fields.of("Set-Cookie", name + "=1; Path=/"), 0);
         }
 
         boolean counts(String name) {
@@ -128,6 +131,32 @@ class CookieReplicatorTest {
         Node node = new Node("a").caughtUp();
         List.of("app_1", "lang", "_ga", "my_session", "", "a b", "vip").forEach(node::sees);
         assertThat(node.cookies.of(SITE).all()).containsExactly("vip");
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+                    max-age=0                                         | false
+                    Max-Age=-1                                        | false
+                    Expires=Thu, 01 Jan 1970 00:00:00 GMT             | false
+                    expires=Thu, 01-Jan-1970 00:00:01 GMT             | false
+                    Max-Age=60; Expires=Thu, 01 Jan 1970 00:00:00 GMT | true
+                    Max-Age=0; Max-Age=060                            | true
+                    Expires=Wed, 01 Jan 2025 00:10:00 GMT             | true
+                    Expires=0                                         | true
+                    """)
+    void aDeletedCookieIsNotLearned(String attributes, boolean isLearned) {
+        Node node = new Node("a");
+        Fields response =
+                Fields.of(
+                        "Date",
+                        "Wed, 01 Jan 2025 00:00:00 GMT",
+                        "Set-Cookie",
+                        "vip=1; " + attributes);
+        node.cookies.learn(SITE, response, Instant.parse("2025-01-01T01:00:00Z").toEpochMilli());
+        assertThat(node.counts("vip")).isEqualTo(isLearned);
     }
 
     @Test
