@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>The first such rule wins, unless the key is cumulative, in which case all of their values
  *       apply.
  *   <li>If a rule matches with certainty and lists the key under {@code lift}, all later rules are
- *       ignored for that key.
+ *       ignored for that key. A preset cannot lift the operator's values.
  * </ul>
  *
  * <p>As a result, adding a rule cannot remove a restriction unless the rule names it explicitly.
@@ -297,11 +297,18 @@ final class Combination {
 
     private List<Matched> deciders(RouteKey<?> key) {
         List<Matched> deciders = new ArrayList<>();
+        boolean skipsPresets = false;
         for (Matched each : matched) {
+            boolean isPreset = !each.rule.source().preset().isEmpty();
+            if (isPreset && skipsPresets) {
+                continue;
+            }
             if (sets(each, key)) {
                 deciders.add(each);
             }
-            if ((each.match == Match.CERTAIN && each.rule.lifts(key))
+            boolean lifts = each.match == Match.CERTAIN && each.rule.lifts(key);
+            skipsPresets |= lifts;
+            if ((lifts && !isPreset)
                     || each.rule.keys().stream()
                             .anyMatch(own -> own.hides(key) && sets(each, own))) {
                 break;
