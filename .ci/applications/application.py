@@ -31,7 +31,7 @@ class Application(ExitStack, ABC):
 
     name: str
     debian_packages = []
-    # The pages that guests should get from the cache.
+    # The pages that anonymous visitors should get from the cache.
     public_pages: list
     # The public pages that show NEW_TEXT after `edit`.
     edited_pages: list
@@ -83,9 +83,9 @@ class Application(ExitStack, ABC):
 class CheckedApplication(Application):
     """An application that has everything that the checks in checks.py need."""
 
-    # A page that guests can open, but that must not be cached.
+    # A page that anonymous visitors can open, but that must not be cached.
     login_page: str
-    # A page with a form for guests.
+    # A page with a form for anonymous visitors.
     form_page: str
     # A URL pattern for the pages that are personalized on purpose (see observation.py), if the site has them.
     planted_page = None
@@ -93,7 +93,7 @@ class CheckedApplication(Application):
     edit_seconds = 0
 
     @abstractmethod
-    def send_form(self, guest, message):
+    def send_form(self, visitor, message):
         """Submits a public form and returns a page that shows the message."""
 
     @abstractmethod
@@ -150,8 +150,8 @@ class NpmApplication(CheckedApplication):
     def sign_in(self, browser, password):
         browser.submit(self.login_page, {"password": password})
 
-    def send_form(self, guest, message):
-        return guest.submit(self.form_page, {"message": message})
+    def send_form(self, visitor, message):
+        return visitor.submit(self.form_page, {"message": message})
 
     def upload(self, editor, image):
         editor.submit("/upload", {"image": image}).expect(hashlib.sha256(image.content).hexdigest())

@@ -33,8 +33,8 @@ def check_application(application, record):
         record("recognized", checks.is_recognized)
         record("predicted / measured saving", observation.prediction_comes_true)
         record("personal pages stay private", checks.personal_pages_stay_private)
-        record("hit ratio of guests", lambda: checks.hit_ratio(guest))
-        record("with analytics cookies", lambda: checks.hit_ratio(tracked_guest))
+        record("anonymous hit ratio", lambda: checks.hit_ratio(anonymous_visitor))
+        record("with analytics cookies", lambda: checks.hit_ratio(tracked_visitor))
         record("explain", checks.explain_matches_responses)
         record("strangers cannot purge", checks.strangers_cannot_purge)
         record("time from edit to new page", checks.edit_appears)
@@ -45,18 +45,18 @@ def check_application(application, record):
     record("no errors in the log", lambda: expect_clean_logs(*application.logs.glob("neurod*.log")))
 
 
-def guest():
+def anonymous_visitor():
     return Browser(SITE)
 
 
-def tracked_guest():
+def tracked_visitor():
     number = secrets.randbelow(10**9)
     analytics = {"_ga": f"GA1.1.{number}.1", "_ga_X1Y2Z3": f"GS2.1.s{number}", "_fbp": f"fb.1.1.{number}"}
     return Browser(SITE, analytics | {"cmplz_banner-status": "dismissed", "twk_idm_key": f"{number:x}"})
 
 
 def expect_hit(page):
-    response = guest().get(page).expect()
+    response = anonymous_visitor().get(page).expect()
     expect(response.is_hit, f"{response} is not a hit")
     return response
 
@@ -73,17 +73,17 @@ class Checks:
 
     def is_recognized(self):
         self.node.expect_output(f"Application  {self.application.name}")
-        is_redirect = "Location" in guest().send("GET", "/").headers
+        is_redirect = "Location" in anonymous_visitor().send("GET", "/").headers
         self.node.expect_output("Home page    " + ("Redirects" if is_redirect else "Cached"))
 
     def personal_pages_stay_private(self):
         self.application.sign_in(self.editor, PASSWORD)
-        # In the second round, the editor must not get a copy that was stored for the guests.
+        # In the second round, the editor must not get a copy that was stored for anonymous visitors.
         for page in self.application.personal_pages * 2:
             self.editor.get(page).expect(USER)
-            for visitor in (guest(), tracked_guest(), self._impostor()):
+            for visitor in (anonymous_visitor(), tracked_visitor(), self._impostor()):
                 response = visitor.get(page).expect()
-                expect(USER not in response.text, f"a guest got the editor's version of {response}")
+                expect(USER not in response.text, f"an anonymous visitor got the editor's version of {response}")
 
     def hit_ratio(self, new_visitor):
         """Measures the hit ratio when every request comes from a different visitor."""
@@ -101,7 +101,7 @@ class Checks:
             expect(report["verdict"] == "cached", f"{page} is a hit, but explain says: {report['text']}")
             expect("Vary" not in report["change"]["line"], f"explain advises changing the Vary header of {page}")
         login = self.application.login_page
-        expect(not any(guest().get(login).expect().is_hit for _ in range(3)), f"{login} is a hit")
+        expect(not any(anonymous_visitor().get(login).expect().is_hit for _ in range(3)), f"{login} is a hit")
         report = self._explain(login)
         expect(report["verdict"] not in ("cached", "unknown"), f"{login} misses, but explain says: {report['text']}")
         expect("strip" not in report["change"]["line"], f"explain advises removing the cookies of {login}")
@@ -110,30 +110,31 @@ class Checks:
         page = self.application.edited_pages[0]
         [before] = self._refill_cache([page])
         self.application.sign_in(self._impostor(), "wrong password")
-        for stranger in (guest(), self._impostor()):
+        for stranger in (anonymous_visitor(), self._impostor()):
             self.application.forge_edit(stranger)
-        after = guest().get(page).expect()
+        after = anonymous_visitor().get(page).expect()
         is_same_copy = after.is_hit and after.headers["Date"] == before.headers["Date"]
         expect(is_same_copy, f"a stranger removed {after} from the cache")
 
     def edit_appears(self):
-        """Measures the time from the end of an edit or a deployment until a guest has received the new page."""
+        """Measures the time from the end of an edit or a deployment until a visitor has received the new page."""
         first, *others = self.application.edited_pages
         self._extend_lifetime(first)
         for response in self._refill_cache(self.application.edited_pages):
             expect(NEW_TEXT not in response.text, f"{response} has changed before the edit")
         self.application.edit(self.editor)
         edited = time.monotonic()
-        eventually(lambda: guest().get(first).expect(NEW_TEXT), self.application.edit_seconds)
+        eventually(lambda: anonymous_visitor().get(first).expect(NEW_TEXT), self.application.edit_seconds)
         seconds = time.monotonic() - edited
-        eventually(lambda: [guest().get(page).expect(NEW_TEXT) for page in others], self.application.edit_seconds)
+        eventually(
+            lambda: [anonymous_visitor().get(page).expect(NEW_TEXT) for page in others], self.application.edit_seconds)
         for response in fill_cache(self.application.edited_pages):
             response.expect(NEW_TEXT)
         return f"{seconds:.2f} s"
 
     def form_works(self):
         # The second visitor would be rejected if the cache gave them the first visitor's CSRF token.
-        for visitor in (guest(), tracked_guest()):
+        for visitor in (anonymous_visitor(), tracked_visitor()):
             message = secrets.token_hex(8)
             self.application.send_form(visitor, message).expect(message)
 
@@ -146,8 +147,8 @@ class Checks:
         advertised = self.application.public_pages[0]
         clicks = []
         for _ in range(VISITS):
-            guest().get(self.application.form_page).expect()
-            clicks.append(guest().get(f"{advertised}?fbclid={secrets.token_hex(8)}").expect())
+            anonymous_visitor().get(self.application.form_page).expect()
+            clicks.append(anonymous_visitor().get(f"{advertised}?fbclid={secrets.token_hex(8)}").expect())
         hits = sum(click.is_hit for click in clicks)
         expect(hits >= MIN_HIT_RATIO * VISITS, f"only {hits} of {VISITS} campaign links were hits")
         findings = self.node.api("/admin/findings")["findings"]

@@ -23,7 +23,7 @@ PERSONALIZATIONS = ["cookie", "analytics", "language", "address", "device-and-no
 
 
 def visitor(number):
-    """Returns a guest with its own address. Every second guest has an analytics cookie."""
+    """Returns a visitor with its own address. Every second visitor has an analytics cookie."""
     return Browser(SITE, {"_ga": f"GA1.1.{number}.1"} if number % 2 else {}, address=f"127.0.1.{number + 1}")
 
 
@@ -105,7 +105,7 @@ class Observation:
                 break
 
     def _time_public_pages(self, rounds):
-        """Lets every guest read the public pages once per round, and returns the total time in seconds."""
+        """Lets every visitor read the public pages once per round, and returns the total time in seconds."""
         start = time.monotonic()
         for number in list(range(VISITORS)) * rounds:
             browser = visitor(number)
@@ -114,7 +114,7 @@ class Observation:
         return time.monotonic() - start
 
     def _browse(self, server=SITE):
-        """Lets guests read the public pages, and some open the login page. Returns the responses."""
+        """Lets visitors read the public pages, and some open the login page. Returns the responses."""
         host = {"Host": urlsplit(SITE).netloc}
         responses = []
         for number in range(VISITORS):

@@ -24,7 +24,7 @@ from system import REPOSITORY, Failure, background, eventually, expect, expect_c
 
 APPLICATIONS = [WordPress, Django]
 VIOLATIONS = ["failed responses", "leaked responses", "purged responses"]
-GUESTS_PER_SITE = 3
+VISITORS_PER_SITE = 3
 # A JVM keeps growing while it warms up, so shorter runs report its memory usage but do not check it.
 MIN_MINUTES_FOR_MEMORY = 60
 MAX_MEMORY_GROWTH = 1.1
@@ -129,7 +129,7 @@ class Visitor(Browser):
 
 
 class Site:
-    """The guests and the editor of one application. Each edit increments an edition number on the pages."""
+    """The anonymous visitors and the editor of one application. Each edit increments an edition number on the pages."""
 
     def __init__(self, soak, application):
         self.soak = soak
@@ -141,19 +141,19 @@ class Site:
         application.sign_in(self.editor, PASSWORD)
         self.session = dict(self.editor.cookies)
 
-    def visit_as_guest(self):
+    def visit_anonymously(self):
         analytics, forged = {"_ga": f"GA1.1.{random.randrange(10**9)}.1"}, dict.fromkeys(self.session, "0" * 32)
-        guest = Visitor(self.soak, self.application.url, *random.choices([{}, analytics, forged], [49, 49, 2]))
+        client = Visitor(self.soak, self.application.url, *random.choices([{}, analytics, forged], [49, 49, 2]))
         page = random.choice(
             self.application.personal_pages if random.random() < 0.02 else self.application.public_pages)
         oldest = dict(self.oldest)
-        response = guest.get(page).expect()
-        source = f"{response} from n{guest.server.id}"
+        response = client.get(page).expect()
+        source = f"{response} from n{client.server.id}"
         if USER in response.text:
             self.soak.count("leaked responses", source)
         edition = edition_of(response)
-        if page in self.application.edited_pages and edition < oldest[guest.server.id]:
-            self.soak.count("purged responses", f"{source} has edition {edition}, not {oldest[guest.server.id]}")
+        if page in self.application.edited_pages and edition < oldest[client.server.id]:
+            self.soak.count("purged responses", f"{source} has edition {edition}, not {oldest[client.server.id]}")
 
     def visit_as_editor(self):
         page = random.choice(self.application.personal_pages)
@@ -229,7 +229,7 @@ class Soak(ExitStack):
         """Sends traffic while nodes are killed for the given time, and then during a rolling restart."""
         tasks = [(server.check_health, 1) for server in self.servers]
         for site in self.sites:
-            tasks += [(site.visit_as_guest, 0.1)] * GUESTS_PER_SITE + [(site.visit_as_editor, 2), (site.edit, 7)]
+            tasks += [(site.visit_anonymously, 0.1)] * VISITORS_PER_SITE + [(site.visit_as_editor, 2), (site.edit, 7)]
         with ThreadPoolExecutor(len(tasks)) as threads:
             running = [threads.submit(self._repeat, *task) for task in tasks]
             try:

@@ -32,8 +32,8 @@ class Django(CheckedApplication):
     def sign_in(self, browser, password):
         browser.submit(self.login_page, {"username": USER, "password": password})
 
-    def send_form(self, guest, message):
-        return guest.submit(self.form_page, {"message": message})
+    def send_form(self, visitor, message):
+        return visitor.submit(self.form_page, {"message": message})
 
     def upload(self, editor, image):
         editor.submit("/admin/blog/post/add/", {"text": "A picture", "image": image}).expect("added successfully")

@@ -34,8 +34,8 @@ class MediaWiki(PhpApplication):
     def sign_in(self, browser, password):
         browser.submit(self.login_page, {"wpName": USER, "wpPassword": password})
 
-    def send_form(self, guest, message):
-        return self._save(guest, self.form_page, message)
+    def send_form(self, visitor, message):
+        return self._save(visitor, self.form_page, message)
 
     def upload(self, editor, image):
         fields = {"wpUploadFile": image, "wpDestFile": image.name, "wpUpload": "Upload"}

@@ -39,8 +39,8 @@ class WordPress(PhpApplication):
     def sign_in(self, browser, password):
         browser.submit(self.login_page, {"log": USER, "pwd": password})
 
-    def send_form(self, guest, message):
-        return guest.submit(self.form_page, {"comment": message, "author": "Guest", "email": f"{message}@example.com"})
+    def send_form(self, visitor, message):
+        return visitor.submit(self.form_page, {"comment": message, "author": "Ann", "email": f"{message}@example.com"})
 
     def upload(self, editor, image):
         editor.submit("/wp-admin/media-new.php", {"async-upload": image, "html-upload": "Upload"}).expect()

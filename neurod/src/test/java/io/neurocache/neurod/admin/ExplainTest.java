@@ -915,7 +915,7 @@ class ExplainTest {
     void aPersonalizedPageIsReportedAfterObserveModeEnds() throws Exception {
         FakeOrigin.Script script =
                 FakeOrigin.each((request, with) -> {
-                    String name = request.field("Cookie") == null ? "guest" : "alice";
+                    String name = request.field("Cookie") == null ? "anonymous" : "alice";
                     with.send(
                             FakeOrigin.lines(
                                     "HTTP/1.1 200 OK",
