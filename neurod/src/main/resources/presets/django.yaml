@@ -1,7 +1,8 @@
 application: Django
 summary: >-
   Pages without a lifetime are cached for 10 seconds for anonymous visitors, unless they set a
-  cookie. Admin pages bypass the cache. Changes in the admin site purge the pages.
+  cookie, and served for 20 more while they are refreshed. Admin pages bypass the cache. Changes in
+  the admin site purge the pages.
 # Django does not identify itself. Other software may send the same security headers as Django's
 # default middleware, so the first signature also requires a Python server.
 recognize:

@@ -1,8 +1,8 @@
 application: Next.js
 summary: >-
-  Static pages are cached for anonymous visitors and revalidated after 10 seconds, and
-  /_next/static/ is cached for everyone. The node polls the home page, and purges the site after a
-  deployment.
+  Static pages are cached for 10 seconds for anonymous visitors, and served for 20 more while they
+  are refreshed. /_next/static/ is cached for everyone. The node polls the home page, and purges the
+  site after a deployment.
 recognize:
   - headers: { X-Powered-By: '^Next\.js' }
   - headers: { X-Nextjs-Cache: '.' }

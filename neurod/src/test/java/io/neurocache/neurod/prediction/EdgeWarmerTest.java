@@ -789,9 +789,9 @@ class EdgeWarmerTest implements PredictionListener {
     /** All of the budget comes from first visits, and the popular page also begins with one. */
     @ParameterizedTest
     @CsvSource({
-        "preset: wordpress, 120, 1",
+        "preset: wordpress, 600, 1",
         "preset: django, 10, 0",
-        "'preset: wordpress, prefetch: off', 120, 0",
+        "'preset: wordpress, prefetch: off', 600, 0",
         "'preset: django, prefetch: on', 10, 1"
     })
     void aGuessedPageIsRefreshedOnlyIfAllowed(
@@ -828,7 +828,7 @@ class EdgeWarmerTest implements PredictionListener {
         }
         // Without a budget, both pages expire.
         warmer.runOnce(0);
-        rig.pass(Duration.ofMinutes(3));
+        rig.pass(Duration.ofMinutes(11));
         warmer.runOnce(0);
         makePopular("/other");
         assertThat(prefetches()).isEmpty();

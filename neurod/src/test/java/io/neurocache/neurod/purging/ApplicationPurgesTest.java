@@ -188,11 +188,12 @@ class ApplicationPurgesTest {
         // The page must not expire, so that only a purge can replace it.
         start("max-ttl: 365d, preset: " + preset);
         home = () -> page(html + "news");
-        rig.pass(Duration.ofSeconds(10));
+        int interval = preset.equals("nextjs") ? 30 : 5;
+        rig.pass(Duration.ofSeconds(2L * interval));
         assertThat(post()).isEqualTo("old");
 
         home = () -> page(html.replace("ID", "x-1"));
-        rig.pass(Duration.ofSeconds(7));
+        rig.pass(Duration.ofSeconds(interval + 2));
         assertThat(post()).isEqualTo("new");
     }
 
@@ -363,7 +364,7 @@ class ApplicationPurgesTest {
     }
 
     @Test
-    void aGuestCannotEvadeTheLimitByInventingPorts() throws Exception {
+    void anAnonymousVisitorCannotEvadeTheLimitByInventingPorts() throws Exception {
         start("share-hosts: on");
         reply = response(200, "X-Cache-Invalidate: /*", "");
         int purges = 0;
@@ -378,7 +379,7 @@ class ApplicationPurgesTest {
     }
 
     @Test
-    void aGuestDoesNotWaitForAMergedPurge() throws Exception {
+    void anAnonymousVisitorDoesNotWaitForAMergedPurge() throws Exception {
         start("");
         reply = response(200, INVALIDATES_POSTS, "");
         Instant start = rig.now();

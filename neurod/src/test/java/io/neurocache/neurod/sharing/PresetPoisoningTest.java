@@ -137,7 +137,7 @@ class PresetPoisoningTest {
                 assertThat(edge.ask("GET", HOST, "/a", BROWSER))
                         .contains("; hit")
                         .doesNotContain("<script>");
-                edge.pass(Duration.ofMinutes(10));
+                edge.pass(Duration.ofMinutes(11));
             }
         }
     }
@@ -220,9 +220,9 @@ class PresetPoisoningTest {
     void aVisitorFromAnotherSiteDoesNotDisplaceTheCopyForOutages(String settings) throws Exception {
         try (VirtualEdge edge = start(settings)) {
             edge.ask("GET", HOST, "/a", BROWSER);
-            edge.pass(Duration.ofMinutes(10));
+            edge.pass(Duration.ofMinutes(11));
             edge.ask("GET", HOST, "/a", BROWSER, "Referer: https://other.example.com/");
-            edge.pass(Duration.ofMinutes(10));
+            edge.pass(Duration.ofMinutes(11));
             origin.close();
 
             assertThat(edge.ask("GET", HOST, "/a", BROWSER)).endsWith("back=");

@@ -171,7 +171,7 @@ class RecognizedSharingTest {
     @ValueSource(ints = {429, HANG_UP, 503})
     void aBanOfTheStrangerDoesNotKeepAnExpiredPageAlive(int status) throws Exception {
         get(OFFICE, "/a");
-        edge.pass(Duration.ofSeconds(130));
+        edge.pass(Duration.ofSeconds(610));
         refusal = status;
         for (int i = 0; i < 2; i++) {
             assertThat(get(OFFICE, "/a").body()).isEqualTo(PAGE);

@@ -225,6 +225,8 @@ class AutoStaleTest {
                 "max-age=0"
             })
     void directivesTakePrecedence(String directives) throws Exception {
+        // An HTML page with no-cache would not be stored at all.
+        type = "application/xml";
         headers = "Cache-Control: " + directives + "\r\nETag: \"1\"";
         start(AUTO);
         assertThat(get()).contains("fwd=stale");
@@ -423,10 +425,10 @@ class AutoStaleTest {
                     """
                     prefetch: on                                   | Cache-Control: max-age=10 |  11 | false
                     default-ttl: 10s                               | Server: app               |  11 | false
-                    preset: wordpress                              | Server: app               | 121 | true
+                    preset: wordpress                              | Server: app               | 601 | true
                     preset: wordpress                              | Cache-Control: max-age=10 |  11 | false
                     preset: wordpress, default-ttl: 10s            | Server: app               |  11 | false
-                    preset: wordpress, stale-while-revalidate: off | Server: app               | 121 | false
+                    preset: wordpress, stale-while-revalidate: off | Server: app               | 601 | false
                     preset: django                                 | Server: app               |  31 | false
                     preset: django, stale-while-revalidate: auto   | Server: app               |  11 | true
                     preset: astro                                  | Server: app               |  11 | false
@@ -452,8 +454,8 @@ class AutoStaleTest {
 
     @ParameterizedTest
     @CsvSource({
-        "WORDPRESS, 121, true",
-        "GHOST, 121, true",
+        "WORDPRESS, 601, true",
+        "GHOST, 601, true",
         "DJANGO, 31, false",
         "ASTRO, 11, false"
     })

@@ -64,6 +64,11 @@ public enum Preset {
     private static final List<KeyNormalizer.Parameters> CAMPAIGN_PARAMETERS =
             TrackingParameters.PATTERNS.stream().map(KeyNormalizer.Parameters::parse).toList();
 
+    /** The end of the summary of a preset under which unknown cookies do not count as logins. */
+    private static final String HIDDEN_COOKIES =
+            " Cookies that scripts set are hidden from cacheable pages, unless you list them in"
+                    + " key-cookies.";
+
     private static final Map<Preset, Definition> DEFINITIONS = new ConcurrentHashMap<>();
 
     /** The contents of a preset's file. */
@@ -156,7 +161,9 @@ public enum Preset {
 
     /** Returns a short description of the preset's rules for operators. */
     public String summary() {
-        return definition().summary;
+        return base() == this
+                ? definition().summary
+                : base().summary() + " " + definition().summary;
     }
 
     /**
@@ -241,7 +248,10 @@ public enum Preset {
                 each -> signatures.add(Signature.read(each)));
         return new Definition(
                 mapping.string("application", text -> text, ""),
-                mapping.string("summary", text -> text, ""),
+                mapping.string("summary", text -> text, "")
+                        + (mapping.names().contains(RouteKey.LOGIN_COOKIES.name())
+                                ? HIDDEN_COOKIES
+                                : ""),
                 mapping.string("advice", text -> text, ""),
                 List.copyOf(signatures),
                 yaml);

@@ -204,12 +204,12 @@ class PresetTest {
     }
 
     @Test
-    void wordpressLifetimeDefaultsToTwoMinutes() throws Exception {
+    void wordpressLifetimeDefaultsToTenMinutes() throws Exception {
         try (EchoSite site = site("wordpress")) {
             site.responds(200);
             site.get("/p");
             site.store("/p", "Cookie: consent=1");
-            site.pass(Duration.ofSeconds(119));
+            site.pass(Duration.ofSeconds(599));
             assertTrue(site.get("/p").isHit());
             site.pass(Duration.ofSeconds(2));
             assertFalse(site.get("/p").isHit());
@@ -402,5 +402,24 @@ class PresetTest {
                     passes, site.get("/p", name + ": 1", "Cookie: a=1").received(name) != null);
             assertNull(site.get("/p").received(name));
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"mediawiki, /w/load.php", "nextjs, /_next/image"})
+    void aPresetDoesNotLiftTheOperatorsKeyCookies(String preset, String target) throws Exception {
+        try (EchoSite site = site(preset + ", key-cookies: theme")) {
+            site.responds(200, "Content-Type: text/css", "Cache-Control: public, max-age=60");
+            site.store(target, "Cookie: theme=dark");
+            assertEquals("theme=light", site.get(target, "Cookie: theme=light").received("Cookie"));
+            Response dark = site.get(target, "Cookie: theme=dark");
+            assertTrue(dark.isHit(), dark::text);
+            assertEquals("theme=dark", dark.received("Cookie"));
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"WORDPRESS, true", "POLYLANG, true", "DJANGO, true", "NEXTJS, false"})
+    void theSummarySaysWhetherCookiesAreHidden(Preset preset, boolean hides) {
+        assertEquals(hides, preset.summary().contains("key-cookies"));
     }
 }

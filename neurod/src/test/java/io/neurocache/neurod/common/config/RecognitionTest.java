@@ -295,7 +295,8 @@ class RecognitionTest {
         assertThat(cookies.getLast()).isEqualTo("vip=1");
         assertThat(get("/a").isHit()).isFalse();
         assertThat(get("/a").isHit()).isTrue();
-        assertThat(get("/a", "Cookie: vip=1").isHit()).isFalse();
+        // Signed-in visitors get a public page only if it has no cookies in its key.
+        assertThat(get("/a", "Cookie: vip=1").isHit()).isEqualTo(preset == Preset.POLYLANG);
     }
 
     @Test
