@@ -46,7 +46,7 @@ final class PrivacyRules {
     private final Set<Integer> onceGivenLifetime = new HashSet<>();
 
     private final Set<Integer> visited = new HashSet<>();
-    private final Set<String> deliveredPrivateSerials = new HashSet<>();
+    private final Set<String> deliveredSerials = new HashSet<>();
 
     PrivacyRules(World world, Application application, boolean hasOperatorLifetime) {
         this.world = world;
@@ -118,6 +118,8 @@ final class PrivacyRules {
         if (head.status() >= 500) {
             return;
         }
+        boolean isFirstToGet =
+                deliveredSerials.add(String.valueOf(head.fields().first(Application.SERIAL)));
         Set<String> marks = new TreeSet<>(head.fields().all(Application.MARK));
         for (int at = 0; at < body.length(); at += Application.WORD_BYTES) {
             marks.add(body.substring(at, at + Application.WORD_BYTES).strip());
@@ -131,12 +133,15 @@ final class PrivacyRules {
             if (rule != null) {
                 world.violated(rule, visit + " gets " + head + " from " + source);
             }
+            // The answer to the node's own request may go to one visitor even if it turns out to
+            // vary.
+            boolean standsIn = isFirstToGet && source.language() == null;
+            if (!standsIn && !fitsLanguage(visit, source)) {
+                world.violated("RightVariant", visit + " gets " + head + " from " + source);
+            }
         }
         String mark = head.fields().first(Application.MARK);
-        if (mark != null
-                && application.source(mark).isPrivate()
-                && !deliveredPrivateSerials.add(
-                        String.valueOf(head.fields().first(Application.SERIAL)))) {
+        if (mark != null && application.source(mark).isPrivate() && !isFirstToGet) {
             world.violated("PrivateStaysPrivate", visit + " is the second to get " + head);
         }
     }
@@ -154,9 +159,7 @@ final class PrivacyRules {
         if (visit.isSignedIn() && !(isSuccess && isForSignedIn(source))) {
             return "SignedInGetOnlyPublic";
         }
-        if (!fitsLanguage(visit, source)) {
-            return "RightVariant";
-        }
+
         if (source.visit() == Application.NO_VISIT) {
             return isSuccess ? null : "NoRefusalOfTheNode";
         }

@@ -63,6 +63,10 @@ final class SimExchange implements Exchange {
         handler.handle(this);
     }
 
+    boolean isAborted() {
+        return isEnded && !isComplete;
+    }
+
     /** Disconnects the client. */
     void leave() {
         loop.execute(this::abort);

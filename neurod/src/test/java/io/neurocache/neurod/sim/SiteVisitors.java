@@ -9,7 +9,10 @@ import io.neurocache.neurod.sim.Page.Form;
 import io.neurocache.raft.sim.SimRandom;
 import io.neurocache.raft.sim.check.Violation;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -283,13 +286,27 @@ final class SiteVisitors {
                         .formatted(method, attacker, page, heads);
     }
 
-    /** Visits a page on several nodes at once, and waits for the responses. */
+    /**
+     * Visits a page on several nodes at once, and waits for the responses. An aborted response
+     * counts as a 502.
+     */
     private List<ResponseHead> visitAll(
             List<Integer> nodes, String method, Page page, Person person) {
         List<ResponseHead> heads = new ArrayList<>();
-        nodes.forEach(node -> visit(node, method, page, person, heads::add));
-        nodes.forEach(node ->
-                simulation.awaitResponse(node, page.target(), () -> heads.size() == nodes.size()));
+        List<SimExchange> sent =
+                nodes.stream()
+                        .map(node ->
+                                Objects.requireNonNull(
+                                        visit(node, method, page, person, heads::add)))
+                        .toList();
+        BooleanSupplier isDone =
+                () ->
+                        heads.size() + sent.stream().filter(SimExchange::isAborted).count()
+                                == sent.size();
+        nodes.forEach(node -> simulation.awaitResponse(node, page.target(), isDone));
+        heads.addAll(
+                Collections.nCopies(
+                        sent.size() - heads.size(), new ResponseHead(502, Fields.EMPTY)));
         return heads;
     }
 }

@@ -827,6 +827,11 @@ final class Fill implements OriginListener {
             passOn(received, bodyLength, Reason.VARY);
             return;
         }
+        if (!terms.allowStoringFrom(request.sender())) {
+            // This is a peer's copy. The origin's answer to this visitor must not become part of
+            // it.
+            call().forbidResuming();
+        }
         Fields fields = received.fields();
         long[] tags = call().peerInfo() == null ? TagHashes.of(fields) : TagHashes.ofPeer(fields);
         purgeGuard.setTags(

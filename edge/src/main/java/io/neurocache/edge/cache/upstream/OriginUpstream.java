@@ -27,6 +27,11 @@ record OriginUpstream(UpstreamCall call, OriginGroup group) implements Upstream 
         return send(translator.toOrigin(), translator);
     }
 
+    @Override
+    public boolean isSkipped() {
+        return !call.mayResume;
+    }
+
     private OriginCall send(RequestHead request, OriginListener listener) {
         return call.selector.askOrigin(
                 call.loop, group, request, 0, call.request.caller(), listener);

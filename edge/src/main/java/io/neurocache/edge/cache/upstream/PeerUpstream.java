@@ -95,7 +95,7 @@ final class PeerUpstream implements Upstream {
 
     @Override
     public boolean isSkipped() {
-        return call.hasOriginFailed;
+        return call.hasOriginFailed || !call.mayResume;
     }
 
     /**

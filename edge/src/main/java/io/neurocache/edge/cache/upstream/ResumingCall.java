@@ -9,6 +9,7 @@ import io.neurocache.edge.client.OriginListener;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.ResponseHead;
+import io.neurocache.edge.http.Tokens;
 import java.nio.ByteBuffer;
 import java.util.Iterator;
 import java.util.List;
@@ -57,6 +58,7 @@ public final class ResumingCall extends ForwardingCall {
 
     private @Nullable Attempt current;
     private boolean headGiven;
+    private boolean beganPrivately;
 
     /** The status code of the response that was passed to the listener. */
     private int status;
@@ -143,6 +145,11 @@ public final class ResumingCall extends ForwardingCall {
         String detail =
                 first.detail() + "; cannot resume from " + last.origin() + ": " + last.detail();
         return new OriginFailure(first.kind(), first.origin(), detail);
+    }
+
+    private static boolean isPrivate(ResponseHead head) {
+        return Tokens.has(head.fields(), "Cache-Control", "private")
+                || Tokens.has(head.fields(), "Cache-Control", "no-store");
     }
 
     private long from() {
@@ -250,6 +257,7 @@ public final class ResumingCall extends ForwardingCall {
             ServedRange carried = ServedRange.of(sent, head, bodyLength);
             headGiven = true;
             status = head.status();
+            beganPrivately = isPrivate(head);
             part = carried;
             position = from();
             end = carried == null ? bodyLength : carried.end();
@@ -267,6 +275,10 @@ public final class ResumingCall extends ForwardingCall {
                     || !known.isSameObject(carried)
                     || !endsAsBegun(carried)) {
                 reject(Kind.MALFORMED, "the response is for a different version or range");
+                return;
+            }
+            if (isPrivate(head) && !beganPrivately) {
+                reject(Kind.MALFORMED, "a private response cannot continue a shared one");
                 return;
             }
             bytesToSkip = position - carried.from();

@@ -33,6 +33,9 @@ public final class UpstreamCall extends ForwardingCall {
      */
     boolean hasOriginFailed;
 
+    /** Whether the remaining upstreams may supply the rest of an interrupted body. */
+    boolean mayResume = true;
+
     private boolean isForUpload;
 
     private boolean over;
@@ -62,6 +65,14 @@ public final class UpstreamCall extends ForwardingCall {
      */
     public boolean isForUpload() {
         return isForUpload;
+    }
+
+    /**
+     * Makes the call fail if its body is interrupted, instead of asking another upstream for the
+     * rest.
+     */
+    public void forbidResuming() {
+        mayResume = false;
     }
 
     /** Records the information supplied by a peer that starts or resumes the response. */

@@ -112,6 +112,19 @@ class ResumingCallTest {
     }
 
     @Test
+    void aPrivateResponseDoesNotContinueASharedOne() {
+        source(Spec.failingUpstreams("a", 4));
+        source(
+                Spec.honest("b"),
+                "for alice!",
+                Fields.of("ETag", "\"v1\"", "Cache-Control", "private"));
+        source(Spec.honest("c"));
+        start();
+        run();
+        assertWhole();
+    }
+
+    @Test
     void retriesAfterAFailureBeforeTheBody() {
         source(Spec.failingUpstreams("a", 0));
         FakeUpstream second = source(Spec.honest("b"));
