@@ -44,6 +44,8 @@ enum PrivacyBug implements SimulatedBug {
             "edge/cache/fill/ResponseRules.java",
             "[isCopy()] ? Sender.IRRELEVANT",
             "peer != null"),
+    VISITOR_COMPLETES_A_PEERS_COPY(
+            2, "edge/cache/fill/Fill.java", "[call().forbidResuming();]", ""),
     TOKEN_GETS_A_GUESS(
             94, "edge/http/rules/SharingRules.java", "isGuess && [hasToken(target)]", "false"),
 
@@ -55,7 +57,7 @@ enum PrivacyBug implements SimulatedBug {
     EXTENSION_MAKES_A_STATIC_FILE(
             2,
             "edge/http/rules/SharingRules.java",
-            "[StaticFiles.isStatic(target, head.fields())]",
+            "[StaticFiles.isStatic(target, fields)]",
             "StaticFiles.hasExtension(target)"),
     PUBLIC_NEEDS_NO_LIFETIME(
             52,
@@ -65,10 +67,7 @@ enum PrivacyBug implements SimulatedBug {
 
     // Rule 5
     VISITOR_REMOVES_THE_COPY(
-            210,
-            "edge/http/rules/SharingRules.java",
-            "[sender.compareTo(Sender.NODE) >= 0]",
-            "true"),
+            210, "edge/http/rules/SharingRules.java", "[!sender.isVisitor()]", "true"),
 
     // The node's own request
     OWN_REQUEST_KEEPS_A_HEADER(
@@ -87,14 +86,14 @@ enum PrivacyBug implements SimulatedBug {
             "[OwnRequest.ofPeer(head.fields())]",
             "null"),
     REFUSAL_OF_THE_NODE_IS_PASSED_ON(
-            38, "edge/cache/fill/Fill.java", "[answer.status() < 300]", "true"),
+            38, "edge/cache/fill/Fill.java", "[head.status() >= 300] || initiator", "false"),
     NEW_FILE_NEEDS_A_FIRST_VISIT(
-            38,
-            "edge/cache/request/FetchPlanner.java",
-            "[StaticFiles.hasExtension(request.key())]",
-            "false"),
+            38, "edge/cache/request/FetchPlanner.java", "[looksLikeFile(request)]", "false"),
     CACHEABLE_PAGE_IS_FORGOTTEN(
-            2, "edge/cache/fill/KeyHints.java", "[put(key, Hint.CACHEABLE, outlook, LONG);]", ""),
+            2,
+            "edge/cache/fill/KeyHints.java",
+            "[put(key, Hint.CACHEABLE, outlook, OF_OUTLOOKS);]",
+            ""),
     RANGE_REQUEST_IS_REPEATED(
             38, "edge/cache/fill/Fill.java", "wantsPart && [excerpt == null]", "true");
 

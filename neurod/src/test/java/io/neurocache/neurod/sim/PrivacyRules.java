@@ -39,7 +39,10 @@ final class PrivacyRules {
      */
     private final Map<Integer, Integer> arrivals = new HashMap<>();
 
-    /** The numbers of the pages that have ever named Accept-Language in their Vary header. */
+    /**
+     * The numbers of the pages that have ever varied by Accept-Language, as HTML with only a
+     * validator does.
+     */
     private final Set<Integer> translated = new HashSet<>();
 
     /** The numbers of the pages that have ever been given a lifetime. */
@@ -78,7 +81,11 @@ final class PrivacyRules {
                 world.violated("NoRepeatedRequest", request + " arrives again for " + page);
             }
         }
-        if (page.vary().contains("Accept-Language")) {
+        boolean isRenderedEachTime =
+                page.form().type.equals("text/html")
+                        && (page.caching() == Page.Caching.VALIDATOR_ONLY
+                                || page.caching() == Page.Caching.PUBLIC_WITHOUT_LIFETIME);
+        if (isRenderedEachTime || page.vary().contains("Accept-Language")) {
             translated.add(page.number());
         }
         if (hasLifetime(page)) {

@@ -131,7 +131,16 @@ final class SimUpstreams implements OriginClient, PeerClient {
 
                     @Override
                     public void end(@Nullable String body, Fields trailers) {
-                        simulation.network().send(peer, id, () -> call.end(body, trailers));
+                        boolean isTruncated =
+                                request.authority().equals(Application.HOST)
+                                        && !simulation.isCalm()
+                                        && random.chance(200);
+                        simulation
+                                .network()
+                                .send(
+                                        peer,
+                                        id,
+                                        () -> call.end(isTruncated ? null : body, trailers));
                     }
                 };
         simulation
