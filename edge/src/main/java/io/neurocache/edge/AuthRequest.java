@@ -13,7 +13,7 @@ import io.neurocache.edge.http.HopByHop;
 import io.neurocache.edge.http.PeerRequestInfo;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.ResponseHead;
-import io.neurocache.edge.http.UpstreamFields.Sender;
+import io.neurocache.edge.http.UpstreamFields.Trust;
 import io.neurocache.edge.http.rules.CacheKey;
 import io.neurocache.edge.model.config.ForwardAuth;
 import io.neurocache.edge.model.exchange.Exchange;
@@ -73,14 +73,16 @@ final class AuthRequest implements OriginListener {
         this.next = next;
     }
 
-    /** Sends the subrequest, with the headers that the origin would receive from {@code sender}. */
-    void send(UpstreamSelector upstreams, Sender sender) {
+    /**
+     * Sends the subrequest, with the headers that the origin would receive from the same client.
+     */
+    void send(UpstreamSelector upstreams, Trust trust) {
         RequestHead request = exchange.request();
         String key = CacheKey.ofPage(exchange.visitor().scheme(), request.authority(), "/");
         ClientRequest client = new ClientRequest(request, key, "/", null, exchange.visitor());
         // Start from the headers that the origin would receive, because the service must see every
         // header that can affect the origin's behavior.
-        Fields passed = upstreams.requests().forwarded(client, sender, Fields.EMPTY).fields();
+        Fields passed = upstreams.requests().forwarded(client, trust, Fields.EMPTY).fields();
         Fields.Builder fields = passed.toBuilder();
         NOT_FOR_SERVICE.forEach(fields::remove);
         fields.set("X-Forwarded-Host", CacheKey.authority(key))

@@ -241,7 +241,7 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
                         responses,
                         inspections,
                         routes::get);
-        gate = new RouteGate(responses, upstreams, cache::sender, environment);
+        gate = new RouteGate(responses, upstreams, cache::trust, environment);
         // The history must see a stale hit before the observer does. Otherwise, the observer's
         // thread could report it through addHits first, and it would also count as a fresh hit.
         Consumer<RequestRecord> addToHistory = barrier.around(history::add);

@@ -5,7 +5,7 @@ import io.neurocache.edge.cache.upstream.UpstreamSelector;
 import io.neurocache.edge.handler.access.PasswordCheck;
 import io.neurocache.edge.handler.access.RateLimiter;
 import io.neurocache.edge.http.Fields;
-import io.neurocache.edge.http.UpstreamFields.Sender;
+import io.neurocache.edge.http.UpstreamFields.Trust;
 import io.neurocache.edge.http.rules.CacheKey;
 import io.neurocache.edge.model.config.AccessRules;
 import io.neurocache.edge.model.config.AccessRules.RateLimit;
@@ -58,16 +58,16 @@ final class RouteGate implements AutoCloseable {
     private final EdgeClock clock;
     private final SyntheticResponses responses;
     private final UpstreamSelector upstreams;
-    private final Function<Exchange, Sender> senders;
+    private final Function<Exchange, Trust> trustOf;
     private final PasswordCheck passwordCheck;
     private final RateLimiter rateLimiter = new RateLimiter();
 
     RouteGate(
             SyntheticResponses responses,
             UpstreamSelector upstreams,
-            Function<Exchange, Sender> senders,
+            Function<Exchange, Trust> trustOf,
             EdgeEnvironment environment) {
-        this.senders = senders;
+        this.trustOf = trustOf;
         this.upstreams = upstreams;
         this.clock = environment.clock();
         this.startNanos = clock.nanoTime();
@@ -183,7 +183,7 @@ final class RouteGate implements AutoCloseable {
             List<ForwardAuth> rest = services.subList(1, services.size());
             Runnable approved = () -> askServices(exchange, key, rest, next);
             new AuthRequest(exchange, services.getFirst(), responses, approved)
-                    .send(upstreams, senders.apply(exchange));
+                    .send(upstreams, trustOf.apply(exchange));
         }
     }
 

@@ -273,8 +273,7 @@ public final class Cache {
         // A peer forwards proxy headers only if it received them from a trusted proxy.
         boolean trustsKeyHeaders =
                 !received.keyHeaders().isEmpty()
-                        && (peer != null
-                                || sender(exchange) == UpstreamFields.Sender.TRUSTED_PROXY);
+                        && (peer != null || trust(exchange) == UpstreamFields.Trust.TRUSTED_PROXY);
         CacheRequest request = trustsKeyHeaders ? received.trustingKeyHeaders() : received;
         if (peer == null) {
             lookup.start(exchange, request, Attempt.FIRST);
@@ -348,12 +347,12 @@ public final class Cache {
      * signed-in user. The response to such a request is treated as personalized.
      */
     public boolean namesUser(Exchange exchange, RequestHead request) {
-        return sender(exchange) == UpstreamFields.Sender.TRUSTED_PROXY
+        return trust(exchange) == UpstreamFields.Trust.TRUSTED_PROXY
                 && UpstreamFields.namesUser(request.fields());
     }
 
     /** Returns whether a request comes from a trusted proxy or directly from a client. */
-    public UpstreamFields.Sender sender(Exchange exchange) {
-        return forwarder.sender(exchange);
+    public UpstreamFields.Trust trust(Exchange exchange) {
+        return forwarder.trust(exchange);
     }
 }

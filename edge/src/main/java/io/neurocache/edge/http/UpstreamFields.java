@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 public final class UpstreamFields {
 
     /** Indicates whether a request came directly from a client or through a trusted proxy. */
-    public enum Sender {
+    public enum Trust {
         CLIENT,
         TRUSTED_PROXY
     }
@@ -65,11 +65,11 @@ public final class UpstreamFields {
      * @param changed the names of the headers that the route sets or removes. Any client header
      *     that an application could confuse with one of these names is dropped.
      */
-    public static Fields forPassThrough(Fields client, List<String> changed, Sender sender) {
+    public static Fields forPassThrough(Fields client, List<String> changed, Trust trust) {
         Fields kept =
                 client.without(line ->
                         !(isEndToEnd(line)
-                                        || (sender == Sender.TRUSTED_PROXY && isAboutVisitor(line)))
+                                        || (trust == Trust.TRUSTED_PROXY && isAboutVisitor(line)))
                                 || (!changed.isEmpty()
                                         && changed.stream()
                                                 .anyMatch(other ->

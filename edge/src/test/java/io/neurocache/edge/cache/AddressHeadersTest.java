@@ -40,11 +40,11 @@ class AddressHeadersTest {
         return new ClientRequest(head, "http://shop.example/", "/", null, visitor);
     }
 
-    private static ClientRequest from(String sender, String name, String value) {
+    private static ClientRequest from(String trust, String name, String value) {
         Fields fields = Fields.of(name, value, "X-Forwarded-For", VISITOR);
         var connected =
                 new Visitor(
-                        InetAddress.ofLiteral(sender),
+                        InetAddress.ofLiteral(trust),
                         List.of(),
                         "http",
                         HttpVersion.HTTP_1_1,
@@ -61,7 +61,7 @@ class AddressHeadersTest {
         return List.of(
                 fill.fields(),
                 peer.shared(request(atPeer, Visitor.fromPeer(atPeer))).fields(),
-                requests.forwarded(client, UpstreamFields.Sender.TRUSTED_PROXY, Fields.EMPTY)
+                requests.forwarded(client, UpstreamFields.Trust.TRUSTED_PROXY, Fields.EMPTY)
                         .fields());
     }
 
@@ -76,8 +76,8 @@ class AddressHeadersTest {
         "192.0.2.1, X-Real-IP, 10.0.0.2,"
     })
     void onlyATrustedProxysAddressesReachTheOrigin(
-            String sender, String name, String sent, @Nullable String received) {
-        for (Fields fields : onEveryPath(from(sender, name, sent))) {
+            String trust, String name, String sent, @Nullable String received) {
+        for (Fields fields : onEveryPath(from(trust, name, sent))) {
             assertEquals(received, fields.combined(name));
         }
     }

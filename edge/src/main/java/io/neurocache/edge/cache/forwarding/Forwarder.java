@@ -148,7 +148,7 @@ public final class Forwarder {
                 request.own() == null ? exchange.visitor() : exchange.visitor().asStranger();
         ClientRequest sent = request.unshared(exchange.request()).client(shown);
         RequestHead plain =
-                upstreams.requests().forwarded(sent, sender(exchange), exchange.identity());
+                upstreams.requests().forwarded(sent, trust(exchange), exchange.identity());
         return exchange.upgrade().isEmpty() ? plain : plain.with("Upgrade", exchange.upgrade());
     }
 
@@ -181,9 +181,9 @@ public final class Forwarder {
     }
 
     /** Returns whether a request comes from a trusted proxy or directly from a client. */
-    public UpstreamFields.Sender sender(Exchange exchange) {
+    public UpstreamFields.Trust trust(Exchange exchange) {
         return routes.get().trusts(exchange.remoteAddress().getAddress())
-                ? UpstreamFields.Sender.TRUSTED_PROXY
-                : UpstreamFields.Sender.CLIENT;
+                ? UpstreamFields.Trust.TRUSTED_PROXY
+                : UpstreamFields.Trust.CLIENT;
     }
 }

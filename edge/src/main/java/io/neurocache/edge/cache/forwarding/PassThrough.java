@@ -737,7 +737,7 @@ public final class PassThrough implements OriginListener {
             Route route = request.route();
             List<String> changed = route == null ? List.of() : route.requestFields().names();
             origin.endBody(
-                    UpstreamFields.forPassThrough(trailers, changed, UpstreamFields.Sender.CLIENT));
+                    UpstreamFields.forPassThrough(trailers, changed, UpstreamFields.Trust.CLIENT));
         }
 
         @Override

@@ -9,7 +9,7 @@ import io.neurocache.edge.http.SessionCookie;
 import io.neurocache.edge.http.Signatures;
 import io.neurocache.edge.http.Tokens;
 import io.neurocache.edge.http.UpstreamFields;
-import io.neurocache.edge.http.UpstreamFields.Sender;
+import io.neurocache.edge.http.UpstreamFields.Trust;
 import io.neurocache.edge.http.address.OriginAddress;
 import io.neurocache.edge.http.rules.CacheKey;
 import io.neurocache.edge.http.rules.CompressionRules;
@@ -76,7 +76,7 @@ public final class UpstreamRequestBuilder {
     public RequestHead shared(ClientRequest client) {
         Fields shared = UpstreamFields.forSharedResponse(client.head().fields());
         Fields kept =
-                asInHttp3(UpstreamFields.forPassThrough(shared, changed(client), Sender.CLIENT));
+                asInHttp3(UpstreamFields.forPassThrough(shared, changed(client), Trust.CLIENT));
         String key = client.key();
         RequestHead ofKey =
                 CacheKey.isPage(key)
@@ -181,9 +181,9 @@ public final class UpstreamRequestBuilder {
      *
      * @param identity the headers that were copied from the {@code forward-auth} response
      */
-    public RequestHead forwarded(ClientRequest client, Sender sender, Fields identity) {
+    public RequestHead forwarded(ClientRequest client, Trust trust, Fields identity) {
         RequestHead request = client.head();
-        Fields fields = UpstreamFields.forPassThrough(request.fields(), changed(client), sender);
+        Fields fields = UpstreamFields.forPassThrough(request.fields(), changed(client), trust);
         String required = fields.combined("If-Match");
         if (required != null && !CompressionRules.ofOrigin(required).equals(required)) {
             fields =
