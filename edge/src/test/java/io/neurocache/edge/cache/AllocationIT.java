@@ -6,9 +6,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.sun.management.ThreadMXBean;
 import io.netty.util.ResourceLeakDetector;
+import io.neurocache.edge.http.glob.Glob;
+import io.neurocache.edge.model.config.RouteKey;
+import io.neurocache.edge.model.config.Routes;
 import io.neurocache.edge.server.Http3RawClient;
 import io.neurocache.edge.testing.EdgeRig;
 import io.neurocache.edge.testing.FakeOrigin;
+import io.neurocache.edge.testing.Rules;
 import io.neurocache.testing.TestTimeouts;
 import java.io.InputStream;
 import java.lang.management.ManagementFactory;
@@ -18,6 +22,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -37,7 +42,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Tag("long")
 class AllocationIT {
     private static final int WARM_UP = 1000;
-
+    private static final int HITS = 500;
     private static final int SAMPLES = 60;
     private static final int BODY_BYTES = 1024;
 
@@ -59,6 +64,13 @@ class AllocationIT {
         ResourceLeakDetector.setLevel(level);
     }
 
+    private static Routes withoutChecks(FakeOrigin origin) {
+        return new Routes(
+                List.of(
+                        Rules.of(Glob.of("**"), List.of(origin.address()))
+                                .with(RouteKey.CHECK_HITS, false)));
+    }
+
     private static FakeOrigin.Script responses(String cacheControl) {
         String head =
                 "HTTP/1.1 200 OK\r\nServer: origin\r\nContent-Type: text/plain\r\n"
@@ -73,18 +85,20 @@ class AllocationIT {
 
     @ParameterizedTest
     @CsvSource({"h1, 2450", "h2, 6400"})
-    void aHitAllocatesLessThanTheLimit(String protocol, long maxBytes) throws Throwable {
+    void aHitAllocatesLessThanTheLimit(String protocol, long maxBytes) throws Exception {
         try (FakeOrigin origin = FakeOrigin.start(responses("max-age=600"));
-                EdgeRig rig = EdgeRig.start(folder, EdgeRig.routes(origin.address()))) {
+                EdgeRig rig = EdgeRig.start(folder, withoutChecks(origin))) {
             HttpClient client = client(protocol, rig);
             HttpRequest request = request(protocol, rig);
             for (int i = 0; i < WARM_UP; i++) {
                 get(client, request);
             }
-            long bytes = medianAllocation(_ -> get(client, request));
-            assertThat(origin.requests())
-                    .as("one miss, and at most one check")
-                    .hasSizeLessThanOrEqualTo(2);
+            long before = allocatedByLoops();
+            for (int i = 0; i < HITS; i++) {
+                get(client, request);
+            }
+            long bytes = (allocatedByLoops() - before) / HITS;
+            assertEquals(1, origin.requests().size(), "all but the first are hits");
             assertTrue(
                     bytes <= maxBytes,
                     () -> protocol + ": " + bytes + " bytes a hit, ceiling " + maxBytes);
@@ -97,7 +111,7 @@ class AllocationIT {
             ":method", "GET", ":scheme", "https", ":authority", "localhost", ":path", "/1k"
         };
         try (FakeOrigin origin = FakeOrigin.start(responses("max-age=600"));
-                EdgeRig rig = EdgeRig.start(folder, EdgeRig.routes(origin.address()));
+                EdgeRig rig = EdgeRig.start(folder, withoutChecks(origin));
                 Http3RawClient client =
                         Http3RawClient.connect(
                                 URI.create("https://127.0.0.1:" + rig.port()), "X25519")) {
@@ -112,10 +126,10 @@ class AllocationIT {
     }
 
     @ParameterizedTest
-    @CsvSource({"private, 15000", "max-age=600, 37700"})
+    @CsvSource({"private, 11800", "max-age=600, 27100"})
     void aMissAllocatesLessThanTheLimit(String cacheControl, long maxBytes) throws Throwable {
         try (FakeOrigin origin = FakeOrigin.start(responses(cacheControl));
-                EdgeRig rig = EdgeRig.start(folder, EdgeRig.routes(origin.address()))) {
+                EdgeRig rig = EdgeRig.start(folder, withoutChecks(origin))) {
             long bytes =
                     medianAllocation(number -> {
                         String query = cacheControl.equals("private") ? "" : "?" + number;

@@ -283,6 +283,58 @@ class AuditTest {
     }
 
     @Test
+    void aFailedCheckIsNotRepeatedForTheSameRequest() throws IOException {
+        startSuspicious();
+        isHanging = true;
+        var call = edge.begin("GET", "/", "", "Cookie", "user=jane");
+        edge.pass(Duration.ofSeconds(1));
+        isHanging = false;
+        edge.pass(Duration.ofSeconds(7));
+        assertThat(EdgeRig.status(call.get())).contains("; hit");
+        assertThat(origin.requests())
+                .filteredOn(each -> "user=jane".equals(each.field("Cookie")))
+                .hasSize(1);
+        assertThat(EdgeRig.status(visitSignedIn(3)))
+                .as("another check was due")
+                .contains("detail=checked");
+    }
+
+    @Test
+    void aLeakIsFoundOnAPageThatIsAlwaysServedStale() throws IOException {
+        headers = "Cache-Control: public, max-age=1, stale-while-revalidate=600\r\n";
+        startSuspicious();
+        assertThat(edge.edge().personalizedPages()).isEmpty();
+        for (int i = 3; i < 12; i++) {
+            visitSignedIn(i);
+            edge.pass(Duration.ofSeconds(2));
+        }
+        assertThat(edge.edge().personalizedPages()).hasSize(1);
+    }
+
+    @Test
+    void anExtraRequestGivesUpItsSlotToAVisitor() throws IOException {
+        page = AuditTest::greeting;
+        renderingTime = Duration.ofSeconds(1);
+        start(rule -> rule.with(RouteKey.MAX_REQUESTS, 1).with(RouteKey.OBSERVE, true));
+        edge.pass(Duration.ofSeconds(2));
+        visit(1);
+        for (int i = 0;
+                !String.valueOf(origin.requests().getLast().field("User-Agent"))
+                        .endsWith("NeuroCache");
+                i++) {
+            assertThat(i).isLessThan(20);
+            visitSignedIn(2);
+            edge.pass(Duration.ofMillis(100));
+        }
+        var call = edge.begin("GET", "/", "", "Cookie", "user=jane");
+        edge.pass(Duration.ofMillis(100));
+        assertThat(origin.requests().getLast().field("Cookie")).isEqualTo("user=jane");
+        assertThat(call.get().statusCode()).isEqualTo(200);
+        // Let the check of the last response finish before the edge is closed.
+        edge.pass(Duration.ofSeconds(15));
+    }
+
+    @Test
     void aFailedCheckDoesNotFallBackToAPurgedCopy() throws IOException {
         startSuspicious();
         isHanging = true;

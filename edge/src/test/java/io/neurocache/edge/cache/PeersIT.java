@@ -12,6 +12,7 @@ import io.neurocache.edge.http.glob.Glob;
 import io.neurocache.edge.model.coherence.Purge;
 import io.neurocache.edge.model.coherence.TagHashes;
 import io.neurocache.edge.model.config.Limits;
+import io.neurocache.edge.model.config.RouteKey;
 import io.neurocache.edge.model.config.Routes;
 import io.neurocache.edge.model.config.Rule;
 import io.neurocache.edge.model.exchange.Outcome;
@@ -229,7 +230,11 @@ class PeersIT {
         Routes behindProxy =
                 new Routes(
                         new HostMap<>(Map.of()),
-                        List.of(route(origin)),
+                        List.of(
+                                route(origin)
+                                        .with(
+                                                RouteKey.KEY_COOKIES,
+                                                List.of(Glob.ofText("a"), Glob.ofText("b")))),
                         List.of(AddressRange.parse("127.0.0.1")));
         for (EdgeRig rig : rigs) {
             rig.edge().replaceRoutes(behindProxy);
@@ -240,8 +245,8 @@ class PeersIT {
             "Via: 1.1 balancer",
             "CDN-Loop: example.com",
             "Accept-Encoding: gzip",
-            "Accept-Language: de",
-            "Accept-Language: en",
+            "Cookie: a=1",
+            "Cookie: b=2",
             "Accept: text/html"
         };
         for (int page = 0; page < 30; page++) {
@@ -257,7 +262,7 @@ class PeersIT {
                         .findFirst()
                         .orElseThrow();
         assertEquals("192.0.2.1, 127.0.0.1", alone.field("X-Forwarded-For"));
-
+        assertEquals("a=1; b=2", alone.field("Cookie"));
         for (Conversation.Request request : origin.requests()) {
             assertEquals(alone.fields(), request.fields());
         }

@@ -253,16 +253,18 @@ class RouteOptionsTest {
         }
     }
 
-    /** To CGI, WSGI and PHP, {@code X_Plan} is the same field as {@code X-Plan}. */
-    @Test
-    void clientCannotSpoofEdgeHeadersWithLookalikes() throws Exception {
-        Map<String, String> changes = Map.of("X-Plan", "edge");
+    /** To CGI, WSGI and PHP, {@code X_User} is the same field as {@code X-User}. */
+    @ParameterizedTest
+    @CsvSource({"X-User, api_key, GET POST", "X-Plan, page_size, POST"})
+    void clientCannotSpoofEdgeHeadersWithLookalikes(
+            String header, String other, String unsharedMethods) throws Exception {
+        Map<String, String> changes = Map.of(header, "edge");
         String[] sent = {
-            "X_Plan: gold",
+            header.replace('-', '_') + ": eve",
             "X_Real_IP: 1.2.3.4",
             "x.forwarded.proto: ftp",
             "Transfer_Encoding: chunked",
-            "page_size: 1"
+            other + ": 1"
         };
         try (FakeOrigin origin = origin()) {
             Rule route = route(origin).with(RouteKey.REQUEST_HEADERS, Rules.fields(changes));
@@ -275,10 +277,10 @@ class RouteOptionsTest {
                     String name = line.substring(0, line.indexOf(':'));
                     // The header is forwarded only if the response will not be shared.
                     boolean isForwarded =
-                            name.equals("page_size") && request.method().equals("POST");
+                            name.equals(other) && unsharedMethods.contains(request.method());
                     assertEquals(isForwarded ? "1" : null, request.field(name), name);
                 }
-                assertEquals("edge", request.field("X-Plan"));
+                assertEquals("edge", request.field(header));
             }
             assertEquals(2, origin.requests().size());
         }

@@ -125,7 +125,7 @@ final class NotStored {
                     SELECTOR ->
                     Decider.REQUEST;
             case TOO_LARGE, NO_ROOM, NOT_READ, OVER_ALLOWANCE, NOT_ADMITTED -> Decider.CACHE;
-            case INTERIM, PARTIAL, ONE_REQUEST, STATUS -> Decider.ORIGIN;
+            case INTERIM, PARTIAL, ONE_REQUEST, STATUS, NODE_REFUSED -> Decider.ORIGIN;
             case NO_STORE, NOT_UNDERSTOOD, PRIVATE, STREAM, VARY, TAGS, SET_COOKIE, NOT_REUSABLE ->
                     Decider.RESPONSE;
         };
@@ -171,6 +171,9 @@ final class NotStored {
             case FIRST_VISIT ->
                     "The node has to guess whether the response may be shared, so it stores it only"
                             + " from its own anonymous request.";
+            case NODE_REFUSED ->
+                    "The node may store this response only from its own anonymous request, which"
+                            + " failed or got an answer that cannot be stored.";
             case TOKEN ->
                     "The origin does not specify a lifetime, and the URL seems to contain a token.";
             case SELECTOR ->
@@ -197,10 +200,7 @@ final class NotStored {
                                     + " and did not specify a lifetime.";
             case SET_COOKIE -> "The response sets a cookie, which is meant for one visitor.";
             case NOT_REUSABLE ->
-                    "The origin "
-                            + NeverFresh.of(report).behavior
-                            + " and sends no ETag or Last-Modified"
-                            + " header for revalidating a cached copy.";
+                    "The origin " + NeverFresh.of(report).behavior + whyNotRevalidated(report);
             case TOO_LARGE -> "The response exceeds the cache's maximum object size.";
             case NO_ROOM -> "The cache had no space for the response.";
             case NOT_READ ->
@@ -211,6 +211,14 @@ final class NotStored {
                             + " downloads.";
             case NOT_ADMITTED -> "The cache is full of pages that are requested more often.";
         };
+    }
+
+    private static String whyNotRevalidated(UrlReport report) {
+        OriginResponse response = report.history().response();
+        Fields fields = response == null ? Fields.EMPTY : response.fields();
+        return fields.contains("ETag") || fields.contains("Last-Modified")
+                ? ", so a cached copy would have to be revalidated for every visitor."
+                : " and sends no ETag or Last-Modified header for revalidating a cached copy.";
     }
 
     private static boolean isCookie(String field) {
@@ -256,10 +264,11 @@ final class NotStored {
                                             null)
                                     .remedy());
             case FIRST_VISIT ->
+                    Change.of("Request the page again, and the node will try to store it.");
+            case NODE_REFUSED ->
                     Change.of(
-                            "Request the page again, and the node will try to store it. If this"
-                                + " reason persists, the origin turns the node's own request away,"
-                                + " for example with an allow list.");
+                            ObstacleAdvice.of(new Obstacle(Obstacle.Kind.NODE_REFUSED, ""), null)
+                                    .remedy());
             case TOKEN ->
                     Diagnosis.lifetime(
                             report,

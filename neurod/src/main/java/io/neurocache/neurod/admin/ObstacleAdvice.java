@@ -66,6 +66,13 @@ record ObstacleAdvice(String title, String remedy) {
                             "If all anonymous visitors get the same page, have the origin send"
                                     + " \"Cache-Control: max-age=60\", or set default-ttl."
                                     + beforeRecognition(preset));
+            case NODE_REFUSED ->
+                    new ObstacleAdvice(
+                            "The origin refuses the node's own request",
+                            "This is correct for a page that only some visitors may see. If the"
+                                + " page is for everyone, have the origin and its firewall treat"
+                                + " the address 192.88.99.1 and the user agent NeuroCache like any"
+                                + " other visitor.");
             case RULE ->
                     new ObstacleAdvice(
                             "The rule for " + name + " bypasses the cache",

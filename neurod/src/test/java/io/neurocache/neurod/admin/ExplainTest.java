@@ -12,7 +12,9 @@ import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.rules.Storability;
 import io.neurocache.edge.model.config.Limit;
 import io.neurocache.edge.model.config.Limits;
+import io.neurocache.edge.model.config.Route;
 import io.neurocache.edge.model.config.Routes;
+import io.neurocache.edge.model.exchange.Obstacle;
 import io.neurocache.edge.model.exchange.SelectedVariant;
 import io.neurocache.edge.model.insight.EvictionPolicy;
 import io.neurocache.edge.model.insight.ObjectWords;
@@ -55,6 +57,7 @@ class ExplainTest {
     private static final Set<String> ELSEWHERE =
             Set.of(
                     "checked",
+                    "node-refused",
                     "no-room",
                     "observed",
                     "not-served",
@@ -1215,6 +1218,57 @@ class ExplainTest {
                 }
                 assertThat(explain(rig, origins, "/page")).contains("not-served", "min-ttl: 1h");
             }
+        }
+    }
+
+    @Test
+    void aRefusalOfTheNodeIsExplained() throws Exception {
+        Conversation.Answer officeOnly =
+                (request, with) ->
+                        with.send(
+                                FakeOrigin.lines(
+                                        "192.88.99.1".equals(request.field("X-Forwarded-For"))
+                                                ? "HTTP/1.1 403 Forbidden"
+                                                : "HTTP/1.1 200 OK",
+                                        OLD,
+                                        "Content-Length: 0",
+                                        "",
+                                        ""));
+        try (FakeOrigin origin = FakeOrigin.inMemory(FakeOrigin.each(officeOnly));
+                VirtualEdge rig = start(origins(origin))) {
+            rig.visitTwice("/office");
+            String json = explain(rig, origins(origin), "/office");
+            assertThat(code(json)).isEqualTo("node-refused");
+            assertThat(json).contains("192.88.99.1");
+            Route route = rig.edge().routes().all().getLast().route();
+            var obstacle =
+                    Obstacle.ofPass(
+                            Storability.Reason.NODE_REFUSED, route, Fields.EMPTY, Fields.EMPTY);
+            assertThat(ObstacleAdvice.of(obstacle, null).remedy()).contains("192.88.99.1");
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "application/json, ETag, revalidated for every visitor",
+        "text/html, ETag, revalidated for every visitor",
+        "text/html, X-Version, sends no ETag"
+    })
+    void aValidatorIsCalledMissingOnlyIfItIs(String type, String header, String expected)
+            throws Exception {
+        String response =
+                FakeOrigin.lines(
+                        "HTTP/1.1 200 OK",
+                        "Cache-Control: no-cache",
+                        "Content-Type: " + type,
+                        header + ": \"1\"",
+                        "Content-Length: 0",
+                        "",
+                        "");
+        try (FakeOrigin origin = FakeOrigin.inMemory(FakeOrigin.always(response));
+                VirtualEdge rig = start(origins(origin))) {
+            rig.get("/live");
+            assertThat(explain(rig, origins(origin), "/live")).contains(expected);
         }
     }
 }

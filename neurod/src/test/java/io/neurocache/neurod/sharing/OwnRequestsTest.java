@@ -2,9 +2,17 @@ package io.neurocache.neurod.sharing;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.neurocache.edge.client.OwnRequest;
+import io.neurocache.edge.client.Purpose;
+import io.neurocache.edge.http.glob.Glob;
+import io.neurocache.edge.model.config.RouteKey;
 import io.neurocache.edge.model.config.Routes;
+import io.neurocache.edge.model.config.Rule;
+import io.neurocache.edge.model.config.S3Access;
 import io.neurocache.edge.testing.Call;
+import io.neurocache.edge.testing.EdgeRig;
 import io.neurocache.edge.testing.FakeOrigin;
+import io.neurocache.edge.testing.Rules;
 import io.neurocache.edge.testing.VirtualEdge;
 import io.neurocache.neurod.common.config.OriginsFile;
 import java.io.IOException;
@@ -126,6 +134,88 @@ class OwnRequestsTest {
                                 .filter(name -> lastSent(name) != null))
                 .isEmpty();
         assertThat(lastSent("User-Agent")).contains("NeuroCache");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 3})
+    void aRefusalIsReportedUntilTheOriginAcceptsTheNode(int pauseMinutes) throws IOException {
+        toNode = response(403, PAGE, "node");
+        rig.get("/p");
+        for (int i = 0; i < 4; i++) {
+            assertThat(EdgeRig.status(rig.get("/p"))).endsWith("detail=node-refused");
+            rig.pass(Duration.ofMinutes(pauseMinutes));
+        }
+        answer(200, PAGE);
+        rig.pass(Duration.ofMinutes(3));
+        rig.visitTwice("/p");
+        assertThat(EdgeRig.status(rig.get("/p"))).contains("; hit");
+    }
+
+    @Test
+    void anApiKeyIsReportedAsSignedIn() throws IOException {
+        assertThat(EdgeRig.status(rig.get("/p", "X-Api-Key", "1"))).endsWith("detail=signed-in");
+    }
+
+    @Test
+    void aForwardedRangeIsReportedAsAFirstVisit() throws IOException {
+        toVisitor = response(206, PAGE + "\r\nContent-Range: bytes 2-3/4", "de");
+        assertThat(EdgeRig.status(rig.get("/p", "Range", "bytes=-2")))
+                .endsWith("detail=first-visit");
+    }
+
+    /** A request for events is always forwarded, like one for an object that is too large. */
+    @Test
+    void aPeersOwnRequestHidesTheVisitorEvenIfItIsForwarded() throws IOException {
+        String peer =
+                rig.expectPeer(rig.edge().routes().all().getFirst().route().identity())
+                        + ", for=\"198.51.100.7\"";
+        String own = new OwnRequest(Purpose.REPLACEMENT, List.of("accept")).toPeer();
+        for (String header : List.of(peer, peer + ", " + own)) {
+            rig.ask("GET", "a", "/p", header, "Accept: text/event-stream");
+        }
+        assertThat(senders).containsExactly("visitor", "node");
+        assertThat(origin.requests().getLast().fields())
+                .noneMatch(line -> line.contains("198.51.100.7"));
+    }
+
+    private void serveBucket() {
+        Rule rule =
+                Rules.of(Glob.of("**"), List.of(origin.address()))
+                        .with(RouteKey.S3, new S3Access("eu-central-1", "id", "secret", ""));
+        rig.edge().activate(new Routes(List.of(rule)));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "/p, Referer, mine",
+        "/p, Cookie, session=mine",
+        "/p, Authorization, Bearer mine",
+        "/p, X-Api-Key, mine",
+        "/p, HX-Request, mine",
+        "/9b1d3f7a0c5e2b4d6f8a/9b1d3f7a0c5e2b4d6f8a.pdf, Cookie, session=mine"
+    })
+    void aBucketGetsOneRequestFromTheNodeForAllVisitors(String path, String header, String value)
+            throws IOException {
+        serveBucket();
+        assertThat(visit(2, path, header, value, "User-Agent", "mine")).isEqualTo("node node");
+        assertThat(EdgeRig.status(rig.get(path, SIGNED_IN))).contains("; hit");
+        assertThat(senders).containsExactly("node");
+        rig.pass(Duration.ofDays(10));
+        rig.get(path, header, value);
+        assertThat(senders).containsExactly("node", "node");
+        assertThat(origin.requests())
+                .flatMap(each -> each.fields())
+                .noneMatch(line -> line.contains("mine"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {403, 404, 503})
+    void aBucketsErrorIsNotRequestedAgainForTheVisitor(int status) throws IOException {
+        serveBucket();
+        answer(status, "Content-Type: application/xml");
+        assertThat(rig.get("/p").statusCode()).isEqualTo(status);
+        assertThat(rig.get("/p", SIGNED_IN).statusCode()).isEqualTo(status);
+        assertThat(senders).containsExactly("node", "node");
     }
 
     @Test

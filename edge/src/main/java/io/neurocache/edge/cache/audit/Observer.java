@@ -24,7 +24,6 @@ import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.ResponseHead;
 import io.neurocache.edge.http.Signatures;
 import io.neurocache.edge.http.rules.CacheStatus;
-import io.neurocache.edge.http.rules.ResponseTimes;
 import io.neurocache.edge.http.rules.SharingRules;
 import io.neurocache.edge.http.rules.StaticFiles;
 import io.neurocache.edge.http.rules.Storability;
@@ -398,17 +397,9 @@ public final class Observer {
          * Remembers whether the response looks cacheable, as the node does after a forwarded miss.
          */
         private void learn(ResponseHead received) {
-            ResponseHead whole =
-                    received.status() == 206 ? new ResponseHead(200, received.fields()) : received;
-            long now = context.clock().millis();
-            SharingRules.Decision decision =
-                    SharingRules.decide(
-                            request.sender(),
-                            request.head(),
-                            whole,
-                            new ResponseTimes(now, now, context.clock().wallMillis()),
-                            request.storePolicy());
-            hints.responded(request.client(exchange.visitor()), request.sender(), whole, decision);
+            SharingRules.Decision decision = request.judge(received, context.clock());
+            hints.responded(
+                    request.client(exchange.visitor()), request.sender(), received, decision);
             if (isHtml && decision.terms() != null) {
                 context.counters().audit.visited(route.site(), request.key());
             }

@@ -78,7 +78,8 @@ public final class KeyHints {
         PRIVATE,
         /**
          * The node's own request for one variant got nothing that could be stored. The hint's value
-         * is the time after which a cacheable response to a visitor lets the node try again.
+         * is the time after which a cacheable response to a visitor lets the node try again. That
+         * response removes the time from the hint.
          */
         REFUSED,
         /** A body of unknown length turned out to be too large to store. */
@@ -125,7 +126,19 @@ public final class KeyHints {
 
     /** Returns whether the node should not send its own request with these headers for now. */
     public boolean isRefused(String key, Fields own) {
-        return has(variant(key, own), Hint.REFUSED);
+        return get(variant(key, own), Hint.REFUSED) instanceof Long;
+    }
+
+    /**
+     * Returns whether the node's own request for a visitor's variant was refused, even if the node
+     * is about to try again.
+     */
+    public boolean wasRefused(ClientRequest request) {
+        Route route = request.route();
+        Outlook outlook = outlook(request.key());
+        return route != null
+                && outlook != null
+                && has(variant(request, route, outlook), Hint.REFUSED);
     }
 
     /** Learns from the origin's answer to a request that missed the cache. */
@@ -150,11 +163,10 @@ public final class KeyHints {
         Outlook outlook = Outlook.of(terms, request.head(), decision.fields());
         expect(request.key(), outlook);
         if (decision.notStored() != null) {
-            var own = new OwnRequest(Purpose.REPLACEMENT, outlook.varied());
-            String variant = variant(request.key(), own.replacing(request.head(), route).fields());
+            String variant = variant(request, route, outlook);
             if (get(variant, Hint.REFUSED) instanceof Long retryNanos
                     && clock.nanoTime() - retryNanos >= 0) {
-                table.remove(hash(variant, Hint.REFUSED));
+                put(variant, Hint.REFUSED, Hint.REFUSED, BRIEF);
             }
         }
     }
@@ -227,6 +239,11 @@ public final class KeyHints {
         UpstreamFields.forSharedResponse(own)
                 .forEach((name, value) -> sorted.put(Tokens.lower(name), value));
         return key + '\n' + sorted;
+    }
+
+    private static String variant(ClientRequest request, Route route, Outlook outlook) {
+        var own = new OwnRequest(Purpose.REPLACEMENT, outlook.varied());
+        return variant(request.key(), own.replacing(request.head(), route).fields());
     }
 
     private @Nullable Object get(String key, Hint hint) {

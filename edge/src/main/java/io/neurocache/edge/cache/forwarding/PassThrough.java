@@ -25,12 +25,10 @@ import io.neurocache.edge.http.HopByHop;
 import io.neurocache.edge.http.HttpDate;
 import io.neurocache.edge.http.PeerRequestInfo;
 import io.neurocache.edge.http.PeerResponseInfo;
-import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.ResponseHead;
 import io.neurocache.edge.http.UpstreamFields;
 import io.neurocache.edge.http.rules.CacheStatus;
 import io.neurocache.edge.http.rules.CompressionRules;
-import io.neurocache.edge.http.rules.ResponseTimes;
 import io.neurocache.edge.http.rules.SharingRules;
 import io.neurocache.edge.http.rules.Storability;
 import io.neurocache.edge.http.rules.SurrogateControl;
@@ -398,10 +396,11 @@ public final class PassThrough implements OriginListener {
         exchange.describe(Outcome.PASS, upstream);
         Storability.Reason why = notStored == null ? learnFrom(fromOrigin) : notStored;
         if (why != null) {
+            why = underlying(why);
             // In observe mode, operators need to know what else would prevent caching.
             Storability.Reason obstacle =
                     why == Storability.Reason.OBSERVED && !isForEveryone(fromOrigin)
-                            ? whyNotStored(judge(fromOrigin))
+                            ? whyNotStored(fromOrigin, request.judge(fromOrigin, clock))
                             : null;
             originLog.recordPass(
                     exchange,
@@ -409,7 +408,7 @@ public final class PassThrough implements OriginListener {
                     startNanos,
                     fromOrigin,
                     upstream,
-                    obstacle == null ? why : obstacle);
+                    obstacle == null ? why : underlying(obstacle));
         }
 
         return PeerRequestInfo.of(exchange.request().fields()) == null
@@ -417,9 +416,21 @@ public final class PassThrough implements OriginListener {
                 : forPeer(fromOrigin);
     }
 
+    /** Replaces a reason whose remedy would not help with the one that lies behind it. */
+    private Storability.Reason underlying(Storability.Reason why) {
+        if (why == Storability.Reason.SELECTOR
+                && !request.storePolicy().mayStoreFrom(request.sender())) {
+            return Storability.Reason.SIGNED_IN;
+        }
+        return why == Storability.Reason.FIRST_VISIT
+                        && hints.wasRefused(request.client(exchange.visitor()))
+                ? Storability.Reason.NODE_REFUSED
+                : why;
+    }
+
     /** Returns whether even signed-in visitors would get such a response from the cache. */
     private boolean isForEveryone(ResponseHead response) {
-        var terms = judge(response).terms();
+        var terms = request.judge(response, clock).terms();
         return terms != null && terms.includesSignedIn();
     }
 
@@ -428,18 +439,12 @@ public final class PassThrough implements OriginListener {
      * stored}.
      */
     private Storability.@Nullable Reason learnFrom(ResponseHead response) {
-        SharingRules.Decision decision = judge(response);
+        SharingRules.Decision decision = request.judge(response, clock);
         if (isMiss()) {
-            // A part of a response says as much about it as the whole.
-            boolean isPart = response.status() == 206;
-            ResponseHead whole = isPart ? new ResponseHead(200, response.fields()) : response;
             hints.responded(
-                    request.client(exchange.visitor()),
-                    request.sender(),
-                    whole,
-                    isPart ? judge(whole) : decision);
+                    request.client(exchange.visitor()), request.sender(), response, decision);
         }
-        return whyNotStored(decision);
+        return whyNotStored(response, decision);
     }
 
     /** Returns whether the request was looked up in the cache, as opposed to bypassing it. */
@@ -448,28 +453,21 @@ public final class PassThrough implements OriginListener {
     }
 
     /** Returns the reason the response is not cacheable, or null if it could have been stored. */
-    private Storability.@Nullable Reason whyNotStored(SharingRules.Decision decision) {
-        RequestHead head = request.head();
+    private Storability.@Nullable Reason whyNotStored(
+            ResponseHead response, SharingRules.Decision decision) {
         Storability.Reason why = decision.notStored();
-        if (why != null && why != Storability.Reason.FIRST_VISIT) {
-            boolean isAsked = why == Storability.Reason.PARTIAL && head.fields().contains("Range");
-            return isAsked ? Storability.Reason.ONE_REQUEST : why;
+        if (why != Storability.Reason.FIRST_VISIT) {
+            if (response.status() == 206 && request.head().fields().contains("Range")) {
+                return Storability.Reason.ONE_REQUEST;
+            }
+            if (why != null) {
+                return why;
+            }
         }
         if (exchange.requestBodyLength() != 0) {
             return Storability.Reason.REQUEST_BODY;
         }
         return reason == CacheStatus.Reason.REQUEST ? Storability.Reason.BYPASSED : why;
-    }
-
-    private SharingRules.Decision judge(ResponseHead response) {
-        RequestHead head = request.head();
-        long now = clock.millis();
-        return SharingRules.decide(
-                request.sender(),
-                head.method().equals("HEAD") ? head.withMethod("GET") : head,
-                response,
-                new ResponseTimes(now, now, clock.wallMillis()),
-                request.storePolicy());
     }
 
     private ResponseHead forClient(ResponseHead fromOrigin, Storability.@Nullable Reason why) {

@@ -11,11 +11,14 @@ import io.neurocache.edge.http.Credentials;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.PeerRequestInfo;
 import io.neurocache.edge.http.RequestHead;
+import io.neurocache.edge.http.ResponseHead;
 import io.neurocache.edge.http.UpstreamFields;
 import io.neurocache.edge.http.UrlPath;
 import io.neurocache.edge.http.rules.CacheControl;
 import io.neurocache.edge.http.rules.CacheKey;
+import io.neurocache.edge.http.rules.ResponseTimes;
 import io.neurocache.edge.http.rules.Sender;
+import io.neurocache.edge.http.rules.SharingRules;
 import io.neurocache.edge.http.rules.SharingTerms;
 import io.neurocache.edge.http.rules.Slice;
 import io.neurocache.edge.http.rules.StaleIfError;
@@ -26,6 +29,7 @@ import io.neurocache.edge.model.config.Route;
 import io.neurocache.edge.model.config.RouteKey;
 import io.neurocache.edge.model.config.Routes;
 import io.neurocache.edge.model.config.UrlMap;
+import io.neurocache.edge.model.environment.SteadyClock;
 import io.neurocache.edge.model.exchange.Visitor;
 import io.neurocache.edge.store.StoredHead;
 import java.time.Duration;
@@ -238,6 +242,21 @@ public record CacheRequest(
     /** Returns the kind of visitor who sent this request. */
     public Sender sender() {
         return isSignedIn() ? Sender.SIGNED_IN : Sender.ANONYMOUS;
+    }
+
+    /**
+     * Applies the sharing rules to the response that this request got when it was forwarded. The
+     * answer to a HEAD or range request is judged like the whole response.
+     */
+    public SharingRules.Decision judge(ResponseHead response, SteadyClock clock) {
+        boolean isPart = response.status() == 206 && head.fields().contains("Range");
+        long now = clock.millis();
+        return SharingRules.decide(
+                sender(),
+                head.method().equals("HEAD") ? head.withMethod("GET") : head,
+                isPart ? new ResponseHead(200, response.fields()) : response,
+                new ResponseTimes(now, now, clock.wallMillis()),
+                storePolicy());
     }
 
     boolean isForBucket() {

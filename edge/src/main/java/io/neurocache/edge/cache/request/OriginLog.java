@@ -98,15 +98,9 @@ public final class OriginLog {
         long now = clock.millis();
         ResponseTimes times =
                 new ResponseTimes(now - millisSince(startNanos), now, clock.wallMillis());
-        // Listing a header in Vary would not help a visitor who is signed in.
-        boolean isLogin = why == Storability.Reason.SELECTOR && request.isSignedIn();
+
         var last =
-                OriginResponse.notStored(
-                        times,
-                        upstream,
-                        isLogin ? Storability.Reason.SIGNED_IN : why,
-                        request.unkeyedFields(),
-                        response);
+                OriginResponse.notStored(times, upstream, why, request.unkeyedFields(), response);
         history.responded(request.key(), last, isTypical);
     }
 

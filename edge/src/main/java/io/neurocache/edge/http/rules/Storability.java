@@ -85,6 +85,11 @@ public final class Storability {
         /** The response looks cacheable, but may be stored only from the node's own request. */
         FIRST_VISIT("first-visit", ""),
         /**
+         * The response looks cacheable, but the node's own request got nothing that could be
+         * stored.
+         */
+        NODE_REFUSED("node-refused", ""),
+        /**
          * Nobody gave the response a lifetime, and the node does not guess one for a URL with a
          * token.
          */
@@ -111,7 +116,9 @@ public final class Storability {
         STATUS("status", ""),
         /** The response sets a cookie, which is meant for a single user. */
         SET_COOKIE("set-cookie", "Set-Cookie"),
-        /** The response has neither a lifetime nor a validator, so it could never be reused. */
+        /**
+         * The response is never fresh, and either has no validator or is not worth revalidating.
+         */
         NOT_REUSABLE("no-freshness-no-validator", ""),
         /** The response exceeds the maximum object size. */
         TOO_LARGE("too-large", "Content-Length"),

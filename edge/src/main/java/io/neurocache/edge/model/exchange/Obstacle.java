@@ -46,6 +46,8 @@ public record Obstacle(Kind kind, String name) {
         /** The named response header, with its value, forbids reusing the response. */
         FORBIDDEN,
         NO_LIFETIME,
+        /** The node's own request got nothing that could be stored. */
+        NODE_REFUSED,
         /** The named rule turns the cache off. */
         RULE,
         OBSERVED,
@@ -124,6 +126,7 @@ public record Obstacle(Kind kind, String name) {
                     new Obstacle(Kind.SET_COOKIE, cookieNames(response.all("Set-Cookie")));
             case NO_STORE, PRIVATE -> new Obstacle(Kind.FORBIDDEN, lifetimeHeader(response));
             case NOT_REUSABLE -> neverFresh(response);
+            case NODE_REFUSED -> new Obstacle(Kind.NODE_REFUSED, "");
             case OBSERVED -> new Obstacle(Kind.OBSERVED, "");
             case FIRST_VISIT ->
                     new Obstacle(route.isObserved() ? Kind.OBSERVED : Kind.FIRST_VISIT, "");
