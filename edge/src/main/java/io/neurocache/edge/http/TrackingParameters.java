@@ -45,7 +45,7 @@ public final class TrackingParameters {
             String name = parameter.split("=", 2)[0];
             for (String pattern : PATTERNS) {
                 if (pattern.endsWith("*")
-                        ? name.startsWith(pattern.replace("*", ""))
+                        ? name.regionMatches(0, pattern, 0, pattern.length() - 1)
                         : name.equals(pattern)) {
                     found.add(pattern);
                 }

@@ -37,7 +37,9 @@ public record Outlook(SharingTerms terms, List<String> varied, boolean isJson) {
             varied.add(ORIGIN);
         }
         // Many URLs have the same names, and outlooks are kept for a long time.
-        return List.copyOf(varied.stream().map(String::intern).toList());
+        return varied.isEmpty()
+                ? List.of()
+                : List.copyOf(varied.stream().map(String::intern).toList());
     }
 
     /** Returns the outlook for a static file that the node has not seen yet. */

@@ -158,6 +158,9 @@ public final class CacheControl {
         if (targeted(response) != null) {
             return CDN_CACHE_CONTROL;
         }
+        if (!response.contains(SurrogateControl.NAME)) {
+            return CACHE_CONTROL;
+        }
         Directives surrogate = Directives.ofSurrogate(response);
         boolean decides =
                 surrogate.has("no-store")

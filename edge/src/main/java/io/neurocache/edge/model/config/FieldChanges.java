@@ -240,8 +240,9 @@ public record FieldChanges(List<String> names, Fields added) {
      * value, such as the client's address.
      */
     boolean isForOneClient(Fields response) {
-        return variables(name -> Tokens.has(response, "Vary", name))
-                .anyMatch(RequestValues::isOfClient);
+        return response.contains("Vary")
+                && variables(name -> Tokens.has(response, "Vary", name))
+                        .anyMatch(RequestValues::isOfClient);
     }
 
     /**

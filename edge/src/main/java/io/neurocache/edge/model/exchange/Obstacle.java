@@ -70,7 +70,7 @@ public record Obstacle(Kind kind, String name) {
                 name.length() <= MAX_NAME_CHARS
                         ? name
                         : name.substring(0, MAX_NAME_CHARS - 3) + "...";
-        name = UNPRINTABLE.matcher(cut).replaceAll("?");
+        name = cut.isEmpty() ? cut : UNPRINTABLE.matcher(cut).replaceAll("?");
     }
 
     /** Returns the obstacle for a miss about which nothing but its reason is known. */
