@@ -44,7 +44,7 @@ final class Application {
     /** The visit number of a request that no visitor has sent. */
     static final int NO_VISIT = -1;
 
-    /** The number of pages that are visited while faults are injected. */
+    /** The number of pages that exist from the start, and that change during the run. */
     static final int PAGES = 12;
 
     /** The length of one repetition of the mark in a body. */

@@ -45,7 +45,7 @@ enum PrivacyBug implements SimulatedBug {
             "[isCopy()] ? Sender.IRRELEVANT",
             "peer != null"),
     VISITOR_COMPLETES_A_PEERS_COPY(
-            2, "edge/cache/fill/Fill.java", "[call().forbidResuming();]", ""),
+            218, "edge/cache/fill/Fill.java", "[call().forbidResuming();]", ""),
     TOKEN_GETS_A_GUESS(
             94, "edge/http/rules/SharingRules.java", "isGuess && [hasToken(target)]", "false"),
 
@@ -67,7 +67,7 @@ enum PrivacyBug implements SimulatedBug {
 
     // Rule 5
     VISITOR_REMOVES_THE_COPY(
-            210, "edge/http/rules/SharingRules.java", "[!sender.isVisitor()]", "true"),
+            365, "edge/http/rules/SharingRules.java", "[!sender.isVisitor()]", "true"),
 
     // The node's own request
     OWN_REQUEST_KEEPS_A_HEADER(

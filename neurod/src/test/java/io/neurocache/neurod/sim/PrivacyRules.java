@@ -182,13 +182,11 @@ final class PrivacyRules {
                 && (page.form() == Page.Form.STATIC_FILE || page.caching() == Page.Caching.PUBLIC);
     }
 
-    /**
-     * The language must match if Vary names it, and also if the node has put it in its own request.
-     */
-    private static boolean fitsLanguage(Visit visit, Source source) {
+    /** The language must match if Vary names it, and also if it has shaped a guessed page. */
+    private boolean fitsLanguage(Visit visit, Source source) {
         boolean matters =
                 List.of(source.page().vary().split(", ")).contains("Accept-Language")
-                        || (source.visit() == Application.NO_VISIT && source.language() != null);
+                        || (!hasLifetime(source.page()) && source.language() != null);
         return !matters
                 || Objects.equals(
                         source.language(), visit.request().fields().first("Accept-Language"));

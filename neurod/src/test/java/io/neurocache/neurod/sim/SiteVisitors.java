@@ -143,9 +143,18 @@ final class SiteVisitors {
     /** Starts the visitors. They stop when fault injection ends. */
     void start() {
         simulation.traffic().every(VISIT_MILLIS, this::visitBurst);
+        simulation.traffic().every(200, this::visitNewPage);
         simulation
                 .traffic()
                 .every(500, () -> application.change(random.nextInt(Application.PAGES)));
+    }
+
+    /** Lets first visits race, so that some nodes know a guessed page while their peers do not. */
+    private void visitNewPage() {
+        Page page = application.publish(Form.HTML, Caching.MODIFIED_EARLIER);
+        for (int i = 0; i < 6; i++) {
+            soon(() -> visit(simulation.traffic().anyNode(), "GET", page, ANONYMOUS, _ -> {}));
+        }
     }
 
     private void visitBurst() {
