@@ -114,6 +114,7 @@ public final class Auditor {
      */
     private record Suspect(String key, long network, AtomicInteger checksLeft) {}
 
+    /** Creates an auditor that has not seen any pages yet. */
     public Auditor(
             EdgeContext context,
             StoredResponses stored,

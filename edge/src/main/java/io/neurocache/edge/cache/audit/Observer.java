@@ -84,6 +84,7 @@ public final class Observer {
         CHECK
     }
 
+    /** Creates an observer that hands the recorded responses to the given auditor. */
     public Observer(
             EdgeContext context,
             StoredResponses stored,

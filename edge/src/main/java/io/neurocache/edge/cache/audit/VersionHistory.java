@@ -33,6 +33,7 @@ final class VersionHistory {
     private boolean isRandom;
     private boolean isPersonalized;
 
+    /** The version of the page that one requester received. */
     private record Visit(long requester, long version) {}
 
     void add(long requester, long version) {

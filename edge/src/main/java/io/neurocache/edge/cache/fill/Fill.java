@@ -1041,10 +1041,7 @@ final class Fill implements OriginListener {
             }
             close(Fill::deliverNothing);
 
-        } else if (request.sender() == Sender.NODE
-                && !call.isForUpload()
-                && initiator.isReplaced()
-                && (head.status() >= 300 || initiator.isSignedIn())) {
+        } else if (needsFallback(initiator, head)) {
             close(initiator::fallBack);
         } else if (head.fields().contains(Slices.FIELD)) {
             // A peer sent only the metadata of a sliced response, so there is no body to pass
@@ -1066,6 +1063,17 @@ final class Fill implements OriginListener {
                 endIfCutOff(passing.response());
             }
         }
+    }
+
+    /**
+     * Of the answers to the node's own request that are not stored, only a success stands in, and
+     * only for an anonymous visitor.
+     */
+    private boolean needsFallback(WaitingRequest initiator, ResponseHead unstored) {
+        return request.sender() == Sender.NODE
+                && !call().isForUpload()
+                && initiator.isReplaced()
+                && (unstored.status() >= 300 || initiator.isSignedIn());
     }
 
     /** Closes the fill once the client has received the part of the response that it requested. */

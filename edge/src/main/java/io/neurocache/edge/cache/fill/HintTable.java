@@ -13,6 +13,7 @@ final class HintTable {
     private static final int SLOTS = 1 << 17;
     private static final int WAYS = 4;
 
+    /** A value, the hash of its key, and its expiry on the monotonic clock. */
     private record Entry(long hash, long expiryNanos, Object value) {}
 
     /** The slots, which are allocated when the first entry is added. */

@@ -38,6 +38,7 @@ public final class Forwarder {
     private final CacheErrors errors;
     private final Supplier<Routes> routes;
 
+    /** Creates a forwarder that sends requests to the origins of the given upstreams. */
     public Forwarder(
             EdgeContext context,
             UpstreamSelector upstreams,

@@ -110,6 +110,7 @@ public final class WritePurges {
     private final Pace abandoned;
     private final Pace warnings;
 
+    /** Creates an instance that passes its purges to the given invalidator. */
     public WritePurges(SteadyClock clock, Invalidator invalidator, Supplier<Routes> routes) {
         this.clock = clock;
         this.invalidator = invalidator;

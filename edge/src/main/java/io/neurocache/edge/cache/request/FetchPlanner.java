@@ -43,6 +43,7 @@ public final class FetchPlanner {
 
     private final KeyHints hints;
 
+    /** Creates a planner that bases its expectations on the given hints. */
     public FetchPlanner(KeyHints hints) {
         this.hints = hints;
     }

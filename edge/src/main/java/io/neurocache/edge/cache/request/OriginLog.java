@@ -24,6 +24,7 @@ public final class OriginLog {
     private final SteadyClock clock;
     private final RequestHistory history;
 
+    /** Creates a log that writes to the given history. */
     public OriginLog(SteadyClock clock, RequestHistory history) {
         this.clock = clock;
         this.history = history;

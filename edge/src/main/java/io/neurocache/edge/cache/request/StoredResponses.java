@@ -29,6 +29,7 @@ public final class StoredResponses {
     private final ResponseStore store;
     private final Variants variants;
 
+    /** Creates a view of the responses in the given store. */
     public StoredResponses(ResponseStore store, Variants variants) {
         this.store = store;
         this.variants = variants;

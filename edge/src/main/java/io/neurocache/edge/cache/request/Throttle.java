@@ -18,6 +18,7 @@ public final class Throttle {
     private final OriginAllowance allowance;
     private final EdgeCounters counters;
 
+    /** Creates a throttle that enforces the given allowance. */
     public Throttle(OriginAllowance allowance, EdgeCounters counters) {
         this.allowance = allowance;
         this.counters = counters;

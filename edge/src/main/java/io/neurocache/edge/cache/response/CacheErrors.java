@@ -25,6 +25,7 @@ public final class CacheErrors {
     /** Supplies the ID of this edge. */
     private final IntSupplier self;
 
+    /** Creates an instance that builds its errors with the given responses. */
     public CacheErrors(SyntheticResponses responses, IntSupplier self) {
         this.responses = responses;
         this.self = self;

@@ -29,6 +29,7 @@ public final class DecodingWriter {
     private boolean hasAllInput;
     private boolean isClosed;
 
+    /** Creates a writer for the body of one exchange's response. */
     public DecodingWriter(Exchange exchange) {
         this.exchange = exchange;
         if (!exchange.hold(HELD_BYTES)) {

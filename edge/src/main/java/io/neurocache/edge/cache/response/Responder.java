@@ -55,6 +55,7 @@ public final class Responder {
     private final UpstreamSelector upstreams;
     private final OriginAllowance allowance;
 
+    /** Creates a responder that credits the bytes it sends to the given allowance. */
     public Responder(SteadyClock clock, UpstreamSelector upstreams, OriginAllowance allowance) {
         this.clock = clock;
         this.upstreams = upstreams;

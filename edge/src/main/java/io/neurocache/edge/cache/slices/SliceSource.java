@@ -40,6 +40,7 @@ public final class SliceSource {
     private final KeyHints hints;
     private final UpstreamSelector upstreams;
 
+    /** Creates a source that finds slices in the store and fetches missing ones through fills. */
     public SliceSource(
             StoredResponses stored,
             Variants variants,

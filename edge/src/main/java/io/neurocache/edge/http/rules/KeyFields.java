@@ -22,11 +22,17 @@ import java.util.regex.Pattern;
 public record KeyFields(List<String> names, List<Glob> cookies) {
     public static final KeyFields NONE = new KeyFields(List.of(), List.of());
 
-    /** The cookies in which popular frameworks and plugins keep the visitor's language. */
+    /** The cookies by which popular frameworks and plugins choose the visitor's language. */
     public static final Glob LANGUAGE_COOKIES =
             Glob.ofText(
-                    "{lang,locale,i18next,{NEXT,PARAGLIDE}_LOCALE,"
-                        + "{,django_,pll_,trp_,qtrans_front_,wp-wpml_current_,_icl_current_}language}");
+                    "{lang,locale,i18next,{NEXT,PARAGLIDE}_LOCALE,{,django_,trp_,qtrans_front_,wp-wpml_current_,_icl_current_}language}");
+
+    /**
+     * The {@link #LANGUAGE_COOKIES} and Polylang's cookie, which normally only records the
+     * language.
+     */
+    public static final List<Glob> ALL_LANGUAGE_COOKIES =
+            List.of(LANGUAGE_COOKIES, Glob.ofText("pll_language"));
 
     private static final Pattern LANGUAGE_PAIR =
             Pattern.compile("[^=]+=[a-z]{2,3}([-_][A-Za-z]{2,4})?");
@@ -81,7 +87,7 @@ public record KeyFields(List<String> names, List<Glob> cookies) {
     static boolean setsOnlyLanguage(Fields response) {
         return Cookies.setBy(response).stream()
                 .allMatch(pair ->
-                        LANGUAGE_COOKIES.matches(Cookies.name(pair))
+                        Glob.anyMatches(ALL_LANGUAGE_COOKIES, Cookies.name(pair))
                                 && LANGUAGE_PAIR.matcher(pair).matches());
     }
 
@@ -113,7 +119,7 @@ public record KeyFields(List<String> names, List<Glob> cookies) {
             char next = pair.charAt(at);
             if (!Character.isLetterOrDigit(next) && next != '-' && next != '_') {
                 return cookies.contains(LANGUAGE_COOKIES)
-                        && LANGUAGE_COOKIES.matches(Cookies.name(pair));
+                        && Glob.anyMatches(ALL_LANGUAGE_COOKIES, Cookies.name(pair));
             }
         }
         return false;

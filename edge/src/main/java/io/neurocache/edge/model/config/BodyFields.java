@@ -16,7 +16,6 @@ import java.util.Deque;
 import java.util.Objects;
 import java.util.zip.GZIPInputStream;
 import org.jspecify.annotations.Nullable;
-import org.shredzone.acme4j.toolbox.JSON;
 
 /**
  * Converts the fields of a form or a JSON document to a query, so that a {@link NamedPattern} can

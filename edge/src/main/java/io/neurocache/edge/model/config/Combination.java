@@ -233,7 +233,7 @@ final class Combination {
     /** Returns the cookies that do not count on this route even if they are not in its key. */
     private List<Glob> harmlessCookies() {
         if (find(RouteKey.SET_COOKIE) == SetCookie.STORE_LANGUAGE) {
-            return List.of(KeyFields.LANGUAGE_COOKIES);
+            return KeyFields.ALL_LANGUAGE_COOKIES;
         }
         return isForFiles ? joined(RouteKey.KEY_COOKIES) : List.of();
     }

@@ -73,6 +73,9 @@ public final class LearnedCookies {
         }
     }
 
+    /** Creates an instance that has not learned any names yet. */
+    public LearnedCookies() {}
+
     /** Sets the active routes, and drops the names of sites that no longer exist. */
     public void configure(Routes routes) {
         filters =
@@ -144,6 +147,7 @@ public final class LearnedCookies {
                 .toList();
     }
 
+    /** Returns the names that have been learned for a site. */
     public Names of(String site) {
         return bySite.getOrDefault(site, Names.NONE);
     }

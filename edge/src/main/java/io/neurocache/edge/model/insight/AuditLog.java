@@ -48,6 +48,7 @@ public final class AuditLog {
     /** The latest alarm for each cache key, oldest first. Guarded by this. */
     private final SequencedMap<String, Alarm> alarms = new LinkedHashMap<>();
 
+    /** A page that differs between visitors, and when that was last seen. */
     private record Alarm(PersonalizedPage page, long raisedMillis) {}
 
     /** Creates an empty log. */

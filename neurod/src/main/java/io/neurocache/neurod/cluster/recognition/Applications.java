@@ -112,7 +112,7 @@ public final class Applications implements AutoCloseable {
      */
     public void afterChecks(Runnable then, Consumer<String> laterChanges) {
         thread.execute(() -> {
-            run(recognizer::step);
+            run(recognizer::checkAll);
             console = laterChanges;
             if (!thread.isShutdown()) {
                 run(then::run);

@@ -86,7 +86,7 @@ public final class Recognizer implements OriginSample.Selector {
         final List<OriginAddress> origins;
         final AtomicInteger hintsLeft = new AtomicInteger(HINTS_PER_SITE_AND_STEP);
         volatile Site site;
-        boolean needsCheck = true;
+        boolean needsCheck;
 
         /** Whether the last check found no sign of the application that had been recognized. */
         boolean wasMissing;
@@ -98,6 +98,7 @@ public final class Recognizer implements OriginSample.Selector {
             this.site = site;
             this.origins = site.origins();
             this.checkedNanos = nowNanos;
+            this.needsCheck = site.isObserved();
         }
     }
 
@@ -115,8 +116,9 @@ public final class Recognizer implements OriginSample.Selector {
     }
 
     /**
-     * Sets the active configuration, which includes the presets recognized so far. A site is
-     * checked in the next step if it is new, has other origins, or starts or ends a trial.
+     * Sets the active configuration, which includes the presets recognized so far. A site that
+     * starts a trial is checked in the next step, so that the whole trial runs under the right
+     * rules.
      */
     public synchronized void configure(Origins origins) {
         Map<List<String>, Watched> next = new LinkedHashMap<>();
@@ -175,6 +177,16 @@ public final class Recognizer implements OriginSample.Selector {
                 requestStep.run();
             }
         }
+    }
+
+    /**
+     * Checks all sites without waiting for a hint.
+     *
+     * @throws InterruptedException if the thread is interrupted while waiting
+     */
+    public void checkAll() throws InterruptedException {
+        sites.values().forEach(watched -> watched.needsCheck = true);
+        step();
     }
 
     private static boolean isSurprising(OriginSample sample, Site site) {

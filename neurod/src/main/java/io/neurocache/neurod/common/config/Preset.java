@@ -39,9 +39,8 @@ import java.util.zip.GZIPInputStream;
  *   <li>{@code recognize}: a list of {@link Signature}s, any of which identifies the application
  * </ul>
  *
- * <p>Every preset also ignores campaign parameters and normally has the common language cookies in
- * its key. Its rules are the same whether the operator names it or the node recognizes the
- * application.
+ * <p>Every preset also ignores campaign parameters and has the common language cookies in its key.
+ * Its rules are the same whether the operator names it or the node recognizes the application.
  */
 public enum Preset {
     WORDPRESS,
@@ -53,8 +52,8 @@ public enum Preset {
     ASTRO,
 
     /**
-     * The rules of {@link #WORDPRESS} for a site whose URLs determine the language, so that no
-     * cookie needs to be in the key.
+     * The rules of {@link #WORDPRESS} for a site whose URLs determine the language, so that
+     * Polylang's cookie need not be in the key.
      */
     POLYLANG;
 
@@ -200,7 +199,10 @@ public enum Preset {
             rules.add(empty.with(RouteKey.IGNORE_QUERY, extended));
         }
         rules.add(rule);
-        List<Glob> languages = this == POLYLANG ? List.of() : List.of(KeyFields.LANGUAGE_COOKIES);
+        List<Glob> languages =
+                this == POLYLANG
+                        ? List.of(KeyFields.LANGUAGE_COOKIES)
+                        : KeyFields.ALL_LANGUAGE_COOKIES;
         var keyed = joined(languages, siteWide, RouteKey.KEY_COOKIES);
         rules.add(siteWide.with(RouteKey.IGNORE_QUERY, ignored).with(RouteKey.KEY_COOKIES, keyed));
         return rules;

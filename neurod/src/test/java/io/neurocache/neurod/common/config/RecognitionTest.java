@@ -84,7 +84,7 @@ class RecognitionTest {
                     """
                     WORDPRESS | X-Redirect-By: WordPress | ''
                     DRUPAL | X-Generator: Drupal 10 (https://www.drupal.org) | ''
-                    POLYLANG | Set-Cookie: pll_language=en | <meta name="generator" content="WordPress"><link rel="alternate" href="/de/" hreflang="de" />
+                    POLYLANG | Set-Cookie: pll_language=en | <html lang="en-US"><meta name="generator" content="WordPress">
                     WORDPRESS | Set-Cookie: pll_language=en | <meta name="generator" content="WordPress">
                     NEXTJS | Vary: RSC, Next-Router-State-Tree | ''
                     DJANGO | Server: gunicorn~X-Frame-Options: DENY~Referrer-Policy: same-origin~X-Content-Type-Options: nosniff | ''
@@ -122,11 +122,10 @@ class RecognitionTest {
         assertThat(decisions).isEmpty();
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"", "observe: on"})
-    void aSiteIsRecognizedBeforeItsFirstVisit(String settings) throws Exception {
+    @Test
+    void anObservedSiteIsRecognizedBeforeItsFirstVisit() throws Exception {
         serve("*", 200, "", WORDPRESS);
-        configure(settings);
+        configure("observe: on");
         stepIfRequested();
         assertThat(decisions).containsExactly(Optional.of(Preset.WORDPRESS));
     }
@@ -165,7 +164,7 @@ class RecognitionTest {
     })
     void followsOnlyAFewRedirectsWithinTheSite(String location, int requests) throws Exception {
         serve("/", 302, "", "Location: " + location);
-        recognizer.step();
+        recognizer.checkAll();
         assertThat(probed).hasSize(requests);
     }
 
@@ -182,7 +181,7 @@ class RecognitionTest {
     @Tag("long")
     void followsTheOriginThroughOutagesAndReplacements() throws Exception {
         serve("*", 503, "");
-        recognizer.step();
+        recognizer.checkAll();
         serve("*", 200, "", WORDPRESS);
         visit(2);
         serve("*", 503, "");
@@ -295,8 +294,8 @@ class RecognitionTest {
         assertThat(cookies.getLast()).isEqualTo("vip=1");
         assertThat(get("/a").isHit()).isFalse();
         assertThat(get("/a").isHit()).isTrue();
-        // Signed-in visitors get a public page only if it has no cookies in its key.
-        assertThat(get("/a", "Cookie: vip=1").isHit()).isEqualTo(preset == Preset.POLYLANG);
+
+        assertThat(get("/a", "Cookie: vip=1").isHit()).isFalse();
     }
 
     @Test
@@ -365,7 +364,7 @@ class RecognitionTest {
                     "sites: [{ hosts: ['%s'], origin: %s }]"
                             .formatted(hosts.replace(",", "','"), shared.address());
             activate(OriginsFile.read(Files.writeString(folder.resolve("origins.yaml"), yaml)));
-            recognizer.step();
+            recognizer.checkAll();
             assertThat(decisions).hasSize(isRecognized ? 1 : 0);
         }
     }
@@ -464,6 +463,6 @@ class RecognitionTest {
     private void checkAgain() throws InterruptedException {
         recognizer.configure(Origins.NONE);
         recognizer.configure(origins);
-        recognizer.step();
+        recognizer.checkAll();
     }
 }
