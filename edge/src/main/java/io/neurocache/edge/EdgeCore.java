@@ -96,7 +96,7 @@ import java.util.stream.Stream;
 public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
 
     private final EdgeCounters counters = new EdgeCounters();
-    private final Cluster cluster;
+
     private final ResponseStore store;
     private final StoredObjects objects;
     private final AccessControl accessControl;
@@ -222,7 +222,7 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
                         changes,
                         hints,
                         allowance);
-        this.cluster = context.cluster();
+
         invalidator = new Invalidator(context, objects.variants(), upstreams);
 
         cache =

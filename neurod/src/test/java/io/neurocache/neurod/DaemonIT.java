@@ -375,13 +375,15 @@ final class DaemonIT {
         for (int number = 0; number <= LearnedCookies.MAX_NAMES; number++) {
             response.append("Set-Cookie: seen_" + number + "=1\r\n");
         }
-        String site =
-                "{ sites: { '*': { origin: '%s', http: serve, preset: ghost } }, listen: [{ http:"
-                        + " '127.0.0.1:%d' }] }";
+
         try (FakeOrigin application = FakeOrigin.start(FakeOrigin.always(response + "\r\n"));
                 Running running = start()) {
             int port = FreePorts.next();
-            apply(running.node, site.formatted(application.address(), port));
+            apply(
+                    running.node,
+                    ("{ sites: { '*': { origin: '%s', http: serve, preset: ghost } }, listen: [{"
+                                    + " http: '127.0.0.1:%d' }] }")
+                            .formatted(application.address(), port));
             running.awaitReport(1, "");
             assertEquals(204, get(port, "/ghost/"));
             LearnedCookies cookies = running.node.edge.learnedCookies();

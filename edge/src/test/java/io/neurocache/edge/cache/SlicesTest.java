@@ -708,7 +708,7 @@ class SlicesTest {
 
     @Test
     void signedInVisitorsShareTheSlicesOfAStaticFile() throws Exception {
-        file.fields += "Content-Type: video/mp4\r\n";
+        file.fields = file.fields.concat("Content-Type: video/mp4\r\n");
         start();
         get("Range", "bytes=0-9", "Cookie", "session=1");
         int before = requests();
@@ -725,7 +725,7 @@ class SlicesTest {
 
     @Test
     void aClientWithACookieDetectsAnotherVersion() throws Exception {
-        file.fields += "Content-Type: video/mp4\r\n";
+        file.fields = file.fields.concat("Content-Type: video/mp4\r\n");
         start();
         assertRange(1, 0, 10);
 

@@ -447,12 +447,13 @@ class OwnRequestsTest {
         assertThat(lastSent("Cookie")).isEqualTo("_ga=1");
     }
 
-    @Test
-    void aVisitorsValidationDoesNotRemoveTheCopy() throws IOException {
+    @ParameterizedTest
+    @ValueSource(strings = {"Vary: Origin", "ETag: \"2\""})
+    void aVisitorsValidationDoesNotRemoveTheCopy(String header) throws IOException {
         answer(200, STATED + "\r\nETag: \"1\"");
         visit(1, "/p");
         rig.pass(Duration.ofMinutes(2));
-        toVisitor = response(304, "Vary: Origin", "");
+        toVisitor = response(304, header, "");
         visit(1, "/p", "Origin", "https://example.com");
         answer(503, PAGE);
         assertThat(rig.get("/p").statusCode()).isEqualTo(200);
@@ -461,10 +462,12 @@ class OwnRequestsTest {
     @ParameterizedTest
     @CsvSource({
         "/a.min.css?ver=1.2, node",
-        "/caf%C3%A9%20b@2x.png, node",
-        "/libx2_1.2-1+deb12u1_amd64.deb, node",
+        "/caf%C3%A9@2x.png, node",
+        "/libx2_1.2-1~deb12u1_amd64.deb, node",
         "/a.css?id=1+union+select, visitor",
         "/a%27b.css, visitor",
+        "/1+union+select.css, visitor",
+        "/podcast-s01e05-part2.mp4, node",
         "/index.php/a.css, visitor",
         "/1a2b3c4d5e6f7a8b.zip, visitor"
     })

@@ -729,8 +729,13 @@ final class Fill implements OriginListener {
         stopFetching(state);
         if (updated != null) {
             learn(updated.head(), updated.decision());
-            if (!stale.isRenewed() && request.sender() == Sender.ANONYMOUS) {
-                hints.expect(request.key(), stale.inDoubt());
+        }
+        if (!stale.isRenewed() && received.sender(request) == Sender.ANONYMOUS) {
+            hints.expect(request.key(), stale.inDoubt());
+            if (updated == null) {
+                // The copy is still there, so another lookup could get the same 304.
+                close(() -> waiting.takeAll(WaitingRequest::forward, WaitingRequest::retry));
+                return;
             }
         }
         Runnable outcome =

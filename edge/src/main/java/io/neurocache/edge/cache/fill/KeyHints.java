@@ -156,7 +156,7 @@ public final class KeyHints {
             if (route.storePolicy().mayStoreFrom(sender)
                     && mayDependOnCookies(response.status())
                     && LASTING.contains(decision.notStored())) {
-                add(request.key(), Hint.PRIVATE);
+                put(request.key(), Hint.PRIVATE, Hint.PRIVATE, OF_REFUSALS);
             }
             return;
         }

@@ -157,8 +157,8 @@ final class Validation implements AutoCloseable {
      * copied.
      *
      * @return the updated metadata, or null if the 304 refers to a different response or is
-     *     specific to one client. The stored response has then been discarded, and must be fetched
-     *     again unconditionally.
+     *     specific to one client. The response must then be fetched again unconditionally. The
+     *     stored copy is discarded, unless the 304 answered an anonymous visitor.
      */
     @Nullable Freshening notModified(ResponseRules.Received received) {
         ResponseHead notModified = received.head();
@@ -179,7 +179,9 @@ final class Validation implements AutoCloseable {
         if (!Freshening.validates(notModified, stored)
                 || (route != null && route.isForOneClient(fields))
                 || purgeGuard.tags().length > CacheTag.MAX_TAGS) {
-            stale.discard();
+            if (received.sender(request) != Sender.ANONYMOUS) {
+                stale.discard();
+            }
             return null;
         }
         counters.revalidated.increment();

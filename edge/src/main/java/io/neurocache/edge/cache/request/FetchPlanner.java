@@ -34,12 +34,12 @@ import org.jspecify.annotations.Nullable;
 public final class FetchPlanner {
     /**
      * Matches the URLs that the node requests without having seen a response. They have no script
-     * in the path and nothing that a firewall would take for an attack, for which it would ban the
-     * node.
+     * in the path and none of the punctuation that injection attacks need, for which a firewall
+     * might ban the node.
      */
     private static final Pattern PLAIN_URL =
             Pattern.compile(
-                    "(?i)(?!.*(?:\\.php|\\.\\.|/\\.|%(?!20|[89a-f])))[\\w/.@~+,%-]++(?:\\?[\\w.=&-]*+)?");
+                    "(?i)(?!.*(?:\\.php|\\.\\.|/\\.|%(?![89a-f])))[\\w/.@~%-]++(?:\\?[\\w.=&-]*+)?");
 
     private final KeyHints hints;
 

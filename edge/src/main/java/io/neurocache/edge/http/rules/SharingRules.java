@@ -7,7 +7,7 @@ import io.neurocache.edge.http.Tokens;
 import io.neurocache.edge.http.UrlText;
 import io.neurocache.edge.http.rules.Storability.Reason;
 import java.util.Set;
-import java.util.stream.Stream;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,6 +28,13 @@ import org.jspecify.annotations.Nullable;
  * states a lifetime.
  */
 public final class SharingRules {
+    /**
+     * Separates the parts of a file name. A hyphen counts only beside a word, so that a UUID stays
+     * whole.
+     */
+    private static final Pattern NAME_SEPARATOR =
+            Pattern.compile("[._+~]|-(?=[g-z][a-z]{2})|(?<=[a-z]{2}[g-z])-");
+
     private SharingRules() {}
 
     /**
@@ -203,7 +210,8 @@ public final class SharingRules {
         int name = target.lastIndexOf('/', query) + 1;
         return UrlText.mayContainToken(target.substring(0, name) + target.substring(query))
                 || (StaticFiles.isDownload(target)
-                        && Stream.of(target.substring(name, query).split("[._+]"))
+                        && NAME_SEPARATOR
+                                .splitAsStream(target.substring(name, query))
                                 .anyMatch(UrlText::looksRandom));
     }
 }

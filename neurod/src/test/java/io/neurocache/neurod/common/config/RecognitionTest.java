@@ -115,10 +115,10 @@ class RecognitionTest {
                 WIKI + ASTRO,
                 ASTRO + "<script src=\"/@vite/client\"></script>"
             })
-    void originWithoutClearSignsIsCheckedOnlyOnce(String page) throws Exception {
+    void originWithoutClearSignsGetsNoExtraRequests(String page) throws Exception {
         serve("*", 200, page);
         visit(3);
-        assertThat(probed).hasSize(1);
+        assertThat(probed).isEmpty();
         assertThat(decisions).isEmpty();
     }
 
