@@ -260,22 +260,28 @@ public final class Recognizer implements OriginSample.Selector {
         return found;
     }
 
-    /** Requests a home page, following redirects until a response identifies the application. */
+    /**
+     * Requests a home page and follows its redirects. Returns the last response that identifies an
+     * application, because a page says more than a redirect, or else the last response.
+     */
     private Optional<OriginSample> homePage(Site site, String host) throws InterruptedException {
         String name = host.equals(HostMap.ANY) ? "localhost" : HostMap.normalized(host);
         AbsoluteUrl url = new AbsoluteUrl(site.servesHttp() ? "http" : "https", name, "/");
+        Optional<OriginSample> best = Optional.empty();
         for (int redirects = 0; ; redirects++) {
             Optional<OriginSample> page = prober.get(url.toString(), site.origins());
-            if (page.isEmpty()
-                    || redirects == MAX_REDIRECTS
-                    || Preset.recognize(page.get()).isPresent()) {
-                return page;
+            if (page.flatMap(Preset::recognize).isPresent()
+                    || best.flatMap(Preset::recognize).isEmpty()) {
+                best = page;
             }
-            url = url.redirectedBy(page.get().head());
+            url =
+                    page.isEmpty() || redirects == MAX_REDIRECTS
+                            ? null
+                            : url.redirectedBy(page.get().head());
             if (url == null
                     || !(site.hosts().contains(HostMap.ANY)
                             || site.namedHosts().contains(url.host()))) {
-                return page;
+                return best;
             }
         }
     }

@@ -123,6 +123,14 @@ class RecognitionTest {
     }
 
     @Test
+    void thePageBehindARedirectDecides() throws Exception {
+        serve("/", 301, "", "Location: /en/", "X-Redirect-By: WordPress");
+        serve("/en/", 200, "<html lang=en>", WORDPRESS, "Set-Cookie: pll_language=en");
+        recognizer.checkAll();
+        assertThat(decisions).containsExactly(Optional.of(Preset.POLYLANG));
+    }
+
+    @Test
     void anObservedSiteIsRecognizedBeforeItsFirstVisit() throws Exception {
         serve("*", 200, "", WORDPRESS);
         configure("observe: on");
