@@ -23,6 +23,8 @@ routes:
   - { path: "_next/{static/**,image}", max-ttl: 365d }
   # Resized images have no file extension, but do not depend on the language either.
   - { path: _next/image, lift: key-cookies }
+  # Next.js checks the _rsc parameter against this header, but does not list it in Vary.
+  - { header: RSC, key-headers: [Next-Url] }
   - { header: X-Middleware-Prefetch, cache: off }
 
 # A server action may have replaced any page. It says so in a header, unless its form was submitted

@@ -59,7 +59,7 @@ public final class UrlText {
      * The names of cache-busting parameters. Their values are often file hashes, which look random
      * but are not secret.
      */
-    private static final Set<String> VERSIONS = Set.of("v", "ver", "version");
+    private static final Set<String> VERSIONS = Set.of("v", "ver", "version", "_rsc");
 
     private static final int MIN_RANDOM_CHARS = 16;
 

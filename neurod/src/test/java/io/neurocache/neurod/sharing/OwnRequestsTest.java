@@ -505,4 +505,13 @@ class OwnRequestsTest {
         visit(2, "/p", "Accept", "application/json");
         assertThat(visit(1, "/p")).isEqualTo("node");
     }
+
+    @Test
+    void theRouterOfNextJsGetsHits() throws Exception {
+        rig.edge().activate(site("preset: nextjs"));
+        answer(200, "Cache-Control: s-maxage=600\r\nX-Nextjs-Cache: HIT\r\nVary: rsc");
+        visit(3, "/p?_rsc=1a2b3c4d5e6f7a8b", "RSC", "1", "Next-Url", "/from");
+        assertThat(senders).containsExactly("visitor", "node");
+        assertThat(lastSent("Next-Url")).isEqualTo("/from");
+    }
 }
