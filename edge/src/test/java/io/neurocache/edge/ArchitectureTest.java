@@ -148,6 +148,9 @@ class ArchitectureTest {
                             "java.security",
                             "java.security.cert",
                             "java.time..",
+                            // Edits are recognized by their JSON bodies, which are parsed in
+                            // memory.
+                            "com.fasterxml.jackson.core",
                             "org.jspecify..");
 
     /** Matches the pure classes that share a package with stateful code, and their nested types. */

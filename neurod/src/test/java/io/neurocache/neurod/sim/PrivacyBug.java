@@ -86,7 +86,7 @@ enum PrivacyBug implements SimulatedBug {
             "[OwnRequest.ofPeer(head.fields())]",
             "null"),
     REFUSAL_OF_THE_NODE_IS_PASSED_ON(
-            38, "edge/cache/fill/Fill.java", "[head.status() >= 300] || initiator", "false"),
+            38, "edge/cache/fill/Fill.java", "[unstored.status() >= 300] || initiator", "false"),
     NEW_FILE_NEEDS_A_FIRST_VISIT(
             38, "edge/cache/request/FetchPlanner.java", "[looksLikeFile(request)]", "false"),
     CACHEABLE_PAGE_IS_FORGOTTEN(

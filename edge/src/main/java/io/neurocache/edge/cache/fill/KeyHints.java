@@ -153,7 +153,10 @@ public final class KeyHints {
             return;
         }
         if (terms == null || !terms.allowServingTo(sender)) {
+            // One visitor must not keep a cacheable URL out of the cache by provoking private
+            // responses.
             if (route.storePolicy().mayStoreFrom(sender)
+                    && (sender == Sender.NODE || outlook(request.key()) == null)
                     && mayDependOnCookies(response.status())
                     && LASTING.contains(decision.notStored())) {
                 put(request.key(), Hint.PRIVATE, Hint.PRIVATE, OF_REFUSALS);
