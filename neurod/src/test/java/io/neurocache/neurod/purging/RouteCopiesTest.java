@@ -192,7 +192,10 @@ class RouteCopiesTest {
             })
     void sharedRequestHasOnlyAllowedCookies(
             String keys, String method, String sent, @Nullable String received) throws Exception {
-        try (VirtualEdge rig = VirtualEdge.start(folder, site(keys))) {
+        // Without this setting, a request with a cookie that counts is never shared, and keeps all
+        // cookies.
+        String sharing = keys.contains("pass-cookies") ? ", sharing: as-stated" : "";
+        try (VirtualEdge rig = VirtualEdge.start(folder, site(keys + sharing))) {
             rig.ask(method, HOST, "/p", "Cookie: " + sent);
             // Some presets also request the home page to detect a new build.
             var forPage = live.requests().stream().filter(each -> each.target().equals("/p"));

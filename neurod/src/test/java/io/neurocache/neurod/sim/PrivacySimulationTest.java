@@ -1,5 +1,7 @@
 package io.neurocache.neurod.sim;
 
+import static org.assertj.core.api.Assertions.assertThatCode;
+
 import io.neurocache.cluster.sim.ServerSimulation;
 import io.neurocache.cluster.sim.SimulationSeries;
 import io.neurocache.testing.SeededTest;
@@ -7,12 +9,21 @@ import io.neurocache.testing.Seeds;
 import io.neurocache.testing.TestSize;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 
 /** Runs whole nodes in front of an application with logins, and checks who gets which bytes. */
 class PrivacySimulationTest extends SimulationSeries {
     @SeededTest
     void noSimulationViolatesAnInvariant(Seeds seeds) {
         runSeries(seeds, TestSize.of(2, 12));
+    }
+
+    /** In this run, a peer breaks off while it passes on a visitor's first visit. */
+    @Test
+    @Tag("long")
+    void aResponseThatIsNotStoredIsNotResumed() {
+        assertThatCode(() -> run(81_001_505, null)).doesNotThrowAnyException();
     }
 
     @Override

@@ -777,6 +777,11 @@ final class Fill implements OriginListener {
         if (reason == Reason.OVER_ALLOWANCE || reason == Reason.FIRST_VISIT) {
             reportForwarded(true);
         }
+        if (request.own() == null && reason != Reason.OVER_ALLOWANCE) {
+            // Resuming would repeat the visitor's request for a response that is meant only for
+            // that visitor.
+            call().forbidResuming();
+        }
         passOn(received.head(), received.bodyLength(), reason);
     }
 
