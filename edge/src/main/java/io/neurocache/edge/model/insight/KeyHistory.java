@@ -27,8 +27,13 @@ public record KeyHistory(
         obstacles = List.copyOf(obstacles);
     }
 
+    /** Returns this history without its error, and without the errors that visitors got. */
     public KeyHistory withoutError() {
-        return new KeyHistory(response, null, outcomes, obstacles);
+        return new KeyHistory(
+                response,
+                null,
+                outcomes,
+                obstacles.stream().filter(each -> each.kind() != Obstacle.Kind.ERROR).toList());
     }
 
     /**
