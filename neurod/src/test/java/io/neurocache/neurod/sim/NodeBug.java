@@ -9,7 +9,7 @@ import java.util.function.Predicate;
 @SuppressWarnings("ImmutableEnumChecker") // a function without state, and a record of strings
 enum NodeBug implements SimulatedBug {
     LEASE_COVERS_AN_EARLIER_LOOKUP(
-            1717934,
+            1922763,
             NodeBug::hasStalls,
             "edge/cache/Lookup.java",
             "leased = cluster.isLeased([seenIndex])",
@@ -21,13 +21,13 @@ enum NodeBug implements SimulatedBug {
             "|| [!purgeGuard.isCurrent()])",
             "false"),
     PURGED_VALIDATION_IS_SHARED(
-            29897,
+            32542,
             NodeBug::keepsObjects,
             "edge/cache/fill/FillDelivery.java",
             "boolean isCurrent = [purgeGuard.isCurrent()];",
             "true"),
     PURGED_RESPONSE_REPLACES_AN_ERROR(
-            9572,
+            9721,
             NodeBug::keepsObjects,
             "edge/cache/fill/FillDelivery.java",
             "[isPurged()] ? WaitingRequest::retry",
@@ -69,7 +69,7 @@ enum NodeBug implements SimulatedBug {
             "Purge.Target.ALL, List.of(), [false]",
             "true"),
     FORGOTTEN_PURGES_ARE_IGNORED(
-            318562,
+            447832,
             NodeBug::hasShortHistory,
             "neurod/cluster/RaftCluster.java",
             "[skippedIndex > settledIndex]",
@@ -182,13 +182,13 @@ enum NodeBug implements SimulatedBug {
             "nowNanos, [each.logged.staleMillis()]);",
             "0"),
     PENDING_NODE_IS_NOT_LISTED(
-            1704,
+            3333,
             NodePlan::servesCutOffForever,
             "edge/handler/write/WriteReplies.java",
             "var nodes = [pending.stream()].map(",
             "pending.stream().skip(1)"),
     PURGE_IS_CONFIRMED_AT_COMMIT(
-            22907,
+            30513,
             NodeBug::hasLongLeases,
             "cluster/server/LeaseTable.java",
             "[each.acknowledged < index && all > 0]",

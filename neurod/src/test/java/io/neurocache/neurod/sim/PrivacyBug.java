@@ -40,12 +40,15 @@ enum PrivacyBug implements SimulatedBug {
             "[!Freshness.isDefaultOfNextJs(head.fields(), directives)]",
             "true"),
     RELAYED_RESPONSE_COUNTS_AS_A_COPY(
-            2,
+            38,
             "edge/cache/fill/ResponseRules.java",
             "[isCopy()] ? Sender.IRRELEVANT",
             "peer != null"),
     VISITOR_COMPLETES_A_PEERS_COPY(
-            218, "edge/cache/fill/Fill.java", "[call().forbidResuming();]", ""),
+            297,
+            "edge/cache/fill/Fill.java",
+            "if ([!terms.allowStoringFrom(request.sender())]) {",
+            "false"),
     TOKEN_GETS_A_GUESS(
             94, "edge/http/rules/SharingRules.java", "isGuess && [hasToken(target)]", "false"),
 
@@ -53,21 +56,21 @@ enum PrivacyBug implements SimulatedBug {
     SIGNED_IN_VISITOR_GETS_ANY_HIT(
             2, "edge/cache/Lookup.java", "[request.mayGet(object.head())]", "true"),
     SIGNED_IN_VISITOR_GETS_ANY_FILL(
-            52, "edge/cache/Miss.java", "[request.mayGet(response)]", "true"),
+            155, "edge/cache/Miss.java", "[request.mayGet(response)]", "true"),
     EXTENSION_MAKES_A_STATIC_FILE(
             2,
             "edge/http/rules/SharingRules.java",
             "[StaticFiles.isStatic(target, fields)]",
             "StaticFiles.hasExtension(target)"),
     PUBLIC_NEEDS_NO_LIFETIME(
-            52,
+            242,
             "edge/http/rules/SharingRules.java",
             "[isPromised] && directives.isPublic()",
             "true"),
 
     // Rule 5
     VISITOR_REMOVES_THE_COPY(
-            365, "edge/http/rules/SharingRules.java", "[!sender.isVisitor()]", "true"),
+            389, "edge/http/rules/SharingRules.java", "[!sender.isVisitor()]", "true"),
 
     // The node's own request
     OWN_REQUEST_KEEPS_A_HEADER(
