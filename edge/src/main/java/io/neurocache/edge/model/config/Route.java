@@ -17,6 +17,7 @@ import io.neurocache.edge.http.rules.StorePolicy.Caching;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -66,6 +67,7 @@ public final class Route {
     private final List<String> personalVariables;
     private final boolean isConditional;
     private final long identity;
+    private final Set<Prefetch> extraPrefetch;
 
     /**
      * Determines what an edge does when it has lost contact with the cluster and may have missed
@@ -142,6 +144,21 @@ public final class Route {
         List<String> distinctions = rules.distinctions();
         isConditional = !distinctions.isEmpty();
         identity = hashSettings(distinctions, hosts);
+        extraPrefetch = extraPrefetch(applied);
+    }
+
+    /** Adds up the values of the rules that take precedence over any {@code prefetch: off}. */
+    private static Set<Prefetch> extraPrefetch(List<Applied> applied) {
+        Set<Prefetch> extras = EnumSet.noneOf(Prefetch.class);
+        for (Applied each : applied) {
+            if (each.keys.contains(RouteKey.PREFETCH) && !each.rule.get(RouteKey.PREFETCH, true)) {
+                break;
+            }
+            if (each.keys.contains(RouteKey.EXTRA_PREFETCH)) {
+                extras.addAll(each.rule.get(RouteKey.EXTRA_PREFETCH, List.of()));
+            }
+        }
+        return extras;
     }
 
     private OriginRules newOriginRules() {
@@ -527,11 +544,24 @@ public final class Route {
      * restrictions. So are observed sites, whose visitors would gain nothing.
      */
     public boolean mayPrefetch() {
-        return get(RouteKey.PREFETCH)
-                && isCached()
-                && !isObserved()
-                && !origins.isEmpty()
-                && !access.isRestricted();
+        return get(RouteKey.PREFETCH) && isOpenToPrefetch();
+    }
+
+    /**
+     * Returns whether {@code prefetch: read-ahead} is in effect. It excludes the same restricted
+     * and observed routes as {@link #mayPrefetch}.
+     */
+    public boolean readsAhead() {
+        return extraPrefetch.contains(Prefetch.READ_AHEAD) && isOpenToPrefetch();
+    }
+
+    /** Returns whether {@code prefetch: links} is in effect, which it never is in observe mode. */
+    public boolean prefetchesLinks() {
+        return extraPrefetch.contains(Prefetch.LINKS) && !isObserved();
+    }
+
+    private boolean isOpenToPrefetch() {
+        return isCached() && !isObserved() && !origins.isEmpty() && !access.isRestricted();
     }
 
     /**

@@ -361,8 +361,18 @@ public final class RouteKey<T> {
     public static final RouteKey<Boolean> CHECK_HITS =
             onOrOff("check-hits").byDefault(true).opensUnless(isOn -> isOn);
 
+    /** The values {@code on} and {@code off} of {@code prefetch}. */
     public static final RouteKey<Boolean> PREFETCH =
-            onOrOff("prefetch").byDefault(true).opensUnless(isOn -> !isOn);
+            RouteKey.<Boolean>of("prefetch", Prefetch::readOnOrOff)
+                    .byDefault(true)
+                    .opensUnless(isOn -> !isOn);
+
+    /**
+     * The other values of {@code prefetch}. They have their own key so that naming one leaves
+     * {@link #PREFETCH} to a broader rule, a preset or the default.
+     */
+    public static final RouteKey<List<Prefetch>> EXTRA_PREFETCH =
+            RouteKey.<List<Prefetch>>of("prefetch", Prefetch::readExtras).addingUp(Match.CERTAIN);
 
     public static final RouteKey<Map<Target, List<String>>> HEADERS =
             of("headers", FieldChanges::read)

@@ -72,7 +72,8 @@ final class ConfigErrors {
         if (found.isEmpty()) {
             return;
         }
-        List<String> errors = new ArrayList<>(found);
+        // A setting that is read in several parts reports its error for each part.
+        List<String> errors = new ArrayList<>(found.stream().distinct().toList());
         if (unlisted > 0) {
             errors.add(unlisted + " more errors");
         }

@@ -235,7 +235,9 @@ final class OriginsFileTest {
                         + " 0s and 1d",
                 "{ pattern: '*', origin: 'http://a', stale-when-partitioned: 30 }|with a unit",
                 "{ pattern: '*', origin: 'http://a', prefetch: never }|prefetch \"never\": must be"
-                        + " on or off",
+                        + " off, on, read-ahead or links",
+                "{ pattern: '*', origin: 'http://a', prefetch: [off, links] }|cannot combine off",
+                "{ pattern: '*', origin: 'http://a', prefetch: [] }|must not be an empty list",
                 "{ pattern: '*', origin: 'http://a', host: 'a:80' }|without a port",
                 "{ pattern: '*', origin: 'http://a', [a]: b }|a key must be a single value",
                 "{ pattern: '*', origin: 'http://a', <<: b }|unknown key \"<<\"",
@@ -250,6 +252,7 @@ final class OriginsFileTest {
     void rejectsAnInvalidRoute(String route, String reason) throws Exception {
         List<String> errors = errors("origins:\n  - " + route + "\n");
 
+        assertThat(errors).doesNotHaveDuplicates();
         assertThat(errors.getFirst()).as(errors::toString).contains(reason);
         assertTrue(errors.getFirst().matches("origins.yaml:[23]:\\d+: .*"), errors::toString);
     }

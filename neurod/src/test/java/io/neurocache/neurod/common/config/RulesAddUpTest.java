@@ -21,6 +21,7 @@ import java.net.InetAddress;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -425,5 +426,33 @@ final class RulesAddUpTest {
 
         assertThat(sent.all("Vary")).as(sent::toString).containsAll(List.of("Cookie", "x-b"));
         assertEquals(change.contains("Origin"), sent.all("Vary").contains("Origin"));
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+                    # site            | route               | on    | read-ahead | links
+                    compress: on      | links               |       | false      | true
+                    preset: django    | read-ahead          |       | true       | false
+                    preset: wordpress | [links, read-ahead] | true  | true       | true
+                    preset: django    | [on, links]         | true  | false      | true
+                    prefetch: links   | read-ahead          |       | true       | true
+                    prefetch: links   | on                  | true  | false      | true
+                    prefetch: links   | off                 | false | false      | false
+                    prefetch: off     | read-ahead          | false | true       | false
+                    observe: on       | [links, read-ahead] |       | false      | false
+                    """)
+    void kindsOfPrefetchingAddUp(
+            String site, String value, @Nullable Boolean isOn, boolean readsAhead, boolean links)
+            throws Exception {
+        String file =
+                "sites: [{ hosts: '*', origin: 3000, %s, routes: [{ path: /a, prefetch: %s }] }]";
+        Route route = route(read(file.formatted(site, value)), "/a");
+
+        assertEquals(isOn, route.find(RouteKey.PREFETCH));
+        assertEquals(readsAhead, route.readsAhead());
+        assertEquals(links, route.prefetchesLinks());
     }
 }
