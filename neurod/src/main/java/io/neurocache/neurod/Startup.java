@@ -340,7 +340,6 @@ final class Startup {
                         foundation.raft(),
                         recorders.events().objects());
         open.add("prediction", service::close);
-        foundation.eviction().advisor().ifPresent(service::advise);
         return new Prediction(service, models);
     }
 

@@ -11,7 +11,7 @@ import io.neurocache.edge.model.config.RouteKey;
 import io.neurocache.edge.model.exchange.Outcome;
 import io.neurocache.edge.model.insight.CacheRefresher;
 import io.neurocache.neurod.prediction.EventRing.Event;
-import io.neurocache.predict.forecast.Agent;
+import io.neurocache.predict.forecast.Forecaster;
 import io.neurocache.predict.forecast.Histories;
 import io.neurocache.predict.warm.Forecast;
 import io.neurocache.predict.warm.OriginStats;
@@ -61,13 +61,11 @@ final class EdgeWarmer implements WarmedCache {
     private static final double NANOS = 1e9;
     private static final double MILLIS = 1e3;
 
-    final Histories histories = new Histories(Histories.NODE_LIMIT);
-
     private final EdgeCore edge;
     private final CacheRefresher refresher;
     private final RingObserver requests;
     private final PredictionListener listener;
-    private final RationedAgent agent;
+    private final RationedForecaster forecaster;
     private final Warmer warmer;
     private final long salt = new SecureRandom().nextLong();
 
@@ -101,14 +99,15 @@ final class EdgeWarmer implements WarmedCache {
     /** A User-Agent value and whether it identifies a crawler. */
     private record UserAgent(String text, boolean isCrawler) {}
 
-    EdgeWarmer(EdgeCore edge, RingObserver requests, Agent models, PredictionListener listener) {
+    EdgeWarmer(
+            EdgeCore edge, RingObserver requests, Forecaster models, PredictionListener listener) {
         this.edge = edge;
         this.refresher = edge.refresher();
         this.requests = requests;
         this.listener = listener;
-        this.agent = new RationedAgent(models);
+        this.forecaster = new RationedForecaster(models);
         this.wakeUpNanos = requests.nanos();
-        this.warmer = new Warmer(this, histories, agent, 0);
+        this.warmer = new Warmer(this, new Histories(Histories.NODE_LIMIT), forecaster, 0);
     }
 
     /**
@@ -120,7 +119,7 @@ final class EdgeWarmer implements WarmedCache {
     boolean runOnce(double budget) {
         warmer.setBudget(budget);
         long events = requests.takeBatch(this::handle);
-        agent.served(events);
+        forecaster.served(events);
         long nanos = requests.nanos();
         if (nanos - wakeUpNanos >= WAKE_UP_NANOS) {
             wakeUpNanos = nanos;

@@ -8,8 +8,7 @@ import io.neurocache.edge.EdgeCore;
 import io.neurocache.edge.model.insight.ErrorBarrier;
 import io.neurocache.neurod.cluster.ClusterStore;
 import io.neurocache.neurod.common.config.PrefetchBudget;
-import io.neurocache.predict.eviction.EvictionAdvisor;
-import io.neurocache.predict.forecast.Agent;
+import io.neurocache.predict.forecast.Forecaster;
 import io.neurocache.predict.warm.Forecast;
 import io.neurocache.predict.warm.OriginStats;
 import io.neurocache.predict.warm.Warmer;
@@ -49,7 +48,7 @@ public final class PredictionService implements AutoCloseable {
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
     private final PrefetchBudget configured;
-    private final Agent agent;
+    private final Forecaster forecaster;
     private final EdgeCore edge;
     private final RingObserver requests;
     private final ClusterAccess cluster;
@@ -59,7 +58,6 @@ public final class PredictionService implements AutoCloseable {
 
     private volatile PrefetchBudget budget;
     private volatile List<OriginStats> stats = List.of();
-    private volatile @Nullable EvictionAdvisor advisor;
     private volatile boolean isClosed;
     private final AtomicLong failures = new AtomicLong();
     private final Heartbeat heartbeat =
@@ -71,19 +69,19 @@ public final class PredictionService implements AutoCloseable {
     /**
      * Starts the prediction thread. The caller must close this service before closing the edge.
      *
-     * @param agent scores objects for prefetching and eviction, and is called only on the
-     *     prediction thread
+     * @param forecaster forecasts the visits to objects, and is called only on the prediction
+     *     thread
      */
     public PredictionService(
             PrefetchBudget budget,
-            Agent agent,
+            Forecaster forecaster,
             EdgeCore edge,
             RingObserver requests,
             ClusterAccess cluster,
             PredictionListener listener) {
         this.configured = budget;
         this.budget = budget;
-        this.agent = agent;
+        this.forecaster = forecaster;
         this.edge = edge;
         this.requests = requests;
         this.cluster = cluster;
@@ -118,14 +116,11 @@ public final class PredictionService implements AutoCloseable {
         }
         heartbeat.beat();
         EdgeWarmer current =
-                warmer == null ? new EdgeWarmer(edge, requests, agent, listener) : warmer;
+                warmer == null ? new EdgeWarmer(edge, requests, forecaster, listener) : warmer;
         warmer = current;
         boolean isActive = current.runOnce(budget.share());
         stats = current.stats();
-        EvictionAdvisor eviction = advisor;
-        if (eviction != null) {
-            eviction.advise(current.histories, agent, requests.nanos() / 1e9);
-        }
+
         for (int i = 0; i < MAX_TASKS && !tasks.isEmpty(); i++) {
             tasks.remove().accept(current);
         }
@@ -143,13 +138,6 @@ public final class PredictionService implements AutoCloseable {
      */
     public Heartbeat heartbeat() {
         return heartbeat;
-    }
-
-    /**
-     * Registers the advisor through which the agent scores objects that are about to be evicted.
-     */
-    public void advise(EvictionAdvisor eviction) {
-        advisor = eviction;
     }
 
     /**

@@ -34,7 +34,7 @@ import io.neurocache.neurod.cluster.FakeClusterAccess;
 import io.neurocache.neurod.common.config.ConfigException;
 import io.neurocache.neurod.common.config.OriginsFile;
 import io.neurocache.neurod.common.config.PrefetchBudget;
-import io.neurocache.predict.forecast.RateAgent;
+import io.neurocache.predict.forecast.RateForecaster;
 import io.neurocache.predict.warm.Forecast.Decision;
 import io.neurocache.predict.warm.OriginStats;
 import io.neurocache.predict.warm.WarmedCache.Reason;
@@ -101,7 +101,7 @@ class EdgeWarmerTest implements PredictionListener {
                         requests::responseStarted,
                         Unobserved.RESPONSES);
         rig = VirtualEdge.startObserved(folder, routes(rule()), observers);
-        warmer = new EdgeWarmer(rig.edge(), requests, new RateAgent(), this);
+        warmer = new EdgeWarmer(rig.edge(), requests, new RateForecaster(), this);
     }
 
     @AfterEach
@@ -879,7 +879,7 @@ class EdgeWarmerTest implements PredictionListener {
         try (var service =
                 new PredictionService(
                         new PrefetchBudget(25),
-                        new RateAgent(),
+                        new RateForecaster(),
                         rig.edge(),
                         requests,
                         cluster,
@@ -908,7 +908,7 @@ class EdgeWarmerTest implements PredictionListener {
         try (var service =
                 new PredictionService(
                         new PrefetchBudget(25),
-                        new RateAgent(),
+                        new RateForecaster(),
                         rig.edge(),
                         requests,
                         new FakeClusterAccess(),

@@ -19,7 +19,7 @@ import io.neurocache.edge.testing.Purges;
 import io.neurocache.edge.testing.Rules;
 import io.neurocache.edge.testing.Unobserved;
 import io.neurocache.edge.testing.VirtualEdge;
-import io.neurocache.predict.forecast.RateAgent;
+import io.neurocache.predict.forecast.RateForecaster;
 import io.neurocache.predict.warm.WarmedCache.Reason;
 import io.neurocache.testing.TestSize;
 import java.io.IOException;
@@ -175,7 +175,7 @@ class PrefetchBudgetTest {
                                     Unobserved.EVICTIONS,
                                     requests::responseStarted,
                                     Unobserved.RESPONSES));
-            warmer = new EdgeWarmer(rig.edge(), requests, new RateAgent(), this);
+            warmer = new EdgeWarmer(rig.edge(), requests, new RateForecaster(), this);
         }
 
         private long nanos() {

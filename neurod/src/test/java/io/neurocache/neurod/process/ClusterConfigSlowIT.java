@@ -10,7 +10,7 @@ import io.neurocache.base.Sha256;
 import io.neurocache.cluster.client.RaftClient;
 import io.neurocache.cluster.protocol.ModelNames;
 import io.neurocache.edge.testing.FakeOrigin;
-import io.neurocache.predict.gpt.OnnxAgent;
+import io.neurocache.predict.gpt.GptForecaster;
 import io.neurocache.predict.model.ModelFile;
 import io.neurocache.raft.ByteString;
 import java.net.http.HttpResponse;
@@ -188,7 +188,7 @@ class ClusterConfigSlowIT {
                 }
             }
 
-            byte[] file = new ModelFile("{}", OnnxAgent.shippedFile().weights()).toByteArray();
+            byte[] file = new ModelFile("{}", GptForecaster.shippedFile().weights()).toByteArray();
             try (RaftClient client = cluster.client(Duration.ofSeconds(30))) {
                 client.put(ModelNames.ACTIVE_KEY, ByteString.wrap(file));
             }

@@ -6,8 +6,7 @@ import io.neurocache.base.OffHeapTable;
  * Stores a compact access history for every object that the learned policy tracks, whether or not
  * the object is cached. An object's {@link Features} are computed from its history. Objects are
  * identified by their node number in the {@link ObjectTable}, and each history occupies 12 bytes
- * off-heap. Separate tables hold each object's last price factor and its {@linkplain Corrections
- * correction}.
+ * off-heap. A separate table holds each object's last price factor.
  *
  * <p>Time is measured in requests, and only the low 32 bits of the request counter are stored. To
  * keep ages from overflowing, {@link #limitAge} must be called for every node at least once every
@@ -62,20 +61,12 @@ final class AccessHistories {
     private static final int COUNT = 42;
     private static final int LIFE = 49;
 
-    /**
-     * The mask for one half of an advice byte. The low four bits hold the correction, and the high
-     * four bits hold the age step at which the object was last queued for evaluation by the
-     * forecasting agent.
-     */
-    private static final int HALF_BYTE = 0xF;
-
     private static final long NEW = packed(0, NO_GAP, NO_GAP, 0, 0, 0);
 
     private final OffHeapTable nodes = new OffHeapTable(NODE_BYTES);
 
-    // Each node's last price factor, and the forecasting agent's advice about the object.
+    // Each node's last price factor.
     private final OffHeapTable priceFactors = new OffHeapTable(1);
-    private final OffHeapTable advice = new OffHeapTable(1);
 
     /**
      * The moving average of log2 of the price factor, which is used for objects whose factor is
@@ -90,14 +81,12 @@ final class AccessHistories {
         nodes.putInt(node, LAST, now);
         nodes.putLong(node, WORD, NEW);
         set(priceFactors, node, 0);
-        set(advice, node, 0);
     }
 
     void copy(int node, int to) {
         nodes.putInt(to, LAST, last(node));
         nodes.putLong(to, WORD, word(node));
         set(priceFactors, to, priceFactors.getByte(node, 0));
-        set(advice, to, advice.getByte(node, 0));
     }
 
     /** Writes a value only if it has changed, so that an unused table never allocates memory. */
@@ -128,30 +117,6 @@ final class AccessHistories {
         nodes.putInt(node, LAST, now);
         count = Math.min(MAX_COUNT, count + 1);
         nodes.putLong(node, WORD, packed(count, gap, gaps, shortRate, longRate, life));
-    }
-
-    /**
-     * Returns the bin of an object's {@linkplain Corrections correction}, from 1 to 15, or 0 if the
-     * object has no correction.
-     */
-    int correction(int node) {
-        return advice.getByte(node, 0) & HALF_BYTE;
-    }
-
-    void setCorrection(int node, int bin) {
-        set(advice, node, judged(node) << 4 | bin);
-    }
-
-    /**
-     * Returns the age step, from 1 to 15, at which the object was last queued for the agent to
-     * evaluate. Returns 0 if it has not been queued.
-     */
-    int judged(int node) {
-        return advice.getByte(node, 0) >> 4 & HALF_BYTE;
-    }
-
-    void setJudged(int node, int step) {
-        set(advice, node, step << 4 | correction(node));
     }
 
     /**
@@ -232,8 +197,8 @@ final class AccessHistories {
     }
 
     /**
-     * Returns the object's packed {@link Features} at the given time. The size, cached and
-     * correction fields are left for the caller to fill in.
+     * Returns the object's packed {@link Features} at the given time. The size and cached fields
+     * are left for the caller to fill in.
      */
     long features(int node, int now, float perEvictionAge, float evictionAgeLog) {
         int age = age(node, now);

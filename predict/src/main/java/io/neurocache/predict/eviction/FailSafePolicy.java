@@ -94,20 +94,6 @@ public final class FailSafePolicy implements Policy {
         }
     }
 
-    /**
-     * Runs a task that uses the original policy directly, or does nothing if that policy has been
-     * replaced. An error in the task counts as a failure of the policy.
-     */
-    public void runUnlessFailed(Runnable task) {
-        try {
-            if (!hasFailed) {
-                task.run();
-            }
-        } catch (RuntimeException | Error e) {
-            fallBack(e);
-        }
-    }
-
     @Override
     public Optional<LearnedPolicy> learned() {
         return policy.learned();

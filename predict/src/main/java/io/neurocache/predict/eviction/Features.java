@@ -4,8 +4,8 @@ package io.neurocache.predict.eviction;
  * Defines the features that the learned policy's model uses to describe an object. Each feature is
  * quantized into bins, and the bin numbers are packed into one {@code long}. Starting from the
  * lowest bit, the fields are: age (5 bits), request count (3), last gap between requests (4),
- * earlier gaps (4), short-term rate (4), long-term rate (4), size (5), lifetime rate (4), cached
- * flag (1) and {@linkplain Corrections correction} (4).
+ * earlier gaps (4), short-term rate (4), long-term rate (4), size (5), lifetime rate (4) and cached
+ * flag (1).
  *
  * <p>Ages and gaps are binned logarithmically, relative to the {@linkplain EvictionAge eviction
  * age}, so that a bin has the same meaning at every cache size.
@@ -20,7 +20,6 @@ final class Features {
     static final int SIZE = 24;
     static final int LIFE = 29;
     static final int CACHED = 33;
-    static final int CORRECTION = 34;
 
     /**
      * The number of access pattern classes within each size class. Each combination has a separate

@@ -18,7 +18,7 @@ import java.util.SplittableRandom;
  * <p>The {@link ObjectTable} retains an object's history after the object leaves the cache. This
  * lets the {@link ValueModelTrainer} learn from rejected and evicted objects too. Otherwise the
  * model would never notice its mistakes. {@link VictimSearch} examines only a few candidates for
- * each eviction, and an external agent may adjust their values through {@link Corrections}.
+ * each eviction.
  *
  * <p>The design draws on the following work:
  *
@@ -38,7 +38,6 @@ public final class LearnedPolicy implements Policy {
     final ObjectTable objects;
     final ValueModelTrainer trainer;
     private final VictimSearch search;
-    final Corrections corrections;
     private long capacity;
 
     LearnedPolicy(PolicyConfig config) {
@@ -46,8 +45,7 @@ public final class LearnedPolicy implements Policy {
         SplittableRandom random = new SplittableRandom(config.seed());
         objects = new ObjectTable(random);
         trainer = new ValueModelTrainer(config, objects, random);
-        corrections = new Corrections(objects, trainer);
-        search = new VictimSearch(objects, trainer, corrections);
+        search = new VictimSearch(objects, trainer);
     }
 
     @Override
@@ -55,7 +53,6 @@ public final class LearnedPolicy implements Policy {
         int node = requestOutside(hash, bytes);
         trainer.missed(node, priceFactor);
         float value = trainer.value(node);
-        corrections.missed(node, value);
         // Plan to free no more than this object's size. The cache may be far over its limit after
         // the capacity has shrunk, and planning to evict the entire excess would be slow.
         long missing = Math.min(bytes, objects.cachedBytes() + bytes - capacity);
@@ -81,7 +78,6 @@ public final class LearnedPolicy implements Policy {
         int node = objects.nodeOf(id);
         if (node != NONE) {
             trainer.request(node);
-            corrections.hit(node);
             objects.move(node, trainer.classOf(node));
         }
     }

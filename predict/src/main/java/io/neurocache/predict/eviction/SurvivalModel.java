@@ -212,8 +212,8 @@ final class SurvivalModel {
         offsets[5] = HEADS * (GAP_GAPS + gap * 16 + bits(features, Features.GAPS, 4));
         offsets[6] = HEADS * (AGE + age);
         offsets[7] = HEADS * (LIFE_COUNT + bits(features, Features.LIFE, 4) * 8 + count);
-        int correction = bits(features, Features.CORRECTION, 4);
-        offsets[8] = HEADS * (CACHED + correction * 2 + bits(features, Features.CACHED, 1));
+
+        offsets[8] = HEADS * (CACHED + bits(features, Features.CACHED, 1));
     }
 
     private static int bits(long features, int from, int length) {

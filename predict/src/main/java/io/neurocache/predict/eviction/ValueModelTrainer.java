@@ -146,14 +146,6 @@ final class ValueModelTrainer {
         return model.value(features(node), prior(node), usesBothHeads()) + costPerByteLog(node);
     }
 
-    /**
-     * Returns log2 of the expected number of hits per eviction age, ignoring any {@linkplain
-     * Corrections correction} from the agent.
-     */
-    float hitsLog(int node) {
-        return model.value(ownFeatures(node), ownPrior(node), usesBothHeads());
-    }
-
     private boolean usesBothHeads() {
         return SurvivalModel.horizon(1) * evictionAge() * SECOND_HEAD_INTERVALS
                 <= (float) (requestsBefore + now);
@@ -188,20 +180,12 @@ final class ValueModelTrainer {
     }
 
     private long features(int node) {
-        return ownFeatures(node) | (long) histories.correction(node) << Features.CORRECTION;
-    }
-
-    private long ownFeatures(int node) {
         return histories.features(node, (int) now, perEvictionAge, evictionAgeLog)
                 | (long) Features.sizeClass(objects.bytes(node)) << Features.SIZE
                 | (objects.isCached(node) ? 1L << Features.CACHED : 0);
     }
 
     private float prior(int node) {
-        return ownPrior(node) + Corrections.prior(histories.correction(node));
-    }
-
-    private float ownPrior(int node) {
         int age = age(node);
         float rate = histories.longRate(node, age, perEvictionAge);
         return SurvivalModel.prior(rate, age, perEvictionAge);

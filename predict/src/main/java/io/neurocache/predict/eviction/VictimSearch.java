@@ -42,7 +42,6 @@ final class VictimSearch {
 
     private final ObjectTable objects;
     private final ValueModelTrainer trainer;
-    private final Corrections corrections;
     private final VictimHeap victimHeap = new VictimHeap();
 
     /**
@@ -76,8 +75,7 @@ final class VictimSearch {
     /** A bit set of the nodes that the current search has already selected for eviction. */
     private final OffHeapTable leaving = new OffHeapTable(1);
 
-    VictimSearch(ObjectTable objects, ValueModelTrainer trainer, Corrections corrections) {
-        this.corrections = corrections;
+    VictimSearch(ObjectTable objects, ValueModelTrainer trainer) {
 
         this.objects = objects;
         this.trainer = trainer;
@@ -106,7 +104,6 @@ final class VictimSearch {
         }
         gather();
         float lowest = victimHeap.lowestValue();
-        corrections.searched(lowest);
         boolean agreed = takeLowest(bytes, value, incomingBytes);
         keepLeftovers();
         for (int i = 0; i < plannedTo; i++) {
@@ -291,7 +288,6 @@ final class VictimSearch {
         while (leftovers.size < MAX_LEFTOVERS && victimHeap.size > 0) {
             int node = victimHeap.lowest();
             if (!isLeaving(node) && node != previous) {
-                corrections.nearEviction(node);
                 leftovers.add(node, victimHeap.lowestValue(), victimHeap.times[0]);
                 previous = node;
             }

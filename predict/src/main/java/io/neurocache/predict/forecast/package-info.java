@@ -1,13 +1,12 @@
 /**
- * Estimates how valuable it is to refresh or keep an object, based on when it was visited in the
- * past.
+ * Estimates how likely an object is to be visited, based on when it was visited in the past.
  *
  * <pre>{@code
  * Histories histories = new Histories(50_000);
  * History history = histories.of(keyHash);
  * history.request(now, client, isCrawler);
  * // When the object expires:
- * float[] worth = agent.expectedVisitsIfRefreshed(List.of(new Expiry(history, lifetime)), now);
+ * float[] chances = forecaster.chances(List.of(new Expiry(history, lifetime)), now);
  * }</pre>
  *
  * <p>All times are in seconds and may come from any monotonic clock.

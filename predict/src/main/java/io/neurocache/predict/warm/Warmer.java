@@ -3,9 +3,10 @@ package io.neurocache.predict.warm;
 import io.neurocache.base.Check;
 import io.neurocache.base.Hashes;
 import io.neurocache.base.LruTable;
-import io.neurocache.predict.forecast.Agent;
+import io.neurocache.predict.forecast.Forecaster;
 import io.neurocache.predict.forecast.Histories;
 import io.neurocache.predict.forecast.History;
+import io.neurocache.predict.forecast.RateForecaster;
 import io.neurocache.predict.warm.Forecast.Decision;
 import io.neurocache.predict.warm.PageFiles.View;
 import io.neurocache.predict.warm.Response.Source;
@@ -34,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  * <h2>What is prefetched</h2>
  *
  * On a typical site, most misses are caused by expiration. The warmer therefore sets a timer for
- * shortly before each object expires. When the timer fires, the {@link Agent} estimates the
+ * shortly before each object expires. When the timer fires, the {@link Forecaster} estimates the
  * object's <i>value</i>, which is the number of visits expected during its next lifetime. The
  * object is refreshed if its value reaches the origin's current threshold, called the <i>price</i>.
  * If the value is below the price, the object expires and is not considered again until its next
@@ -153,7 +154,7 @@ public final class Warmer {
 
     private final WarmedCache cache;
     private final Histories histories;
-    private final Agent agent;
+    private final Forecaster forecaster;
     private final Map<String, OriginBudget> origins = new TreeMap<>();
 
     /** All tracked objects, ordered from least to most recently requested. */
@@ -199,10 +200,10 @@ public final class Warmer {
      * @param histories the table in which {@link #served} records visits
      * @param budget the initial budget, as described in {@link #setBudget}
      */
-    public Warmer(WarmedCache cache, Histories histories, Agent agent, double budget) {
+    public Warmer(WarmedCache cache, Histories histories, Forecaster forecaster, double budget) {
         this.cache = cache;
         this.histories = histories;
-        this.agent = agent;
+        this.forecaster = forecaster;
         setBudget(budget);
     }
 
@@ -656,7 +657,7 @@ public final class Warmer {
         }
         List<KnownObject> due = new ArrayList<>();
         List<Reason> reasons = new ArrayList<>();
-        List<Agent.Expiry> batch = new ArrayList<>();
+        List<Forecaster.Expiry> batch = new ArrayList<>();
         while (!timers.isEmpty() && timers.getFirst().timer <= now) {
             KnownObject object = timers.getFirst();
             Reason reason = object.due;
@@ -666,19 +667,22 @@ public final class Warmer {
             if (reason != null && history != null && mayFetch(object) && budget > 0) {
                 due.add(object);
                 reasons.add(reason);
-                batch.add(new Agent.Expiry(history, object.lifetime));
+                batch.add(new Forecaster.Expiry(history, object.lifetime));
             }
         }
         if (batch.isEmpty()) {
             return;
         }
-        float[] worth = agent.expectedVisitsIfRefreshed(batch, now);
+        float[] worth = forecaster.chances(batch, now);
         for (int i = 0; i < worth.length; i++) {
-            worth[i] *= (float) due.get(i).slowness();
+            worth[i] = (float) (-Math.log1p(-.999 * worth[i]) * due.get(i).slowness());
         }
         IntStream.range(0, worth.length)
                 .boxed()
-                .sorted(Comparator.comparingDouble(i -> -worth[i]))
+                .sorted(
+                        Comparator.<Integer>comparingDouble(i -> -worth[i])
+                                .thenComparingDouble(
+                                        i -> -RateForecaster.visits(batch.get(i), now)))
                 .forEach(i -> consider(due.get(i), reasons.get(i), worth[i]));
     }
 
@@ -858,9 +862,8 @@ public final class Warmer {
         double chance = 0;
         double worth = 0;
         if (history != null && object.lifetime > 0) {
-            chance = agent.chance(history, now, object.lifetime);
-            Agent.Expiry expiry = new Agent.Expiry(history, object.lifetime);
-            worth = agent.expectedVisitsIfRefreshed(List.of(expiry), now)[0] * object.slowness();
+            chance = forecaster.chance(history, now, object.lifetime);
+            worth = -Math.log1p(-.999 * chance) * object.slowness();
         }
         Decision decision =
                 switch (cache.state(key, object.variant)) {

@@ -50,18 +50,6 @@ class FailSafePolicyTest {
         assertThat(failures).hasSize(1);
     }
 
-    @Test
-    void tasksNoLongerRunAfterOneHasFailed() {
-        var policy = new FailSafePolicy(learned, failures::add);
-        Runnable broken = () -> Check.state(false, "planted by the test");
-
-        policy.runUnlessFailed(broken);
-        policy.runUnlessFailed(broken);
-
-        assertThat(failures).hasSize(1);
-        assertThat(policy.learned()).isEmpty();
-    }
-
     private static void run(PolicyDriver cache) {
         cache.resize(CAPACITY);
         for (int i = 0; i < 300; i++) {

@@ -3,7 +3,7 @@ package io.neurocache.predict.warm;
 import io.neurocache.base.FetchCost;
 import io.neurocache.base.Hashes;
 import io.neurocache.predict.forecast.Histories;
-import io.neurocache.predict.forecast.RateAgent;
+import io.neurocache.predict.forecast.RateForecaster;
 import io.neurocache.predict.warm.Request.Role;
 import io.neurocache.predict.warm.Response.Source;
 import java.util.ArrayList;
@@ -144,7 +144,7 @@ final class SimulatedCluster {
         private final Map<String, Long> transferred = new HashMap<>();
 
         Node(double budget) {
-            warmer = new Warmer(this, new Histories(100_000), new RateAgent(), budget);
+            warmer = new Warmer(this, new Histories(100_000), new RateForecaster(), budget);
         }
 
         @Override

@@ -1,6 +1,6 @@
 package io.neurocache.trainer;
 
-import io.neurocache.predict.forecast.Agent;
+import io.neurocache.predict.forecast.Forecaster;
 import io.neurocache.predict.forecast.Histories;
 import io.neurocache.predict.forecast.History;
 import java.util.ArrayDeque;
@@ -12,15 +12,15 @@ import java.util.Map;
 import java.util.stream.IntStream;
 
 /**
- * Measures an agent's trade-off between the misses that its refreshes prevent and the extra origin
- * requests that they cause. The simulation assumes an unlimited cache, the same lifetime for all
- * objects, and instant fetches.
+ * Measures a forecaster's trade-off between the misses that its refreshes prevent and the extra
+ * origin requests that they cause. The simulation assumes an unlimited cache, the same lifetime for
+ * all objects, and instant fetches.
  *
- * <p>An object is refreshed if the agent's estimate exceeds a threshold, called the price. A real
- * node adjusts the price dynamically and never spends exactly its budget, which would obscure small
- * differences between agents. This class instead replays the log at many fixed prices and
- * interpolates between the results. All prices are simulated in a single pass so that they can
- * share the agent's estimates, and a set of prices is represented as a bit mask.
+ * <p>An object is refreshed if the forecaster's estimate exceeds a threshold, called the price. A
+ * real node adjusts the price dynamically and never spends exactly its budget, which would obscure
+ * small differences between forecasters. This class instead replays the log at many fixed prices
+ * and interpolates between the results. All prices are simulated in a single pass so that they can
+ * share the forecaster's estimates, and a set of prices is represented as a bit mask.
  */
 final class Frontier {
     /**
@@ -47,7 +47,7 @@ final class Frontier {
      */
     private static final int SPARE_FETCHES = 1_000;
 
-    private final Agent agent;
+    private final Forecaster forecaster;
     private final double lifetime;
     private final long[] misses = new long[PRICES];
     private final long[] fetches = new long[PRICES];
@@ -69,13 +69,13 @@ final class Frontier {
     private record Timer(double time, int key, History history, long prices) {}
 
     /**
-     * Replays a log with the given agent.
+     * Replays a log with the given forecaster.
      *
      * @param from the index of the first request to measure. Earlier requests only warm up the
      *     histories and the cache.
      */
-    Frontier(Agent agent, Requests requests, int from, double lifetime) {
-        this.agent = agent;
+    Frontier(Forecaster forecaster, Requests requests, int from, double lifetime) {
+        this.forecaster = forecaster;
         this.lifetime = lifetime;
         this.fresh = new long[requests.keys()];
         Histories histories = new Histories(requests.keys());
@@ -104,14 +104,15 @@ final class Frontier {
         while (!timers.isEmpty() && timers.getFirst().time() <= now) {
             due.add(timers.removeFirst());
         }
-        List<Agent.Expiry> batch =
-                due.stream().map(timer -> new Agent.Expiry(timer.history(), lifetime)).toList();
-        float[] worth =
-                isCounting ? agent.expectedVisitsIfRefreshed(batch, now) : new float[due.size()];
+        List<Forecaster.Expiry> batch =
+                due.stream()
+                        .map(timer -> new Forecaster.Expiry(timer.history(), lifetime))
+                        .toList();
+        float[] worth = isCounting ? forecaster.chances(batch, now) : new float[due.size()];
         for (int i = 0; i < worth.length; i++) {
             Timer timer = due.get(i);
             int highest = 0;
-            while (highest < PRICES && PRICE[highest] >= worth[i]) {
+            while (highest < PRICES && PRICE[highest] >= -Math.log1p(-worth[i])) {
                 highest++;
             }
             long refreshed = timer.prices() & activePrices & (-1L << highest);

@@ -4,7 +4,6 @@ import ai.djl.ndarray.NDArray;
 import ai.djl.ndarray.NDList;
 import ai.djl.ndarray.NDManager;
 import ai.djl.ndarray.types.Shape;
-import ai.djl.nn.Activation;
 import ai.djl.nn.core.Linear;
 import ai.djl.training.GradientCollector;
 import ai.djl.training.optimizer.Optimizer;
@@ -38,10 +37,7 @@ final class Network {
         }
     }
 
-    /**
-     * Returns initial weights for training from scratch. A perceptron's output layer starts at
-     * zero, so its initial output is always 0.
-     */
+    /** Returns initial weights for training from scratch. */
     static float[] initialWeights(List<Parameter> parameters, RandomGenerator random) {
         float[] weights = new float[Weights.size(parameters)];
         for (Parameter parameter : parameters) {
@@ -65,7 +61,7 @@ final class Network {
         if (name.equals("hazards.bias")) {
             return -3;
         }
-        if (name.endsWith(".weight") && !name.endsWith(".output.weight")) {
+        if (name.endsWith(".weight")) {
             return random.nextDouble(-1, 1) / Math.sqrt((double) parameter.dimensions()[1]);
         }
         return name.endsWith(".scale") ? 1 : 0;
@@ -77,18 +73,6 @@ final class Network {
 
     NDArray linear(NDArray x, String name) {
         return Linear.linear(x, get(name + ".weight"), get(name + ".bias")).singletonOrThrow();
-    }
-
-    /** Returns the output of a {@linkplain Weights#perceptron perceptron} for each row. */
-    NDArray perceptron(NDArray rows, String name) {
-        return linear(Activation.relu(linear(rows, name + ".hidden")), name + ".output").flatten();
-    }
-
-    /** Runs a computation, returns its result, and frees all intermediate arrays. */
-    float[] evaluate(Function<NDManager, NDArray> computation) {
-        try (NDManager step = newStep()) {
-            return computation.apply(step).toFloatArray();
-        }
     }
 
     /** Performs one optimizer step on the given loss and frees all intermediate arrays. */

@@ -1,9 +1,9 @@
 package io.neurocache.trainer;
 
 import io.neurocache.base.Check;
-import io.neurocache.predict.forecast.Agent;
-import io.neurocache.predict.forecast.RateAgent;
-import io.neurocache.predict.gpt.OnnxAgent;
+import io.neurocache.predict.forecast.Forecaster;
+import io.neurocache.predict.forecast.RateForecaster;
+import io.neurocache.predict.gpt.GptForecaster;
 import io.neurocache.predict.gpt.Weights;
 import io.neurocache.predict.model.ModelException;
 import io.neurocache.predict.model.ModelFile;
@@ -35,8 +35,7 @@ import picocli.CommandLine.Parameters;
         sortOptions = false,
         description = {
             "",
-            "Trains GPT-2 and the PPO agent on a site's access logs, in any format that neurod"
-                    + " replay reads.",
+            "Trains GPT-2 on a site's access logs, in any format that neurod" + " replay reads.",
             "The most recent fifth of the requests is held out for testing. The new models are"
                     + " saved only if",
             "they prevent more misses than both the bundled models and the \"rate\" heuristic.",
@@ -182,7 +181,7 @@ public final class TrainerMain {
         Weights start =
                 isFromScratch
                         ? training.initialWeights()
-                        : Weights.of(OnnxAgent.shippedFile().weights());
+                        : Weights.of(GptForecaster.shippedFile().weights());
         Weights trained = training.run(start, logs, steps);
         if (!isBetter(trained, start, holdouts)) {
             out.println(
@@ -216,35 +215,34 @@ public final class TrainerMain {
                 "Fraction of misses prevented by refreshing, with a lifetime of %d s:%n",
                 lifetime);
         out.printf("  %-28s %6s %6s %6s%n", "extra origin requests", "10%", "25%", "100%");
-        List<Frontier> byRate = report("rate", new RateAgent(), holdouts);
+        List<Frontier> byRate = report("rate", new RateForecaster(), holdouts);
         double toBeat = mean(byRate, DEFAULT_BUDGET);
         if (!isFromScratch) {
-            List<Frontier> shipped = report("bundled GPT-2 and PPO", start, holdouts);
+            List<Frontier> shipped = report("bundled GPT-2", start, holdouts);
             toBeat = Math.max(toBeat, mean(shipped, DEFAULT_BUDGET));
         }
-        // An all-zero actor applies no correction, so this row measures GPT-2 without PPO.
-        float[] noActor = new float[Weights.size(Weights.ACTOR)];
-        report("trained GPT-2 without PPO", Weights.of(trained.gpt(), noActor), holdouts);
-        double gain =
-                mean(report("trained GPT-2 and PPO", trained, holdouts), DEFAULT_BUDGET) - toBeat;
+
+        double gain = mean(report("trained GPT-2", trained, holdouts), DEFAULT_BUDGET) - toBeat;
         long misses = byRate.stream().mapToLong(Frontier::misses).sum();
         return gain >= MIN_GAIN && gain * misses >= MIN_GAINED_MISSES;
     }
 
     private List<Frontier> report(String name, Weights weights, List<Holdout> holdouts)
             throws ModelException {
-        try (OnnxAgent agent = OnnxAgent.load(new ModelFile("", weights.all()))) {
-            return report(name, agent, holdouts);
+        try (GptForecaster forecaster = GptForecaster.load(new ModelFile("", weights.all()))) {
+            return report(name, forecaster, holdouts);
         }
     }
 
-    /** Evaluates an agent on each holdout and prints one table row with the averaged results. */
-    private List<Frontier> report(String name, Agent agent, List<Holdout> holdouts) {
+    /**
+     * Evaluates a forecaster on each holdout and prints one table row with the averaged results.
+     */
+    private List<Frontier> report(String name, Forecaster forecaster, List<Holdout> holdouts) {
         progress.accept("replaying with " + name);
         List<Frontier> frontiers =
                 holdouts.stream()
                         .map(holdout ->
-                                new Frontier(agent, holdout.log(), holdout.from(), lifetime))
+                                new Frontier(forecaster, holdout.log(), holdout.from(), lifetime))
                         .toList();
         progress.accept("");
 

@@ -1,10 +1,8 @@
 package io.neurocache.trainer;
 
 import ai.djl.ndarray.NDManager;
-import io.neurocache.predict.gpt.Networks;
 import io.neurocache.predict.gpt.Weights;
 import io.neurocache.predict.model.ModelException;
-import io.neurocache.trainer.Episode.World;
 import io.neurocache.trainer.Visits.Variation;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -12,12 +10,8 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
 import java.util.function.DoubleConsumer;
-import java.util.stream.IntStream;
 
-/**
- * Runs the two stages of training. GPT-2 is trained first, and its forecasts are then used to train
- * the PPO agent.
- */
+/** Trains GPT-2 on logs and on faster and slower variations of them. */
 final class Training {
     private static final List<Variation> VARIATIONS =
             List.of(
@@ -28,9 +22,6 @@ final class Training {
                     new Variation(3, true),
                     new Variation(6, true),
                     new Variation(1.3, false));
-
-    /** The ratio of GPT-2 training steps to PPO rounds. */
-    private static final int STEPS_PER_ROUND = 12;
 
     private static final int BAR_WIDTH = 30;
 
@@ -49,13 +40,11 @@ final class Training {
 
     /** Returns untrained weights. */
     Weights initialWeights() throws ModelException {
-        return Weights.of(
-                Network.initialWeights(Weights.GPT, random),
-                Network.initialWeights(Weights.ACTOR, random));
+        return Weights.of(Network.initialWeights(Weights.GPT, random));
     }
 
     /**
-     * Trains both models, beginning with the {@code start} weights, and returns the new weights.
+     * Trains the model, beginning with the {@code start} weights, and returns the new weights.
      *
      * @throws IOException if a native library cannot be loaded or training diverges
      */
@@ -65,30 +54,9 @@ final class Training {
             for (Requests log : logs) {
                 VARIATIONS.forEach(variation -> varied.add(new Visits(log, variation)));
             }
-            float[] gpt = new Gpt(manager, start.gpt()).train(varied, steps, random, bar("GPT-2"));
-            List<World> worlds = worlds(Weights.of(gpt, start.actor()), logs);
-            int rounds = Math.ceilDiv(steps, STEPS_PER_ROUND);
-            ActorCritic agent = new ActorCritic(manager, start.actor(), random);
-            return Weights.of(gpt, agent.train(worlds, rounds, bar("PPO")));
+            float[] gpt = new Gpt(manager, start.all()).train(varied, steps, random, bar("GPT-2"));
+            return Weights.of(gpt);
         }
-    }
-
-    /**
-     * Computes a forecast for every visit in each log. This uses ONNX Runtime rather than PyTorch
-     * so that the agent is trained on the same forecasts that it will see in production.
-     */
-    private List<World> worlds(Weights weights, List<Requests> logs) throws ModelException {
-        List<World> worlds = new ArrayList<>();
-        try (Networks networks = new Networks(weights)) {
-            for (Requests log : logs) {
-                progress.accept("forecasting visits for " + log.trace().name());
-                Visits visits = new Visits(log, Variation.NONE);
-                List<long[]> histories =
-                        IntStream.range(0, visits.size()).mapToObj(visits::history).toList();
-                worlds.add(new World(visits, networks.forecast(histories)));
-            }
-        }
-        return worlds;
     }
 
     private DoubleConsumer bar(String model) {

@@ -2,7 +2,6 @@ package io.neurocache.trainer;
 
 import io.neurocache.predict.forecast.Histories;
 import io.neurocache.predict.forecast.History;
-import io.neurocache.predict.gpt.Tokens;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -31,8 +30,7 @@ final class Visits {
     /** For each visit, the index just past the last visit to the same object. */
     private final int[] ends;
 
-    private final double[] requestTimes;
-    private final float[] loads;
+    private final double end;
 
     /**
      * A data augmentation that transforms a log to help the models generalize to other sites.
@@ -46,8 +44,7 @@ final class Visits {
     }
 
     Visits(Requests requests, Variation variation) {
-        requestTimes = new double[requests.size()];
-        loads = new float[requests.size()];
+        double[] requestTimes = new double[requests.size()];
         long[] factsByRequest = new long[requests.size()];
         int[] earlierByRequest = new int[requests.size()];
         List<Integer> beginnings = new ArrayList<>();
@@ -59,13 +56,14 @@ final class Visits {
             long client = variation.hasClients() ? requests.client(request) : 0;
             history.request(now, client, requests.isCrawler(request));
             requestTimes[request] = now;
-            loads[request] = (float) history.load(now);
+
             if (history.visitCount() > before) {
                 beginnings.add(request);
                 factsByRequest[request] = history.visit(0);
                 earlierByRequest[request] = (int) before;
             }
         }
+        end = requestTimes[requestTimes.length - 1];
         beginnings.sort(Comparator.comparingInt(requests::key));
         facts = beginnings.stream().mapToLong(request -> factsByRequest[request]).toArray();
         times = beginnings.stream().mapToDouble(request -> requestTimes[request]).toArray();
@@ -101,13 +99,6 @@ final class Visits {
         return Arrays.copyOfRange(facts, from, to);
     }
 
-    /**
-     * Returns the packed visits that the object's history would contain just after the given visit.
-     */
-    long[] history(int visit) {
-        return facts(visit - Math.min(earlier[visit], Tokens.CONTEXT - 1), visit + 1);
-    }
-
     double time(int visit) {
         return times[visit];
     }
@@ -125,26 +116,8 @@ final class Visits {
         return isLast(visit) ? Double.POSITIVE_INFINITY : times[visit + 1];
     }
 
-    /**
-     * Returns the last visit to the same object before {@code time}, which must be later than the
-     * given visit.
-     */
-    int lastBefore(int visit, double time) {
-        int found = Arrays.binarySearch(times, visit, ends[visit], time);
-        return (found >= 0 ? found : -found - 1) - 1;
-    }
-
     /** Returns the time of the last request. */
     double end() {
-        return requestTimes[requestTimes.length - 1];
-    }
-
-    /**
-     * Returns the value of {@link History#load} at the last request at or before {@code time},
-     * which must not be negative.
-     */
-    double load(double time) {
-        int found = Arrays.binarySearch(requestTimes, time);
-        return loads[found >= 0 ? found : -found - 2];
+        return end;
     }
 }

@@ -8,7 +8,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.neurocache.predict.forecast.Histories;
 import io.neurocache.predict.forecast.History;
-import io.neurocache.predict.gpt.OnnxAgent;
+import io.neurocache.predict.gpt.GptForecaster;
 import io.neurocache.predict.model.ModelFile;
 import io.neurocache.predict.replay.Program;
 import java.io.ByteArrayOutputStream;
@@ -52,16 +52,15 @@ class TrainerMainTest {
 
         assertExit(Program.OK, "neuroctl predict activate " + model, exit);
         assertThat(progress).contains("training GPT-2 [###############               ]  50%");
-        assertThat(progress).contains("training PPO   [##############################] 100%");
         History history = new Histories(1).of(1);
-        try (OnnxAgent agent = OnnxAgent.load(ModelFile.read(model))) {
+        try (GptForecaster forecaster = GptForecaster.load(ModelFile.read(model))) {
             double afterFirst = 0;
             double afterSecond = 0;
             for (int at = 0; at < 10 * Logs.PERIOD_SECONDS; at += Logs.PERIOD_SECONDS) {
                 history.request(at, 1, false);
-                afterFirst = agent.chance(history, at + 600, 600);
+                afterFirst = forecaster.chance(history, at + 600, 600);
                 history.request(at + Logs.FOLLOW_UP_SECONDS, 1, false);
-                afterSecond = agent.chance(history, at + Logs.FOLLOW_UP_SECONDS + 600, 600);
+                afterSecond = forecaster.chance(history, at + Logs.FOLLOW_UP_SECONDS + 600, 600);
             }
             assertTrue(afterFirst > .6, "after the first of a pair: " + afterFirst);
             assertTrue(afterSecond < .3, "after the second: " + afterSecond);

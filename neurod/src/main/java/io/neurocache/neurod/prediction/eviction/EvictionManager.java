@@ -3,7 +3,6 @@ package io.neurocache.neurod.prediction.eviction;
 import io.neurocache.edge.model.insight.EvictionPolicy;
 import io.neurocache.edge.model.insight.ObjectWords;
 import io.neurocache.neurod.common.config.Eviction;
-import io.neurocache.predict.eviction.EvictionAdvisor;
 import io.neurocache.predict.eviction.GuardStats;
 import io.neurocache.predict.eviction.Policy;
 import io.neurocache.predict.eviction.PolicyConfig;
@@ -120,14 +119,6 @@ public final class EvictionManager {
                 LOG.warn("cannot save the eviction model: {}", e.toString());
             }
         }
-    }
-
-    /**
-     * Returns a new advisor through which the prediction models can influence eviction, or empty if
-     * the policy has not been opened or does not learn.
-     */
-    public Optional<EvictionAdvisor> advisor() {
-        return running.flatMap(PolicyEviction::advisor);
     }
 
     /**

@@ -5,7 +5,6 @@ import io.neurocache.base.OffHeapTable;
 import io.neurocache.edge.model.insight.EvictionPolicy;
 import io.neurocache.edge.model.insight.ObjectWords;
 import io.neurocache.edge.model.insight.ReadBuffer;
-import io.neurocache.predict.eviction.EvictionAdvisor;
 import io.neurocache.predict.eviction.FailSafePolicy;
 import io.neurocache.predict.eviction.GuardStats;
 import io.neurocache.predict.eviction.LearnedPolicy;
@@ -19,7 +18,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.locks.ReentrantLock;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.IntConsumer;
 import java.util.function.IntSupplier;
@@ -211,14 +209,6 @@ public final class PolicyEviction implements EvictionPolicy {
      */
     Optional<ValueTables> tables() {
         return shards[0].locked(() -> shards[0].policy.learned().flatMap(LearnedPolicy::tables));
-    }
-
-    /** Returns a new advisor for the first shard, or empty if the policy does not learn. */
-    Optional<EvictionAdvisor> advisor() {
-        Shard first = shards[0];
-        Consumer<Runnable> lock = task -> first.run(() -> first.policy.runUnlessFailed(task));
-        return first.locked(first.policy::learned)
-                .map(learned -> new EvictionAdvisor(learned, lock));
     }
 
     /** Returns whether LRU has replaced the policy of any shard because of an internal error. */

@@ -3,38 +3,36 @@ package io.neurocache.neurod.prediction.models;
 import io.neurocache.base.Sha256;
 import io.neurocache.cluster.protocol.Content;
 import io.neurocache.cluster.protocol.ModelNames;
-import io.neurocache.predict.forecast.Agent;
-import io.neurocache.predict.forecast.History;
-import io.neurocache.predict.forecast.RateAgent;
-import io.neurocache.predict.gpt.OnnxAgent;
+import io.neurocache.predict.forecast.Forecaster;
+import io.neurocache.predict.forecast.RateForecaster;
+import io.neurocache.predict.gpt.GptForecaster;
 import io.neurocache.predict.model.ModelException;
 import io.neurocache.predict.model.ModelFile;
 import io.neurocache.raft.ByteString;
 import java.util.List;
 import java.util.concurrent.atomic.LongAdder;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The {@link Agent} that scores objects for prefetching and eviction on this node. It runs the
- * models that are bundled with NeuroCache, unless an operator has activated other models for the
- * cluster through {@link ModelNames#ACTIVE_KEY}.
+ * The {@link Forecaster} that guides prefetching on this node. It runs the models that are bundled
+ * with NeuroCache, unless an operator has activated other models for the cluster through {@link
+ * ModelNames#ACTIVE_KEY}.
  *
  * <p>The models and ONNX Runtime are loaded lazily on first use. If a model file is unusable, the
  * previous models stay active. If no models can be loaded, or if they fail while running, the
- * simple {@link RateAgent} takes over. Each failure is logged once, and loading is not attempted
- * again until different models are activated.
+ * simple {@link RateForecaster} takes over. Each failure is logged once, and loading is not
+ * attempted again until different models are activated.
  *
- * <p>The {@link Agent} methods run on the prediction thread, and {@link #close} waits for a running
- * call to finish. The other methods are thread-safe and never wait for a model.
+ * <p>The {@link Forecaster} methods run on the prediction thread, and {@link #close} waits for a
+ * running call to finish. The other methods are thread-safe and never wait for a model.
  */
-public final class Models implements Agent, AutoCloseable {
+public final class Models implements Forecaster, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Models.class);
     private static final int NAME_DIGITS = 12;
     private static final Choice SHIPPED = new Choice("shipped", null);
-    private static final Loaded RATE = new Loaded("rate", new RateAgent(), () -> {});
+    private static final Loaded RATE = new Loaded("rate", new RateForecaster(), () -> {});
 
     private final Loader loader;
     private final LongAdder forecasts = new LongAdder();
@@ -53,8 +51,8 @@ public final class Models implements Agent, AutoCloseable {
     /** The models to load. The file is null for the bundled models. */
     record Choice(String name, @Nullable ModelFile file) {}
 
-    /** An agent that is ready for use, together with the action that frees its resources. */
-    record Loaded(String name, Agent agent, Runnable release) {}
+    /** A forecaster that is ready for use, together with the action that frees its resources. */
+    record Loaded(String name, Forecaster forecaster, Runnable release) {}
 
     /**
      * Loads the chosen models. Tests substitute an implementation that does not need ONNX Runtime.
@@ -65,7 +63,7 @@ public final class Models implements Agent, AutoCloseable {
     }
 
     /**
-     * Creates an agent that runs models on ONNX Runtime. Nothing is loaded until the models are
+     * Creates a forecaster that runs models on ONNX Runtime. Nothing is loaded until the models are
      * first needed.
      */
     public Models() {
@@ -78,8 +76,9 @@ public final class Models implements Agent, AutoCloseable {
 
     private static Loaded loadOnnx(Choice choice) throws ModelException {
         ModelFile file = choice.file();
-        OnnxAgent agent = file == null ? OnnxAgent.shipped() : OnnxAgent.load(file);
-        return new Loaded(choice.name(), agent, agent::close);
+        GptForecaster forecaster =
+                file == null ? GptForecaster.shipped() : GptForecaster.load(file);
+        return new Loaded(choice.name(), forecaster, forecaster::close);
     }
 
     /**
@@ -109,30 +108,16 @@ public final class Models implements Agent, AutoCloseable {
     }
 
     @Override
-    public float[] expectedVisitsIfRefreshed(List<Expiry> batch, double now) {
-        return run(batch.size(), agent -> agent.expectedVisitsIfRefreshed(batch, now));
-    }
-
-    @Override
-    public float[] expectedVisitsIfKept(List<History> batch, double now, double horizon) {
-        return run(batch.size(), agent -> agent.expectedVisitsIfKept(batch, now, horizon));
-    }
-
-    @Override
-    public double chance(History history, double now, double seconds) {
-        return run(1, agent -> agent.chance(history, now, seconds));
-    }
-
-    private synchronized <T> T run(int objects, Function<Agent, T> call) {
+    public synchronized float[] chances(List<Expiry> batch, double now) {
         Choice choice = chosen;
-        if (objects > 0 && !isClosed && !choice.equals(tried)) {
+        if (!batch.isEmpty() && !isClosed && !choice.equals(tried)) {
             load(choice);
             tried = choice;
         }
         if (!loaded.equals(RATE)) {
             try {
-                T result = call.apply(loaded.agent());
-                forecasts.add(objects);
+                float[] result = loaded.forecaster().chances(batch, now);
+                forecasts.add(batch.size());
                 return result;
             } catch (RuntimeException | Error e) {
                 failure = "the " + loaded.name() + " models failed: " + e.getMessage();
@@ -140,7 +125,7 @@ public final class Models implements Agent, AutoCloseable {
                 replace(RATE);
             }
         }
-        return call.apply(RATE.agent());
+        return RATE.forecaster().chances(batch, now);
     }
 
     private void load(Choice choice) {
@@ -188,7 +173,7 @@ public final class Models implements Agent, AutoCloseable {
 
     /**
      * Returns the number of objects that the models have scored, excluding objects scored by the
-     * {@link RateAgent}.
+     * {@link RateForecaster}.
      */
     public long forecasts() {
         return forecasts.sum();

@@ -104,15 +104,6 @@ class EvictionManagerTest {
     }
 
     @Test
-    void onlyTheLearnedPolicyHasAnAdvisor() {
-        for (Eviction eviction : Eviction.values()) {
-            EvictionManager manager = manager(eviction);
-            manager.open(new MapWords());
-            assertEquals(eviction == Eviction.PPO, manager.advisor().isPresent());
-        }
-    }
-
-    @Test
     void savesNothingForAFixedPolicy() {
         for (Eviction eviction : new Eviction[] {Eviction.LRU, Eviction.S3FIFO}) {
             EvictionManager manager = manager(eviction);

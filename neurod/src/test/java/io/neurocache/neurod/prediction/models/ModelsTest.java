@@ -6,11 +6,11 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
 import io.neurocache.base.Sha256;
 import io.neurocache.cluster.protocol.Content;
-import io.neurocache.predict.forecast.Agent;
+import io.neurocache.predict.forecast.Forecaster;
 import io.neurocache.predict.forecast.Histories;
 import io.neurocache.predict.forecast.History;
-import io.neurocache.predict.forecast.RateAgent;
-import io.neurocache.predict.gpt.OnnxAgent;
+import io.neurocache.predict.forecast.RateForecaster;
+import io.neurocache.predict.gpt.GptForecaster;
 import io.neurocache.predict.model.ModelException;
 import io.neurocache.predict.model.ModelFile;
 import io.neurocache.raft.ByteString;
@@ -30,8 +30,8 @@ class ModelsTest {
         }
     }
 
-    private double chance(Agent agent) {
-        return agent.chance(history, NOW, 100);
+    private double chance(Forecaster forecaster) {
+        return forecaster.chance(history, NOW, 100);
     }
 
     private static Content value(byte[] file) {
@@ -40,7 +40,7 @@ class ModelsTest {
 
     /** Returns a valid file whose weights differ from the bundled ones. */
     private static byte[] ownFile() throws ModelException {
-        float[] weights = OnnxAgent.shippedFile().weights().clone();
+        float[] weights = GptForecaster.shippedFile().weights().clone();
         for (int i = 0; i < weights.length; i++) {
             weights[i] /= 2;
         }
@@ -51,7 +51,7 @@ class ModelsTest {
     void activeModelsOverrideBundledModels() throws ModelException {
         try (Models models = new Models()) {
             double shipped = chance(models);
-            assertNotEquals(chance(new RateAgent()), shipped);
+            assertNotEquals(chance(new RateForecaster()), shipped);
             models.activate(value(ownFile()));
             assertNotEquals(shipped, chance(models));
             assertEquals(Sha256.hex(ownFile()).substring(0, 12), models.name());
@@ -88,7 +88,7 @@ class ModelsTest {
     void startsWithBundledModelsIfTheFileIsIncompatible() {
         try (Models models = new Models()) {
             models.activate(value(new ModelFile("{}", new float[7]).toByteArray()));
-            assertNotEquals(chance(new RateAgent()), chance(models));
+            assertNotEquals(chance(new RateForecaster()), chance(models));
             assertEquals("shipped", models.name());
             assertNotEquals("", models.problem());
         }
@@ -101,10 +101,10 @@ class ModelsTest {
                     loads.add(choice.name());
                     throw new ModelException("no library");
                 });
-        assertEquals(0, models.expectedVisitsIfRefreshed(List.of(), NOW).length);
+        assertEquals(0, models.chances(List.of(), NOW).length);
         assertEquals(List.of(), loads);
-        assertEquals(chance(new RateAgent()), chance(models));
-        assertEquals(chance(new RateAgent()), chance(models));
+        assertEquals(chance(new RateForecaster()), chance(models));
+        assertEquals(chance(new RateForecaster()), chance(models));
         assertEquals(List.of("shipped"), loads);
         assertEquals("rate", models.name());
         assertEquals("cannot load the shipped models: no library", models.problem());
@@ -117,29 +117,19 @@ class ModelsTest {
                 new Models(choice -> {
                     loads.add(choice.name());
                     return new Models.Loaded(
-                            choice.name(), new FailingAgent(), () -> loads.add("released"));
+                            choice.name(), new FailingForecaster(), () -> loads.add("released"));
                 });
-        assertEquals(chance(new RateAgent()), chance(models));
-        assertEquals(chance(new RateAgent()), chance(models));
+        assertEquals(chance(new RateForecaster()), chance(models));
+        assertEquals(chance(new RateForecaster()), chance(models));
         assertEquals(List.of("shipped", "released"), loads);
         assertEquals("rate", models.name());
         assertEquals("the shipped models failed: not finite", models.problem());
     }
 
-    private static final class FailingAgent implements Agent {
+    private static final class FailingForecaster implements Forecaster {
         @Override
-        public float[] expectedVisitsIfRefreshed(List<Expiry> batch, double now) {
+        public float[] chances(List<Expiry> batch, double now) {
             throw new AssertionError("not finite");
-        }
-
-        @Override
-        public float[] expectedVisitsIfKept(List<History> batch, double now, double horizon) {
-            throw new IllegalStateException("not finite");
-        }
-
-        @Override
-        public double chance(History history, double now, double seconds) {
-            throw new IllegalStateException("not finite");
         }
     }
 }

@@ -18,7 +18,6 @@ public final class Forecast {
     public static final float MAX_LOG_HAZARD = 3;
 
     private static final double MIN_VISITS = 1e-7;
-    private static final double MAX_HOLD_SECONDS = 3e6;
 
     /** The cumulative hazard at the start of each bin. */
     private final float[] cumulative = new float[Gaps.BINS + 1];
@@ -32,42 +31,11 @@ public final class Forecast {
     }
 
     /**
-     * Returns the probability of a visit within the given number of seconds. The result is always
-     * positive.
-     */
-    double chance(double idle, double seconds) {
-        return -Math.expm1(-visits(idle, seconds));
-    }
-
-    /**
      * Returns the expected number of visits in the given period, assuming a Poisson process with
      * the same probability of at least one visit. The result is always positive.
      */
     double visits(double idle, double seconds) {
         return Math.max(MIN_VISITS, hazard(idle + seconds) - hazard(idle));
-    }
-
-    /**
-     * Returns the expected number of hits per second that the object spends in the cache, maximized
-     * over retention times of at least {@code horizon} seconds. This value is the object's Gittins
-     * index.
-     */
-    double hitRate(double idle, double horizon) {
-        double start = hazard(idle);
-        double best = MIN_VISITS / MAX_HOLD_SECONDS;
-        double heldSeconds = 0;
-        double waiting = 1;
-        double end = idle;
-        double step = Math.max(horizon, idle / 2);
-        do {
-            end += step;
-            double stillWaiting = Math.exp(start - hazard(end));
-            heldSeconds += step * (waiting + stillWaiting) / 2;
-            waiting = stillWaiting;
-            best = Math.max(best, (1 - waiting) / heldSeconds);
-            step *= 4;
-        } while (step < MAX_HOLD_SECONDS && waiting > .05);
-        return best;
     }
 
     private double hazard(double idle) {

@@ -7,11 +7,10 @@ import static io.neurocache.predict.gpt.Weights.WIDTH;
 import io.neurocache.predict.forecast.Gaps;
 import io.neurocache.predict.gpt.Weights.Parameter;
 import io.neurocache.predict.onnx.OnnxGraph;
-import java.util.List;
 
 /**
- * Builds the ONNX graphs for GPT-2 and the PPO actor. ONNX Runtime never loads any other graph,
- * because a model file supplies only weights.
+ * Builds the ONNX graph for GPT-2. ONNX Runtime never loads any other graph, because a model file
+ * supplies only weights.
  */
 final class Graphs {
     static final String GAPS = "gap_bins";
@@ -19,16 +18,15 @@ final class Graphs {
     static final String FACTS = "visit_facts";
     static final String MASK = "mask";
     static final String LAST = "last_visits";
-    static final String OBSERVATIONS = "observations";
     static final String OUTPUT = "output";
 
     private static final int HEAD_WIDTH = WIDTH / HEADS;
 
     private final OnnxGraph graph;
 
-    private Graphs(String name, List<Parameter> parameters, float[] weights) {
-        graph = new OnnxGraph(name);
-        for (Parameter parameter : parameters) {
+    private Graphs(float[] weights) {
+        graph = new OnnxGraph("gpt2");
+        for (Parameter parameter : Weights.GPT) {
             graph.floats(parameter.name(), parameter.slice(weights), parameter.dimensions());
         }
     }
@@ -38,21 +36,7 @@ final class Graphs {
      * index of each object's last visit. It outputs a log hazard for each object and time bin.
      */
     static byte[] gpt(Weights weights) {
-        return new Graphs("gpt2", Weights.GPT, weights.gpt()).gpt();
-    }
-
-    /**
-     * Returns the serialized actor graph, which outputs one correction for each {@link
-     * Observation}.
-     */
-    static byte[] actor(Weights weights) {
-        return new Graphs("actor", Weights.ACTOR, weights.actor()).actor();
-    }
-
-    private byte[] actor() {
-        String x = graph.input(OBSERVATIONS, OnnxGraph.ANY, Observation.SIZE);
-        String hidden = graph.node("Relu", linear(x, "actor.hidden"));
-        return graph.model(linear(hidden, "actor.output"), OUTPUT, OnnxGraph.ANY, 1);
+        return new Graphs(weights.all()).gpt();
     }
 
     private byte[] gpt() {

@@ -7,8 +7,8 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * An immutable set of weights for GPT-2 and the PPO actor. This class also defines the dimensions
- * of both networks, which a model file cannot change.
+ * An immutable set of weights for GPT-2. This class also defines the dimensions of the network,
+ * which a model file cannot change.
  */
 public final class Weights {
     /** The size of GPT-2's embeddings. */
@@ -18,12 +18,7 @@ public final class Weights {
 
     public static final int HEADS = 4;
 
-    /** The number of units in the actor's hidden layer. */
-    public static final int HIDDEN = 32;
-
     public static final List<Parameter> GPT = gptParameters();
-
-    public static final List<Parameter> ACTOR = perceptron("actor", Observation.SIZE);
 
     /**
      * The maximum magnitude of a weight. Trained weights are far smaller, and larger values could
@@ -31,7 +26,7 @@ public final class Weights {
      */
     private static final float MAX_WEIGHT = 100;
 
-    private static final int COUNT = size(GPT) + size(ACTOR);
+    private static final int COUNT = size(GPT);
 
     private final float[] values;
 
@@ -80,43 +75,14 @@ public final class Weights {
         return new Weights(values.clone());
     }
 
-    /**
-     * Combines the weights of the two networks.
-     *
-     * @throws ModelException if the weights fail the validation in {@link #of(float[])}
-     */
-    public static Weights of(float[] gpt, float[] actor) throws ModelException {
-        float[] both = Arrays.copyOf(gpt, gpt.length + actor.length);
-        System.arraycopy(actor, 0, both, gpt.length, actor.length);
-        return of(both);
-    }
-
     /** Returns a copy of all weights, in the order in which a model file stores them. */
     public float[] all() {
         return values.clone();
     }
 
-    /** Returns a copy of GPT-2's weights. */
-    public float[] gpt() {
-        return Arrays.copyOf(values, size(GPT));
-    }
-
-    /** Returns a copy of the actor's weights. */
-    public float[] actor() {
-        return Arrays.copyOfRange(values, size(GPT), COUNT);
-    }
-
     /** Returns the total number of weights in a network. */
     public static int size(List<Parameter> network) {
         return network.isEmpty() ? 0 : network.getLast().offset() + network.getLast().size();
-    }
-
-    /** Returns the parameters of a network with one hidden layer and one output. */
-    public static List<Parameter> perceptron(String name, int inputs) {
-        List<Parameter> all = new ArrayList<>();
-        addLinear(all, name + ".hidden", inputs, HIDDEN);
-        addLinear(all, name + ".output", HIDDEN, 1);
-        return List.copyOf(all);
     }
 
     private static List<Parameter> gptParameters() {

@@ -2,15 +2,14 @@ package io.neurocache.predict.replay;
 
 import io.neurocache.base.FetchCost;
 import io.neurocache.base.staleness.StaleRule;
-import io.neurocache.predict.eviction.EvictionAdvisor;
 import io.neurocache.predict.eviction.Policy;
 import io.neurocache.predict.eviction.PolicyConfig;
 import io.neurocache.predict.eviction.PolicyKind;
 import io.neurocache.predict.eviction.ShadowCache;
-import io.neurocache.predict.forecast.Agent;
+import io.neurocache.predict.forecast.Forecaster;
 import io.neurocache.predict.forecast.Histories;
-import io.neurocache.predict.forecast.RateAgent;
-import io.neurocache.predict.gpt.OnnxAgent;
+import io.neurocache.predict.forecast.RateForecaster;
+import io.neurocache.predict.gpt.GptForecaster;
 import io.neurocache.predict.model.ModelException;
 import io.neurocache.predict.model.ModelFile;
 import io.neurocache.predict.trace.Trace;
@@ -71,8 +70,6 @@ final class SiteReplay implements WarmedCache {
     private final CachedCopies copies;
     private final Map<Miss, Long> misses = new EnumMap<>(Miss.class);
     private final Simulation cache;
-    private final Histories histories = new Histories(Histories.NODE_LIMIT);
-    private final Agent agent;
     private final Warmer warmer;
 
     /** Maps the string keys that the {@link Warmer} uses to the trace's key numbers. */
@@ -80,8 +77,6 @@ final class SiteReplay implements WarmedCache {
 
     /** The keys that the warmer has asked to prefetch. */
     private final Queue<String> wanted = new ArrayDeque<>();
-
-    private @Nullable EvictionAdvisor advisor;
 
     private long prefetches;
     private long staleResponses;
@@ -110,10 +105,9 @@ final class SiteReplay implements WarmedCache {
             Lifetime lifetime,
             ReplayPolicy policy,
             CacheSize size,
-            Agent agent,
+            Forecaster forecaster,
             boolean isBySize)
             throws IOException {
-        this.agent = agent;
         this.trace = trace;
         this.options = options;
         this.lifetime = lifetime;
@@ -130,7 +124,9 @@ final class SiteReplay implements WarmedCache {
         this.absence = new Miss[trace.keys()];
         this.copies = new CachedCopies(trace, lifetime);
         Arrays.fill(absence, Miss.FIRST);
-        this.warmer = new Warmer(this, histories, agent, lifetime.budget());
+        this.warmer =
+                new Warmer(
+                        this, new Histories(Histories.NODE_LIMIT), forecaster, lifetime.budget());
         this.cache = simulation(isBySize);
     }
 
@@ -141,28 +137,27 @@ final class SiteReplay implements WarmedCache {
             ReplayPolicy policy,
             CacheSize size)
             throws IOException {
-        boolean needsAgent = policy == ReplayPolicy.PPO || warms(lifetime, policy);
-        try (OnnxAgent models = needsAgent ? load(options.model) : null) {
-            Agent agent = models == null ? new RateAgent() : models;
+        try (GptForecaster models = warms(lifetime, policy) ? load(options.model) : null) {
+            Forecaster forecaster = models == null ? new RateForecaster() : models;
             ReplayRow row =
-                    new SiteReplay(trace, options, lifetime, policy, size, agent, false).run();
+                    new SiteReplay(trace, options, lifetime, policy, size, forecaster, false).run();
             if (policy != ReplayPolicy.BELADY || !trace.sized()) {
                 return row;
             }
             ReplayRow bySize =
-                    new SiteReplay(trace, options, lifetime, policy, size, agent, true).run();
+                    new SiteReplay(trace, options, lifetime, policy, size, forecaster, true).run();
             return bySize.saved() > row.saved() ? bySize : row;
         }
     }
 
-    private static @Nullable OnnxAgent load(String model) throws IOException {
+    private static @Nullable GptForecaster load(String model) throws IOException {
         if (model.equals(ReplayOptions.RATE)) {
             return null;
         }
         try {
             return model.equals(ReplayOptions.SHIPPED)
-                    ? OnnxAgent.shipped()
-                    : OnnxAgent.load(ModelFile.read(Path.of(model)));
+                    ? GptForecaster.shipped()
+                    : GptForecaster.load(ModelFile.read(Path.of(model)));
         } catch (ModelException e) {
             throw new IOException(
                     e.getMessage() + "; use --model rate to replay without a model", e);
@@ -182,11 +177,7 @@ final class SiteReplay implements WarmedCache {
         return switch (policy) {
             case LRU, S3FIFO, GDSF, UNGUARDED ->
                     cache(PolicyKind.valueOf(policy.name()).create(config));
-            case PPO -> {
-                Policy guarded = PolicyKind.LEARNED.create(config);
-                advisor = new EvictionAdvisor(guarded.learned().orElseThrow(), Runnable::run);
-                yield cache(guarded);
-            }
+            case PPO -> cache(PolicyKind.LEARNED.create(config));
             case RATE -> cache(new RatePolicy(config, () -> now));
             case CAFFEINE -> new CaffeineSimulation(trace, sampled());
             case BELADY ->
@@ -228,7 +219,6 @@ final class SiteReplay implements WarmedCache {
                 IntStream.range(0, trace.requests())
                         .anyMatch(i -> trace.referrer(i) != Trace.NO_KEY);
         for (int i = 0; i < trace.requests(); i++) {
-            int key = trace.key(i);
             double time = Math.max(now, (double) trace.second(i));
 
             if (warms(lifetime, policy)) {
@@ -237,12 +227,6 @@ final class SiteReplay implements WarmedCache {
             } else {
                 now = time;
                 serve(i);
-                if (advisor != null) {
-                    histories.of(trace.keyHash(key)).request(now, client(i), trace.isCrawler(i));
-                }
-            }
-            if (advisor != null) {
-                advisor.advise(histories, agent, now);
             }
         }
     }

@@ -1,16 +1,15 @@
 package io.neurocache.neurod.prediction;
 
-import io.neurocache.predict.forecast.Agent;
-import io.neurocache.predict.forecast.History;
-import io.neurocache.predict.forecast.RateAgent;
+import io.neurocache.predict.forecast.Forecaster;
+import io.neurocache.predict.forecast.RateForecaster;
 import java.util.List;
 
 /**
  * Rate-limits the use of the neural models for deciding which objects to refresh, because each such
  * decision takes longer than serving a request. Decisions beyond the limit are made by the
- * inexpensive {@link RateAgent}. This class is confined to the prediction thread.
+ * inexpensive {@link RateForecaster}. This class is confined to the prediction thread.
  */
-final class RationedAgent implements Agent {
+final class RationedForecaster implements Forecaster {
     /**
      * The base number of decisions per second that the models may make. This rate is enough for all
      * expiring objects of a small site and uses about 0.02% of one core.
@@ -23,12 +22,12 @@ final class RationedAgent implements Agent {
     /** The fixed overhead of calling the models, expressed as an equivalent number of decisions. */
     private static final int CALL_OVERHEAD = 4;
 
-    private final Agent models;
-    private final Agent rule = new RateAgent();
+    private final Forecaster models;
+    private final Forecaster rule = new RateForecaster();
     private double ration = MAX_SAVED;
     private double lastBatch = Double.NEGATIVE_INFINITY;
 
-    RationedAgent(Agent models) {
+    RationedForecaster(Forecaster models) {
         this.models = models;
     }
 
@@ -37,30 +36,15 @@ final class RationedAgent implements Agent {
     }
 
     @Override
-    public float[] expectedVisitsIfRefreshed(List<Expiry> batch, double now) {
+    public float[] chances(List<Expiry> batch, double now) {
         ration = Math.min(MAX_SAVED, ration + (now - lastBatch) * PER_SECOND);
         lastBatch = now;
-        float[] worth = rule.expectedVisitsIfRefreshed(batch, now);
+        float[] chances = rule.chances(batch, now);
         int count = (int) Math.min(ration - CALL_OVERHEAD, batch.size());
         if (count > 0) {
             ration -= CALL_OVERHEAD + count;
-            System.arraycopy(
-                    models.expectedVisitsIfRefreshed(batch.subList(0, count), now),
-                    0,
-                    worth,
-                    0,
-                    count);
+            System.arraycopy(models.chances(batch.subList(0, count), now), 0, chances, 0, count);
         }
-        return worth;
-    }
-
-    @Override
-    public float[] expectedVisitsIfKept(List<History> batch, double now, double horizon) {
-        return models.expectedVisitsIfKept(batch, now, horizon);
-    }
-
-    @Override
-    public double chance(History history, double now, double seconds) {
-        return models.chance(history, now, seconds);
+        return chances;
     }
 }

@@ -9,10 +9,10 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Runs inference for GPT-2 and the PPO actor on ONNX Runtime. An instance holds native memory until
- * it is closed, and it is not thread-safe.
+ * Runs inference for GPT-2 on ONNX Runtime. An instance holds native memory until it is closed, and
+ * it is not thread-safe.
  */
-public final class Networks implements AutoCloseable {
+public final class OnnxGpt implements AutoCloseable {
     /**
      * The maximum batch size for GPT-2. Larger batches would use more native memory without being
      * any faster.
@@ -20,21 +20,14 @@ public final class Networks implements AutoCloseable {
     private static final int MAX_SEQUENCES = 32;
 
     private final OrtModel gpt;
-    private final OrtModel actor;
 
     /**
-     * Loads both networks.
+     * Loads the network.
      *
      * @throws ModelException if ONNX Runtime is not available
      */
-    public Networks(Weights weights) throws ModelException {
+    public OnnxGpt(Weights weights) throws ModelException {
         gpt = OrtModel.load(Graphs.gpt(weights));
-        try {
-            actor = OrtModel.load(Graphs.actor(weights));
-        } catch (ModelException e) {
-            gpt.close();
-            throw e;
-        }
     }
 
     /**
@@ -75,26 +68,9 @@ public final class Networks implements AutoCloseable {
                 new Input(Graphs.LAST, last, last.length));
     }
 
-    /**
-     * Runs the actor and returns one correction for each observation. The list must not be empty.
-     *
-     * @throws ModelException if inference fails or produces a non-finite value
-     */
-    public float[] corrections(List<Observation> observations) throws ModelException {
-        float[] inputs = new float[observations.size() * Observation.SIZE];
-        for (int i = 0; i < observations.size(); i++) {
-            float[] row = observations.get(i).inputs();
-            System.arraycopy(row, 0, inputs, i * Observation.SIZE, Observation.SIZE);
-        }
-        return actor.run(
-                new Input(Graphs.OBSERVATIONS, inputs, observations.size(), Observation.SIZE));
-    }
-
     /** Frees the native memory. */
     @Override
     public void close() {
-        try (gpt) {
-            actor.close();
-        }
+        gpt.close();
     }
 }

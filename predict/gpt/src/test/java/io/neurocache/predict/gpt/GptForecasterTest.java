@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.neurocache.predict.forecast.Agent.Expiry;
+import io.neurocache.predict.forecast.Forecaster.Expiry;
 import io.neurocache.predict.forecast.Histories;
 import io.neurocache.predict.forecast.History;
 import io.neurocache.predict.model.ModelException;
@@ -20,12 +20,12 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs the shipped models. */
-class OnnxAgentTest {
+class GptForecasterTest {
     private static final double DAY = 86_400;
 
-    @AutoClose private final OnnxAgent agent = OnnxAgent.shipped();
+    @AutoClose private final GptForecaster forecaster = GptForecaster.shipped();
 
-    OnnxAgentTest() throws ModelException {}
+    GptForecasterTest() throws ModelException {}
 
     /** Returns objects whose visits come at random, with the given mean gaps, until a time. */
     private static List<History> site(double until, double lifetime, double... meanGaps) {
@@ -52,18 +52,17 @@ class OnnxAgentTest {
         return objects.stream().map(history -> new Expiry(history, lifetime)).toList();
     }
 
-    private static void assertFalling(float[] worth) {
-        for (int i = 1; i < worth.length; i++) {
-            assertTrue(worth[i - 1] > 2 * worth[i] && worth[i] > 0, Arrays.toString(worth));
+    private static void assertFalling(float[] chances) {
+        for (int i = 1; i < chances.length; i++) {
+            assertTrue(chances[i - 1] > 2 * chances[i] && chances[i] > 0, Arrays.toString(chances));
         }
     }
 
     @Test
-    void objectsWithMoreVisitsAreWorthMore() {
+    void objectsWithMoreVisitsAreMoreLikelyToBeVisited() {
         List<History> objects = site(DAY, 600, 200, 3_000, 50_000);
 
-        assertFalling(agent.expectedVisitsIfRefreshed(expiries(objects, 600), DAY));
-        assertFalling(agent.expectedVisitsIfKept(objects, DAY, 600));
+        assertFalling(forecaster.chances(expiries(objects, 600), DAY));
     }
 
     @ParameterizedTest
@@ -75,7 +74,7 @@ class OnnxAgentTest {
 
         double chance =
                 site(now, lifetime, meanGaps).stream()
-                        .mapToDouble(history -> agent.chance(history, now, lifetime))
+                        .mapToDouble(history -> forecaster.chance(history, now, lifetime))
                         .average()
                         .orElseThrow();
 
@@ -87,11 +86,11 @@ class OnnxAgentTest {
         double[] meanGaps = new SplittableRandom(2).doubles(100, 3_000, DAY).toArray();
         List<Expiry> batch = expiries(site(DAY, 600, meanGaps), 600);
 
-        float[] together = agent.expectedVisitsIfRefreshed(batch, DAY);
+        float[] together = forecaster.chances(batch, DAY);
 
-        try (OnnxAgent other = OnnxAgent.shipped()) {
+        try (GptForecaster other = GptForecaster.shipped()) {
             for (int i = 0; i < batch.size(); i++) {
-                float alone = other.expectedVisitsIfRefreshed(List.of(batch.get(i)), DAY)[0];
+                float alone = other.chances(List.of(batch.get(i)), DAY)[0];
                 assertEquals(1, together[i] / alone, 1e-3);
             }
         }
@@ -100,69 +99,67 @@ class OnnxAgentTest {
     @Test
     void aVisitReplacesTheForecast() throws ModelException {
         History history = site(DAY, 600, 20_000).getFirst();
-        agent.chance(history, DAY, 600);
+        forecaster.chance(history, DAY, 600);
 
         history.request(DAY + 60, 1, false);
 
-        try (OnnxAgent other = OnnxAgent.shipped()) {
+        try (GptForecaster other = GptForecaster.shipped()) {
             assertEquals(
-                    other.chance(history, DAY + 60, 600), agent.chance(history, DAY + 60, 600));
+                    other.chance(history, DAY + 60, 600),
+                    forecaster.chance(history, DAY + 60, 600));
         }
     }
 
     @Test
     void anEmptyBatchHasNoResults() {
-        assertArrayEquals(new float[0], agent.expectedVisitsIfRefreshed(List.of(), 0));
-        assertArrayEquals(new float[0], agent.expectedVisitsIfKept(List.of(), 0, 1));
+        assertArrayEquals(new float[0], forecaster.chances(List.of(), 0));
     }
 
     @ParameterizedTest
     @ValueSource(floats = {0, 1e-40f, 1, 100})
-    void anyAcceptedWeightsGiveFiniteResultsAtAnyTime(float size) throws ModelException {
-        float[] weights = OnnxAgent.shippedFile().weights();
+    void anyAcceptedWeightsGiveProbabilitiesAtAnyTime(float size) throws ModelException {
+        float[] weights = GptForecaster.shippedFile().weights();
         SplittableRandom random = new SplittableRandom(3);
         for (int i = 0; i < weights.length; i++) {
             weights[i] = random.nextBoolean() ? size : -size;
         }
         List<History> objects = site(DAY, 600, 1, 3_000, 1e9);
 
-        try (OnnxAgent odd = OnnxAgent.load(new ModelFile("", weights))) {
+        try (GptForecaster odd = GptForecaster.load(new ModelFile("", weights))) {
             for (double seconds : new double[] {1e-3, 600, 1e12}) {
-                assertFinite(
-                        odd.expectedVisitsIfRefreshed(expiries(objects, seconds), DAY + seconds));
-                assertFinite(odd.expectedVisitsIfKept(objects, DAY + seconds, seconds));
+                assertProbabilities(odd.chances(expiries(objects, seconds), DAY + seconds));
             }
         }
     }
 
-    private static void assertFinite(float[] worth) {
-        for (float each : worth) {
-            assertTrue(Float.isFinite(each) && each >= 0, Arrays.toString(worth));
+    private static void assertProbabilities(float[] chances) {
+        for (float each : chances) {
+            assertTrue(each >= 0 && each <= 1, Arrays.toString(chances));
         }
     }
 
     @ParameterizedTest
     @ValueSource(floats = {Float.NaN, Float.POSITIVE_INFINITY, -1e30f, 101})
     void aWeightThatIsHugeOrNotANumberIsRejected(float weight) throws ModelException {
-        float[] weights = OnnxAgent.shippedFile().weights();
+        float[] weights = GptForecaster.shippedFile().weights();
         weights[weights.length / 2] = weight;
 
-        assertThrows(ModelException.class, () -> OnnxAgent.load(new ModelFile("", weights)));
+        assertThrows(ModelException.class, () -> GptForecaster.load(new ModelFile("", weights)));
     }
 
     @Test
     void theWeightsOfAnotherNetworkAreRejected() throws ModelException {
-        int count = OnnxAgent.shippedFile().weights().length;
+        int count = GptForecaster.shippedFile().weights().length;
         for (int other : new int[] {0, count - 1, count + 1}) {
             assertThrows(
                     ModelException.class,
-                    () -> OnnxAgent.load(new ModelFile("", new float[other])));
+                    () -> GptForecaster.load(new ModelFile("", new float[other])));
         }
     }
 
     @Test
     void anOnnxFileIsRejected() throws ModelException {
-        byte[] onnx = Graphs.gpt(Weights.of(OnnxAgent.shippedFile().weights()));
+        byte[] onnx = Graphs.gpt(Weights.of(GptForecaster.shippedFile().weights()));
 
         ModelException e = assertThrows(ModelException.class, () -> ModelFile.parse(onnx));
 
