@@ -22,7 +22,12 @@ public final class Tally<E extends Enum<E>> {
 
     /** Increments the count for the given constant. */
     public void count(E constant) {
-        Objects.requireNonNull(counts.get(constant)).increment();
+        add(constant, 1);
+    }
+
+    /** Adds an amount, which may be negative, to the count for the given constant. */
+    public void add(E constant, long amount) {
+        Objects.requireNonNull(counts.get(constant)).add(amount);
     }
 
     /** Returns the current count for the given constant. */

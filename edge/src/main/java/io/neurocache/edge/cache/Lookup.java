@@ -39,6 +39,7 @@ import io.neurocache.edge.model.exchange.Obstacle;
 import io.neurocache.edge.model.exchange.Outcome;
 import io.neurocache.edge.model.insight.CacheObserver;
 import io.neurocache.edge.model.insight.EdgeCounters;
+import io.neurocache.edge.model.insight.Mechanism;
 import io.neurocache.edge.store.Acquired;
 import io.neurocache.edge.store.ObjectRef;
 import io.neurocache.edge.store.Scrubber;
@@ -412,7 +413,12 @@ final class Lookup {
             String detail) {
         StoredHead head = object.head();
         if (action == Action.SERVE_AND_REVALIDATE || action == Action.SERVE_AUTO_STALE) {
-            CacheRequest own = request.asOwn(Purpose.REVALIDATION, head);
+            CacheRequest own =
+                    request.asOwn(
+                            action == Action.SERVE_AUTO_STALE
+                                    ? Purpose.AUTO_REVALIDATION
+                                    : Purpose.REVALIDATION,
+                            head);
             // With "sharing: as-stated", a copy may vary by credentials, which the node never sends
             // in its own name.
             fills.refresh(
@@ -428,8 +434,8 @@ final class Lookup {
             // until the next background sweep.
             ttl = Math.min(ttl, -1);
         }
-        if (attempt.isFirst() && request.peer() == null && detail.equals(LEASE_LOST)) {
-            counters.servedUnleased.increment();
+        if (attempt.isFirst() && request.peer() == null) {
+            countHit(request.key(), action, detail);
         }
         object.recordHit();
 
@@ -451,6 +457,21 @@ final class Lookup {
             slicedBodies.create(exchange, request, response).send(owner, status, source);
         } else {
             responder.send(exchange, request, response, status);
+        }
+    }
+
+    /** Counts a hit for which a visitor did not have to wait. */
+    private void countHit(String key, Action action, String detail) {
+        if (detail.equals(LEASE_LOST)) {
+            counters.servedUnleased.increment();
+        }
+        if (action == Action.SERVE) {
+            counters.mechanisms.hit(key);
+            return;
+        }
+        counters.mechanisms.cancel(key);
+        if (action == Action.SERVE_AND_REVALIDATE) {
+            counters.mechanisms.avoided(Mechanism.STALE, 1);
         }
     }
 
@@ -503,6 +524,7 @@ final class Lookup {
             Exchange exchange, CacheRequest request, Attempt attempt, MissReason reason) {
         if (attempt.isFirst() && request.peer() == null) {
             exchange.missed(reason);
+            counters.mechanisms.cancel(request.key());
             cacheEvents.missed(request.key(), request.route(), request.head(), exchange.visitor());
         }
     }

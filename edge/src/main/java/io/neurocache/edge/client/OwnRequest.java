@@ -45,7 +45,7 @@ public record OwnRequest(Purpose purpose, List<String> varied) {
         if (purpose != Purpose.HEALTH) {
             fields.add("Accept", StaticFiles.hasExtension(target) ? "*/*" : "text/html,*/*");
         }
-        if (purpose == Purpose.PREFETCH) {
+        if (purpose.isPrefetch()) {
             // Origins and peers recognize prefetches by this header (Fetch Standard, §2.2).
             fields.add("Sec-Purpose", "prefetch");
         }
@@ -57,7 +57,8 @@ public record OwnRequest(Purpose purpose, List<String> varied) {
 
     private static String userAgent(Purpose purpose) {
         return switch (purpose) {
-            case REPLACEMENT, REVALIDATION, PREFETCH, SLICE, RECOGNITION -> USER_AGENT;
+            case REPLACEMENT, REVALIDATION, AUTO_REVALIDATION, SLICE, RECOGNITION -> USER_AGENT;
+            case PREFETCH, REFRESH, PAGE_FILES, REFILL, READ_AHEAD -> USER_AGENT;
             case CHECK -> BROWSER_USER_AGENT;
             case BUILD_CHECK -> "NeuroCache build check";
             case HEALTH -> "NeuroCache health check";

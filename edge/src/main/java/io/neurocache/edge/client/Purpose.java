@@ -1,6 +1,8 @@
 package io.neurocache.edge.client;
 
 import io.neurocache.edge.http.Tokens;
+import io.neurocache.edge.model.insight.Mechanism;
+import java.util.Optional;
 
 /**
  * The reason why a request is sent to an origin. All but {@link #VISITOR} are an {@link
@@ -13,8 +15,18 @@ public enum Purpose {
     REPLACEMENT,
     /** The node revalidates a stale response that it has just served. */
     REVALIDATION,
-    /** The node fetches a response that nobody has requested yet, or that is about to expire. */
+    /** The node revalidates a response that it has just served as probably unchanged. */
+    AUTO_REVALIDATION,
+    /** The node fetches a response because an operator has asked for it. */
     PREFETCH,
+    /** The node fetches a response that is about to expire. */
+    REFRESH,
+    /** The node fetches an expired file of a page that a visitor has just requested. */
+    PAGE_FILES,
+    /** The node fetches a popular response that has been purged. */
+    REFILL,
+    /** The node fetches one of the next URLs of a numbered sequence. */
+    READ_AHEAD,
     /** The node fetches a part of a large response, or asks whether that response has changed. */
     SLICE,
     /** The node fetches a page to compare it with what visitors get. */
@@ -36,6 +48,27 @@ public enum Purpose {
         EXEMPT
     }
 
+    /** Returns the purpose of a mechanism's origin requests, or nothing if it never sends any. */
+    public static Optional<Purpose> of(Mechanism mechanism) {
+        return switch (mechanism) {
+            case REFRESH -> Optional.of(REFRESH);
+            case PAGE_FILES -> Optional.of(PAGE_FILES);
+            case REFILL -> Optional.of(REFILL);
+            case AUTO -> Optional.of(AUTO_REVALIDATION);
+            case STALE -> Optional.of(REVALIDATION);
+            case READ_AHEAD -> Optional.of(READ_AHEAD);
+            case ZONES, LINKS -> Optional.empty();
+        };
+    }
+
+    /** Returns whether the response is fetched before any visitor has requested it. */
+    public boolean isPrefetch() {
+        return switch (this) {
+            case PREFETCH, REFRESH, PAGE_FILES, REFILL, READ_AHEAD -> true;
+            default -> false;
+        };
+    }
+
     /** Returns the name that metrics and the documentation use. */
     public String label() {
         return Tokens.lower(name()).replace('_', '-');
@@ -44,7 +77,9 @@ public enum Purpose {
     /** Returns how {@code max-requests} applies to requests with this purpose. */
     public Limit limit() {
         return switch (this) {
-            case VISITOR, REPLACEMENT, REVALIDATION, PREFETCH, SLICE, BUILD_CHECK -> Limit.COUNTS;
+            case VISITOR, REPLACEMENT, REVALIDATION, AUTO_REVALIDATION, SLICE, BUILD_CHECK ->
+                    Limit.COUNTS;
+            case PREFETCH, REFRESH, PAGE_FILES, REFILL, READ_AHEAD -> Limit.COUNTS;
             case CHECK, RECOGNITION -> Limit.YIELDS;
             case HEALTH -> Limit.EXEMPT;
         };
@@ -56,9 +91,6 @@ public enum Purpose {
      * visitors.
      */
     public boolean isOptional() {
-        return switch (this) {
-            case PREFETCH, CHECK, BUILD_CHECK, RECOGNITION -> true;
-            case VISITOR, REPLACEMENT, REVALIDATION, SLICE, HEALTH -> false;
-        };
+        return isPrefetch() || this == CHECK || this == BUILD_CHECK || this == RECOGNITION;
     }
 }

@@ -14,6 +14,7 @@ import io.neurocache.edge.model.config.Rule;
 import io.neurocache.edge.model.config.Site;
 import io.neurocache.edge.model.exchange.SelectedVariant;
 import io.neurocache.edge.model.insight.AuditLog;
+import io.neurocache.edge.model.insight.Mechanism;
 import io.neurocache.edge.testing.Conversation;
 import io.neurocache.edge.testing.EdgeRig;
 import io.neurocache.edge.testing.FakeCluster;
@@ -649,7 +650,13 @@ class AuditTest {
     @CsvSource({"true, 0", "false, 1"})
     void aTrialPrefetchesNothing(boolean isObserved, int requests) throws IOException {
         start(rule -> rule.with(RouteKey.OBSERVE, isObserved));
-        edge.edge().refresher().refresh("http://example.com/", SelectedVariant.NONE.id(), _ -> {});
+        edge.edge()
+                .refresher()
+                .refresh(
+                        "http://example.com/",
+                        SelectedVariant.NONE.id(),
+                        Mechanism.REFRESH,
+                        _ -> {});
         edge.pass(Duration.ofSeconds(2));
         assertThat(origin.requests()).hasSize(requests);
     }

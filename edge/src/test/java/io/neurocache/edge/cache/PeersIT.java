@@ -18,6 +18,7 @@ import io.neurocache.edge.model.config.Rule;
 import io.neurocache.edge.model.exchange.Outcome;
 import io.neurocache.edge.model.insight.CacheRefresher;
 import io.neurocache.edge.model.insight.EdgeCounters;
+import io.neurocache.edge.model.insight.Mechanism;
 import io.neurocache.edge.testing.Await;
 import io.neurocache.edge.testing.Conversation;
 import io.neurocache.edge.testing.EdgeRig;
@@ -703,7 +704,9 @@ class PeersIT {
             }
             for (EdgeRig rig : rigs) {
                 results.add(new CompletableFuture<>());
-                rig.edge().refresher().refresh(key, 0, results.getLast()::complete);
+                rig.edge()
+                        .refresher()
+                        .refresh(key, 0, Mechanism.REFRESH, results.getLast()::complete);
             }
             int charged = 0;
             for (CompletableFuture<CacheRefresher.Result> result : results) {
@@ -726,7 +729,13 @@ class PeersIT {
             }
             for (EdgeRig rig : rigs) {
                 CompletableFuture<CacheRefresher.Result> result = new CompletableFuture<>();
-                rig.edge().refresher().refresh("http://host.example/site/a", 0, result::complete);
+                rig.edge()
+                        .refresher()
+                        .refresh(
+                                "http://host.example/site/a",
+                                0,
+                                Mechanism.REFRESH,
+                                result::complete);
                 assertEquals(Outcome.MISS, result.get(1, TimeUnit.MINUTES).source());
             }
             assertEquals(rigs.size(), dropping.requests().size());

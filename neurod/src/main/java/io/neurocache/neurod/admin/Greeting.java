@@ -63,6 +63,7 @@ public record Greeting(Edge edge, OperatorHandler handler, Origins origins, Prin
                     .refresh(
                             site.url(),
                             SelectedVariant.NONE.id(),
+                            /* mechanism= */ null,
                             result ->
                                     Thread.startVirtualThread(() ->
                                             printHome(site.url(), sites.size(), result.source())));

@@ -10,6 +10,7 @@ import io.neurocache.edge.model.config.Route;
 import io.neurocache.edge.model.config.RouteKey;
 import io.neurocache.edge.model.exchange.Outcome;
 import io.neurocache.edge.model.insight.CacheRefresher;
+import io.neurocache.edge.model.insight.Mechanism;
 import io.neurocache.neurod.prediction.EventRing.Event;
 import io.neurocache.predict.forecast.Forecaster;
 import io.neurocache.predict.forecast.Histories;
@@ -336,7 +337,21 @@ final class EdgeWarmer implements WarmedCache {
         refresher.refresh(
                 key,
                 variant,
+                mechanism(reason),
                 result -> ended.add(new Fetched(key, result, start, requests.nanos())));
+    }
+
+    @Override
+    public void avoided(Reason reason, long waits) {
+        edge.counters().mechanisms.avoided(mechanism(reason), waits);
+    }
+
+    private static Mechanism mechanism(Reason reason) {
+        return switch (reason) {
+            case EXPIRY -> Mechanism.REFRESH;
+            case PAGE -> Mechanism.PAGE_FILES;
+            case PURGE -> Mechanism.REFILL;
+        };
     }
 
     @Override

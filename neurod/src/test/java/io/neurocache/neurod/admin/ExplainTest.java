@@ -17,6 +17,7 @@ import io.neurocache.edge.model.config.Routes;
 import io.neurocache.edge.model.exchange.Obstacle;
 import io.neurocache.edge.model.exchange.SelectedVariant;
 import io.neurocache.edge.model.insight.EvictionPolicy;
+import io.neurocache.edge.model.insight.Mechanism;
 import io.neurocache.edge.model.insight.ObjectWords;
 import io.neurocache.edge.testing.Conversation;
 import io.neurocache.edge.testing.EdgeRig;
@@ -421,7 +422,9 @@ class ExplainTest {
             Origins origins = origins(origin);
             try (VirtualEdge rig = start(origins)) {
                 String url = "http://127.0.0.1:" + rig.port() + "/private";
-                rig.edge().refresher().refresh(url, SelectedVariant.NONE.id(), _ -> {});
+                rig.edge()
+                        .refresher()
+                        .refresh(url, SelectedVariant.NONE.id(), Mechanism.REFRESH, _ -> {});
                 rig.pass(Duration.ofSeconds(1));
 
                 assertThat(code(explain(rig, origins, url))).isEqualTo("private");

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.neurocache.edge.model.coherence.Purge;
 import io.neurocache.edge.model.config.Route;
+import io.neurocache.edge.model.insight.Mechanism;
 import io.neurocache.edge.testing.Call;
 import io.neurocache.edge.testing.Conversation;
 import io.neurocache.edge.testing.FakeCluster;
@@ -241,7 +242,9 @@ class RecognizedSharingTest {
     @CsvSource({"0, true", "403, false"})
     void aPrefetchStoresOnlyAPublicPage(int status, boolean isStored) throws Exception {
         refusal = status;
-        edge.edge().refresher().refresh("http://127.0.0.1:" + edge.port() + "/a", 0, _ -> {});
+        edge.edge()
+                .refresher()
+                .refresh("http://127.0.0.1:" + edge.port() + "/a", 0, Mechanism.REFRESH, _ -> {});
         edge.pass(Duration.ofSeconds(1));
         assertThat(addresses).hasSize(1);
         assertThat(isHit(get(OUTSIDER, "/a"))).isEqualTo(isStored);

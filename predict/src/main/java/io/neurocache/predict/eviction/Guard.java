@@ -73,6 +73,9 @@ final class Guard {
     private long windowsSinceChange;
     private int wait = FIRST_WAIT;
     private long fallbacks;
+    private double requestedCost;
+    private double savedCost;
+    private double lruSavedCost;
 
     Expert live() {
         return live;
@@ -90,6 +93,8 @@ final class Guard {
                 (counted * counted - meanSquare)
                         / Math.min(AVERAGED_REQUESTS, (double) (allRequests + 1));
         allRequests++;
+        requestedCost += weight;
+        savedCost += liveHit ? weight : 0;
         requests++;
         weights += counted;
         liveHits += liveHit ? counted : 0;
@@ -97,6 +102,7 @@ final class Guard {
 
     /** Records that the most recent request would have been a hit under the given expert. */
     void hit(Expert expert, double weight) {
+        lruSavedCost += expert == Expert.LRU ? weight : 0;
         hits[expert.ordinal()] += Math.min(weight, MAX_WEIGHT * meanWeight);
     }
 
@@ -138,7 +144,7 @@ final class Guard {
         Arrays.fill(strikes, 0);
     }
 
-    GuardStats stats(long modelResets) {
+    GuardStats stats(long modelResets, long updates) {
         return new GuardStats(
                 live,
                 liveRatio,
@@ -146,7 +152,11 @@ final class Guard {
                 ratio[Expert.LRU.ordinal()],
                 fallbacks,
                 modelResets,
-                allRequests);
+                allRequests,
+                requestedCost,
+                savedCost,
+                lruSavedCost,
+                updates);
     }
 
     private double lead(Expert expert) {

@@ -15,6 +15,10 @@ package io.neurocache.predict.eviction;
  * @param fallbacks the number of times the learned model lost control
  * @param modelResets the number of times the model was reset because its weights became invalid
  * @param sampledRequests the total number of requests that the guard has compared
+ * @param requestedCost the total cost of the sampled requests if all of them had been misses
+ * @param savedCost the part of that cost that the real cache has saved
+ * @param lruSavedCost the part of that cost that a simulated LRU cache has saved
+ * @param updates the number of training steps that the policy has taken
  */
 public record GuardStats(
         Expert live,
@@ -23,4 +27,8 @@ public record GuardStats(
         double lruHitRatio,
         long fallbacks,
         long modelResets,
-        long sampledRequests) {}
+        long sampledRequests,
+        double requestedCost,
+        double savedCost,
+        double lruSavedCost,
+        long updates) {}

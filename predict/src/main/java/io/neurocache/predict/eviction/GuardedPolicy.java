@@ -129,7 +129,8 @@ final class GuardedPolicy implements Policy {
 
     @Override
     public Optional<GuardStats> guardStats() {
-        return Optional.of(guard.stats(learned.trainer.model.resets()));
+        return Optional.of(
+                guard.stats(learned.trainer.model.resets(), learned.trainer.model.updates));
     }
 
     @Override

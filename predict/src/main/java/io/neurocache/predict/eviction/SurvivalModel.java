@@ -79,6 +79,7 @@ final class SurvivalModel {
     private final int[] offsets = new int[TABLES];
 
     private long resets;
+    long updates;
 
     SurvivalModel() {
         Arrays.fill(squares, 1);
@@ -144,6 +145,7 @@ final class SurvivalModel {
             return;
         }
         float error = (wasRequested ? 1 : 0) - FastLog.logistic(logit);
+        updates++;
         float square = error * error;
         float step = LEARNING_RATE * error;
         for (int place : offsets) {

@@ -71,6 +71,9 @@ final class KnownObject {
     @Nullable Fetch fetch;
     @Nullable PageFiles files;
 
+    /** The reason for the latest prefetch, which gets the credit for avoided waits. */
+    Reason lastReason = Reason.EXPIRY;
+
     /** The number of times the object has been prefetched since a client last requested it. */
     int unusedFetches;
 
@@ -424,6 +427,7 @@ final class KnownObject {
         warm();
         fetch = new Fetch(reason, worth, now, expectedBytes());
         unusedFetches++;
+        lastReason = reason;
         origin.withhold(1, fetch.expectedBytes);
         reserve(now);
     }

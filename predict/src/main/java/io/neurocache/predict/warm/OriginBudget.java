@@ -180,6 +180,10 @@ final class OriginBudget {
         without = without.plus(1, seconds, 0);
     }
 
+    long waitsAvoided() {
+        return without.waits() - with.waits();
+    }
+
     double meanWait() {
         return meanWait;
     }

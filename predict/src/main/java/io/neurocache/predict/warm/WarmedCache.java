@@ -76,4 +76,10 @@ public interface WarmedCache {
      * @param from the start time in seconds, or infinity if the page does not need to be watched
      */
     default void watch(String page, double from) {}
+
+    /**
+     * Reports that a prefetch has spared a client a wait. The number is negative if the client had
+     * to wait only because a prefetch shifted the object's expiration time.
+     */
+    default void avoided(Reason reason, long waits) {}
 }

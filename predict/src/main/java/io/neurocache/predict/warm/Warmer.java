@@ -321,7 +321,12 @@ public final class Warmer {
         double expired = object.expires;
         boolean wasShared = object.isShared();
         boolean isNew = response.source() != Source.CACHE || object.unusedFetches > 0;
+        long avoided = object.origin.waitsAvoided();
         object.served(request.client(), response, budget, now);
+        // The cache itself counts the waits that stale responses avoid.
+        if (response.source() != Source.STALE) {
+            cache.avoided(object.lastReason, object.origin.waitsAvoided() - avoided);
+        }
         if (object.bodyBytes < 0 && obstacle(object) == null) {
             // The object came from a peer or was stored before it was tracked. Look up its size
             // now, because a purge would make that impossible.

@@ -110,7 +110,7 @@ class GuardTest {
     }
 
     private GuardStats stats() {
-        return guard.stats(0);
+        return guard.stats(0, 0);
     }
 
     private void windows(int count, double live, double s3fifo, double lru, double learned) {

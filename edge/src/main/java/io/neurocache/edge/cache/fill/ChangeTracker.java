@@ -22,6 +22,7 @@ import io.neurocache.edge.model.insight.CopyChanges;
 import io.neurocache.edge.model.insight.CopyChanges.Decision;
 import io.neurocache.edge.model.insight.EdgeCounters;
 import io.neurocache.edge.model.insight.ErrorBarrier;
+import io.neurocache.edge.model.insight.Mechanism;
 import io.neurocache.edge.model.insight.RouteChanges;
 import io.neurocache.edge.store.ObjectRef;
 import io.neurocache.edge.store.StoredHead;
@@ -74,7 +75,7 @@ public final class ChangeTracker {
     public boolean tryCount(Route route, ObjectRef object, Visitor visitor) {
         boolean isServed = unchecked.tryAdd(object, visitor.network());
         if (isServed && !route.isObserved()) {
-            counters.autoStale.increment();
+            counters.mechanisms.avoided(Mechanism.AUTO, 1);
         }
         return isServed;
     }

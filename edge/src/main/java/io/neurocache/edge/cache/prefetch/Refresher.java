@@ -34,6 +34,7 @@ import io.neurocache.edge.model.exchange.SelectedVariant;
 import io.neurocache.edge.model.exchange.Visitor;
 import io.neurocache.edge.model.insight.CacheRefresher;
 import io.neurocache.edge.model.insight.EdgeCounters;
+import io.neurocache.edge.model.insight.Mechanism;
 import io.neurocache.edge.store.Acquired;
 import io.neurocache.edge.store.ObjectRef;
 import io.neurocache.edge.store.ResponseStore;
@@ -389,14 +390,16 @@ public final class Refresher implements CacheRefresher {
     }
 
     @Override
-    public void refresh(String key, long variant, Consumer<Result> whenDone) {
+    public void refresh(
+            String key, long variant, @Nullable Mechanism mechanism, Consumer<Result> whenDone) {
         execute(loop -> {
             CacheRequest request = request(key, variant);
             if (request == null || isLimited(request)) {
                 whenDone.accept(NOTHING);
             } else {
                 long start = clock.millis();
-                refresh(
+                fetchFor(
+                        mechanism,
                         request,
                         loop,
                         (source, bytes) -> whenDone.accept(result(request, source, bytes, start)));
@@ -427,17 +430,61 @@ public final class Refresher implements CacheRefresher {
             if (request == null) {
                 copy(keys, whenDone);
             } else {
-                refresh(
-                        request,
-                        toFetch(request).withoutOrigins(),
-                        loop,
-                        (_, _) -> copy(keys, whenDone));
+                fetchFor(Mechanism.ZONES, request, loop, (_, _) -> copy(keys, whenDone));
             }
         });
     }
 
-    private FillRequest toFetch(CacheRequest request) {
-        return request.asPrefetch()
+    /** Fetches an object for a mechanism, and counts what that gains and costs. */
+    private void fetchFor(
+            @Nullable Mechanism mechanism,
+            CacheRequest request,
+            EventLoop loop,
+            ObjLongConsumer<Outcome> whenDone) {
+        if (mechanism == null) {
+            refresh(request, loop, whenDone);
+            return;
+        }
+        FillRequest fill =
+                Purpose.of(mechanism)
+                        .map(purpose -> toFetch(request, purpose))
+                        .orElseGet(() -> toFetch(request, Purpose.PREFETCH).withoutOrigins());
+        // The other mechanisms shift the time at which an object expires, so a hit alone does not
+        // show that they have avoided a wait. Their caller works that out.
+        boolean isFirstFetch =
+                (mechanism == Mechanism.ZONES || mechanism == Mechanism.READ_AHEAD)
+                        && !isFresh(request);
+        if (isFirstFetch) {
+            counters.mechanisms.expect(request.key(), mechanism);
+        }
+        refresh(
+                request,
+                fill,
+                loop,
+                (source, bytes) -> {
+                    if (isFirstFetch && (source == Outcome.HIT || !isFresh(request))) {
+                        counters.mechanisms.cancel(request.key());
+                    }
+                    if (mechanism == Mechanism.ZONES) {
+                        counters.mechanisms.copied(bytes);
+                    }
+                    whenDone.accept(source, bytes);
+                });
+    }
+
+    /** Returns whether a fresh response is stored, assuming so if only a disk read could tell. */
+    private boolean isFresh(CacheRequest request) {
+        Acquired found = stored.tryAcquire(request);
+        if (!(found instanceof ObjectRef object)) {
+            return found == Acquired.Nothing.ON_DISK;
+        }
+        try (object) {
+            return state(request.key(), object.head()) == State.FRESH;
+        }
+    }
+
+    private FillRequest toFetch(CacheRequest request, Purpose purpose) {
+        return request.asPrefetch(purpose)
                 .toFetch(Visitor.none(request.head().scheme()), invalidator::isUnsettled);
     }
 
@@ -455,7 +502,7 @@ public final class Refresher implements CacheRefresher {
      * refresh.
      */
     private void refresh(CacheRequest request, EventLoop loop, ObjLongConsumer<Outcome> whenDone) {
-        refresh(request, toFetch(request), loop, whenDone);
+        refresh(request, toFetch(request, Purpose.PREFETCH), loop, whenDone);
     }
 
     private void refresh(

@@ -296,8 +296,8 @@ public record CacheRequest(
     }
 
     /** Marks a request that the node has made up as a prefetch. */
-    public CacheRequest asPrefetch() {
-        return as(head, new OwnRequest(Purpose.PREFETCH, List.of()));
+    public CacheRequest asPrefetch(Purpose purpose) {
+        return as(head, new OwnRequest(purpose, List.of()));
     }
 
     private CacheRequest as(RequestHead other, @Nullable OwnRequest request) {

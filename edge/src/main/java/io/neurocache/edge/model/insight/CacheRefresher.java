@@ -4,6 +4,7 @@ import io.neurocache.edge.model.exchange.Outcome;
 import io.neurocache.edge.model.exchange.SelectedVariant;
 import java.util.List;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Refreshes cached objects that clients are expected to request soon. Objects are identified by
@@ -82,9 +83,12 @@ public interface CacheRefresher {
      * refreshed. The caller is responsible for limiting the number of concurrent refreshes.
      *
      * @param variant the ID of the variant to refresh, as described for {@link #state}
+     * @param mechanism the mechanism under which the fetch is counted, or null if it is made for an
+     *     operator
      * @param whenDone a callback that runs once on an event loop, unless the edge has been closed
      */
-    void refresh(String key, long variant, Consumer<Result> whenDone);
+    void refresh(
+            String key, long variant, @Nullable Mechanism mechanism, Consumer<Result> whenDone);
 
     /**
      * Copies objects from the peers' caches one at a time, without contacting any origin. Objects

@@ -11,6 +11,9 @@ public final class EdgeCounters extends Counters {
     /** The results of checking cached responses against the origins. */
     public final AuditLog audit = new AuditLog();
 
+    /** The waits that prefetching and stale responses have avoided. */
+    public final MechanismCounts mechanisms = new MechanismCounts();
+
     public final LongAdder originFetches =
             cache("origin_fetches", "Requests to origins for cacheable objects.");
     public final LongAdder originFailures =
@@ -34,10 +37,7 @@ public final class EdgeCounters extends Counters {
             cache(
                     "refetched_changed",
                     "Cached responses that were fetched again and had changed or been withdrawn.");
-    public final LongAdder autoStale =
-            cache(
-                    "auto_stale",
-                    "Expired responses that were served because they had probably not changed.");
+
     public final LongAdder autoOutdated =
             cache(
                     "auto_outdated",

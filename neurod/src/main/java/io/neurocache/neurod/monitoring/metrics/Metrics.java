@@ -9,6 +9,7 @@ import io.neurocache.edge.http.HttpVersion;
 import io.neurocache.edge.model.exchange.MissReason;
 import io.neurocache.edge.model.exchange.Outcome;
 import io.neurocache.edge.model.insight.EdgeCounters;
+import io.neurocache.edge.model.insight.Mechanism;
 import io.neurocache.edge.server.limits.RejectReason;
 import io.neurocache.neurod.monitoring.metrics.Metric.Section;
 import io.neurocache.predict.eviction.GuardStats;
@@ -241,6 +242,10 @@ final class Metrics {
     }
 
     private static void upstreams(Section cache) {
+        cache.counter(
+                "auto_stale",
+                "Expired responses that were served because they had probably not changed.",
+                s -> s.edge.counters().mechanisms.waitsAvoided(Mechanism.AUTO));
         cache.gauge(
                 "fills",
                 "Number of objects currently being fetched into the cache.",

@@ -1,0 +1,97 @@
+package io.neurocache.edge.model.insight;
+
+import io.neurocache.base.Hashes;
+import io.neurocache.base.Tally;
+import java.util.concurrent.atomic.AtomicLongArray;
+import java.util.concurrent.atomic.LongAdder;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Counts the waits that each {@link Mechanism} has avoided. The origin requests that they cost are
+ * counted where they are sent, by their purpose. This class is thread-safe.
+ *
+ * <p>An object that is fetched before its first request avoids a wait if that request is a hit.
+ * Until then, a hash of its key stays in a table of fixed size. Colliding keys replace each other,
+ * so the count is too low if tens of thousands of objects are awaiting their first request.
+ */
+@SuppressWarnings("EnumOrdinal") // Ordinals keep an entry of the table within one word.
+public final class MechanismCounts {
+    private static final Mechanism[] MECHANISMS = Mechanism.values();
+    private static final int SLOTS = 1 << 16;
+
+    /** The bits of an entry that hold the mechanism. The others hold the key's hash. */
+    private static final long MECHANISM_BITS = 0xff;
+
+    private final Tally<Mechanism> waits = new Tally<>(Mechanism.class);
+    private final LongAdder copiedBytes = new LongAdder();
+
+    /** The table is null until it is needed, so that hits do not pay for unused mechanisms. */
+    private volatile @Nullable AtomicLongArray awaited;
+
+    MechanismCounts() {}
+
+    /** Counts avoided waits. The count is negative for waits that the mechanism has caused. */
+    public void avoided(Mechanism mechanism, long count) {
+        waits.add(mechanism, count);
+    }
+
+    /** Returns the waits that a mechanism has avoided, minus those that it has caused. */
+    public long waitsAvoided(Mechanism mechanism) {
+        return waits.of(mechanism);
+    }
+
+    /** Counts body bytes that {@link Mechanism#ZONES} has copied from another node. */
+    public void copied(long bytes) {
+        copiedBytes.add(bytes);
+    }
+
+    /** Returns the sum of the bytes that were reported to {@link #copied}. */
+    public long copiedBytes() {
+        return copiedBytes.sum();
+    }
+
+    /** Credits the mechanism with an avoided wait if the next request for the key is a hit. */
+    public synchronized void expect(String key, Mechanism mechanism) {
+        AtomicLongArray table = awaited;
+        if (table == null) {
+            table = new AtomicLongArray(SLOTS);
+            awaited = table;
+        }
+        long hash = hash(key);
+        table.set(slot(hash), hash | mechanism.ordinal());
+    }
+
+    /** Reports that a visitor got a fresh response without waiting. */
+    public void hit(String key) {
+        Mechanism mechanism = take(key);
+        if (mechanism != null) {
+            avoided(mechanism, 1);
+        }
+    }
+
+    /** Undoes {@link #expect}, because the mechanism's fetch came too late or was not needed. */
+    public void cancel(String key) {
+        var _ = take(key);
+    }
+
+    private @Nullable Mechanism take(String key) {
+        AtomicLongArray table = awaited;
+        if (table == null) {
+            return null;
+        }
+        long hash = hash(key);
+        long entry = table.get(slot(hash));
+        return (entry & ~MECHANISM_BITS) == hash && table.compareAndSet(slot(hash), entry, 0)
+                ? MECHANISMS[(int) (entry & MECHANISM_BITS)]
+                : null;
+    }
+
+    /** Returns a hash that is never 0, which marks an empty slot. */
+    private static long hash(String key) {
+        return (Hashes.mix(key.hashCode()) | Long.MIN_VALUE) & ~MECHANISM_BITS;
+    }
+
+    private static int slot(long hash) {
+        return (int) (hash >>> Byte.SIZE) & (SLOTS - 1);
+    }
+}
