@@ -32,7 +32,6 @@ module io.neurocache.edge {
     requires org.apache.commons.codec;
     requires org.slf4j;
     requires spring.security.crypto;
-    requires java.xml;
 
     exports io.neurocache.edge;
     exports io.neurocache.edge.handler.access;

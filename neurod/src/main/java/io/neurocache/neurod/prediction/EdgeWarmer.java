@@ -51,12 +51,6 @@ final class EdgeWarmer implements WarmedCache {
      */
     private static final long WAKE_UP_NANOS = 1_000_000_000;
 
-    /**
-     * The maximum period over which unused CPU time accumulates for a later burst of playlist
-     * searches.
-     */
-    private static final long SAVED_NANOS = 5_000_000_000L;
-
     private static final int MAX_ROUTES = 1_024;
     private static final int USER_AGENT_SLOTS = 256;
     private static final double NANOS = 1e9;
@@ -87,12 +81,6 @@ final class EdgeWarmer implements WarmedCache {
 
     private int running;
     private long wakeUpNanos;
-
-    /**
-     * The earliest time at which the next playlist search may run. It limits these searches to a
-     * tenth of one core.
-     */
-    private long searchedNanos = Long.MIN_VALUE;
 
     /** A completed prefetch with its start and end times. */
     private record Fetched(String key, CacheRefresher.Result result, long startNanos, long nanos) {}
@@ -312,18 +300,6 @@ final class EdgeWarmer implements WarmedCache {
     @Override
     public long bodyBytes(String key, long variant) {
         return refresher.bodyBytes(key, variant);
-    }
-
-    @Override
-    public List<String> segmentsAfter(String playlist, String key, int count) {
-        long start = requests.nanos();
-        if (searchedNanos > start) {
-            return List.of();
-        }
-        List<String> keys = refresher.segmentsAfter(playlist, key, count);
-        searchedNanos =
-                Math.max(searchedNanos, start - SAVED_NANOS) + 10 * (requests.nanos() - start);
-        return keys;
     }
 
     @Override

@@ -1,14 +1,11 @@
 package io.neurocache.neurod.prediction;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.aayushatharva.brotli4j.Brotli4jLoader;
-import com.aayushatharva.brotli4j.encoder.BrotliOutputStream;
 import io.neurocache.base.Check;
 import io.neurocache.base.FetchCost;
 import io.neurocache.cluster.protocol.Content;
@@ -40,9 +37,7 @@ import io.neurocache.predict.warm.OriginStats;
 import io.neurocache.predict.warm.WarmedCache.Reason;
 import io.neurocache.raft.ByteString;
 import io.neurocache.testing.MayLogError;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.OutputStream;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -56,7 +51,6 @@ import java.util.concurrent.CountDownLatch;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
-import java.util.zip.GZIPOutputStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -80,8 +74,6 @@ class EdgeWarmerTest implements PredictionListener {
     private final List<String> counted = new ArrayList<>();
     private volatile String fields = "Cache-Control: max-age=10";
     private volatile String body = "v1";
-    private volatile String playlist = "";
-    private volatile String playlistCoding = "identity";
     private volatile boolean isOriginDown;
     private volatile Function<Conversation.Request, @Nullable String> special = _ -> null;
     private volatile CountDownLatch held = new CountDownLatch(0);
@@ -141,8 +133,6 @@ class EdgeWarmerTest implements PredictionListener {
                             "0",
                             "",
                             ""));
-        } else if (!playlist.isEmpty() && request.target().matches(".*\\.(m3u8|mpd).*")) {
-            sendPlaylist(with);
         } else if (request.field("If-None-Match") == null) {
             with.send(
                     FakeOrigin.lines(
@@ -157,28 +147,6 @@ class EdgeWarmerTest implements PredictionListener {
         } else {
             with.send(FakeOrigin.lines("HTTP/1.1 304 Not Modified", fields, "ETag: \"1\"", "", ""));
         }
-    }
-
-    private void sendPlaylist(Conversation with) throws IOException {
-        Brotli4jLoader.ensureAvailability();
-        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-        try (OutputStream out =
-                switch (playlistCoding) {
-                    case "gzip" -> new GZIPOutputStream(bytes);
-                    case "br" -> new BrotliOutputStream(bytes);
-                    default -> bytes;
-                }) {
-            out.write(playlist.getBytes(ISO_8859_1));
-        }
-        String coding =
-                playlistCoding.equals("identity") ? "" : "\r\nContent-Encoding: " + playlistCoding;
-        with.send(
-                FakeOrigin.lines(
-                        "HTTP/1.1 200 OK",
-                        fields + coding,
-                        "Content-Length: " + bytes.size(),
-                        "",
-                        bytes.toString(ISO_8859_1)));
     }
 
     private long nanos() {
@@ -252,206 +220,6 @@ class EdgeWarmerTest implements PredictionListener {
     private void purge(Purge purge) {
         rig.cluster().apply(purge);
         requests.purged(purge);
-    }
-
-    /** Builds up prefetch budget, and lets a player request a playlist. */
-    private void open(String path, String text) throws IOException {
-        fields = "Cache-Control: max-age=86400";
-        playlist = text;
-        earn();
-        assertEquals(200, begin(7, path, "Accept-Encoding", "br, gzip").get().statusCode());
-    }
-
-    /** Lets the player request some paths, and returns all prefetches so far. */
-    private List<String> play(String... paths) throws IOException {
-        for (String path : paths) {
-            begin(7, path).get();
-            pass(1);
-        }
-        return prefetches().stream().map(Conversation.Request::target).sorted().toList();
-    }
-
-    @ParameterizedTest
-    @ValueSource(strings = {"identity", "gzip", "br"})
-    void prefetchesTheNextHlsSegments(String coding) throws IOException {
-        playlistCoding = coding;
-        open(
-                "/film/hd.m3u8?v=1",
-                """
-                #EXTM3U
-                #EXT-X-MAP:URI="init.mp4"
-                #EXTINF:4,
-                f3a9.ts?token=x
-                #EXTINF:4,\r
-                ../b/07c1.ts?token=y\r
-
-                #EXTINF:4,
-                /c/e5
-                #EXTINF:4,
-                http://127.0.0.1:8080/d/9d.ts
-                #EXT-X-ENDLIST
-                """);
-        assertEquals(List.of(), play("/film/init.mp4", "/film/f3a9.ts?token=other"));
-        List<String> next = List.of("/b/07c1.ts?token=y", "/c/e5", "/d/9d.ts");
-        assertEquals(next.subList(0, 2), play("/film/f3a9.ts?token=x"));
-        for (String path : next) {
-            assertTrue(isHit(begin(7, path).get()), path);
-            pass(1);
-        }
-        assertEquals(next, play());
-    }
-
-    @ParameterizedTest
-    @ValueSource(
-            strings = {
-                "http://other.test/2.ts",
-                "//127.0.0.1:81/2.ts",
-                "https://127.0.0.1:8080/2.ts",
-                "file:/etc/passwd",
-                "mailto:a",
-                "%zz",
-                "/closed/2.ts",
-                "/elsewhere/2.ts"
-            })
-    void aPlaylistCannotReachOtherSitesOrClosedPaths(String uri) throws IOException {
-        List<AddressRange> local = List.of(AddressRange.parse("127.0.0.1"));
-        Rule closed =
-                Rules.of(Glob.of("/closed/**"), List.of(origin.address()))
-                        .with(RouteKey.ALLOW, local);
-        Rule elsewhere =
-                Rules.of(
-                        Glob.of("/elsewhere/**"),
-                        List.of(OriginAddress.parse(origin.address() + "/other")));
-        rig.edge()
-                .activate(
-                        new Routes(
-                                new HostMap<>(Map.of()),
-                                List.of(closed, elsewhere, rule()),
-                                local));
-        open("/a.m3u8", "#EXTM3U\n1.ts\n" + uri + "\n8.ts\n9.ts\n10.ts\n");
-        play("/1.ts", "/9.ts");
-        assertEquals(
-                List.of("/10.ts"), play().stream().filter(path -> !path.equals("/8.ts")).toList());
-    }
-
-    @ParameterizedTest
-    @ValueSource(strings = {"identity", "gzip"})
-    void aPlaylistAboveOneMebibyteIsNotRead(String coding) throws IOException {
-        playlistCoding = coding;
-        open("/a.m3u8", "#EXTM3U\n1.ts\n2.ts\n" + "#".repeat(1 << 20));
-        assertEquals(List.of(), play("/1.ts"));
-    }
-
-    @ParameterizedTest
-    @ValueSource(strings = {"/a/..;/2.ts", "/a/%2e%2e/%2e%2e/2.ts"})
-    void aPlaylistCannotSendDotSegmentsToTheOrigin(String uri) throws IOException {
-        open("/a.m3u8", "#EXTM3U\n1.ts\n" + uri + "\n3.ts\n");
-        assertEquals(List.of("/3.ts"), play("/1.ts"));
-    }
-
-    @Test
-    void aLongLineOfAPlaylistIsNotResolved() throws IOException {
-        open(
-                "/a.m3u8",
-                "#EXTM3U\n1.ts\n" + "a/".repeat(1000) + "../".repeat(1000) + "2.ts\n3.ts\n");
-        assertEquals(List.of("/3.ts"), play("/1.ts"));
-    }
-
-    @Test
-    void aPurgedPlaylistIsNotRead() throws IOException {
-        open("/a.m3u8", "#EXTM3U\n1.ts\n2.ts\n");
-        purge(new Purge(Purge.Target.PREFIX, List.of("//127.0.0.1:8080/a"), false));
-        assertEquals(List.of(), play("/1.ts"));
-    }
-
-    @Test
-    void segmentsOfALiveStreamAreFetchedOnceTheyAreListed() throws IOException {
-        open("/a.m3u8", "#EXTM3U\n1.ts\n2.ts\n");
-        assertEquals(List.of(), play("/2.ts"));
-        playlist = "#EXTM3U\n2.ts\n3.ts\n4.ts\n";
-        rig.pass(Duration.ofDays(1));
-        assertEquals(List.of("/4.ts"), play("/a.m3u8", "/3.ts"));
-    }
-
-    @ParameterizedTest
-    @CsvSource({
-        "static, $RepresentationID$-$Number%05d$, '', hd-00009, hd-00010 hd-00011",
-        "static, $Bandwidth$/$Number$.mp4?v=2, '', 800/9.mp4?v=2, 800/10.mp4?v=2 800/11.mp4?v=2",
-        "static, $Number$.m4s, '', 11.m4s, 12.m4s",
-        "static, $Number$.m4s, '', init-1.m4s, ''",
-        "static, $Number$.m4s, '', other/9.m4s, ''",
-        "static, $Number$.m4s, '', 12.m4s, ''",
-        "dynamic, $Number$.m4s, '', 9.m4s, ''",
-        "dynamic, $Number$.m4s, <S d='4' r='2'/>, 2.m4s, 3.m4s",
-        "dynamic, $Time$.m4s, <S t='70' d='4' r='1'/><S d='3'/><S d='4'/>, 74.m4s, 78.m4s 81.m4s",
-        "static, $Time$.m4s, <S d='0' r='9000000000000'/>, 0.ts, ''",
-        "static, $Time$.m4s, <S d='x'/>, 0.m4s, ''",
-        "static, //other.test/$Number$, '', 1, ''"
-    })
-    void prefetchesTheNextDashSegments(
-            String type, String media, String timeline, String name, String next)
-            throws IOException {
-        open(
-                "/f/a.mpd?v=1",
-                """
-                <?xml version="1.0"?>
-                <MPD xmlns="urn:mpeg:dash:schema:mpd:2011" type="%s"
-                     mediaPresentationDuration="P0Y0M0DT0H0M47.5S">
-                  <BaseURL>../v/</BaseURL>
-                  <Period>
-                    <AdaptationSet>
-                      <BaseURL>audio/</BaseURL>
-                      <Representation id="de">
-                        <SegmentTemplate media="$Number$.m4a" duration="1" startNumber="5"/>
-                      </Representation>
-                    </AdaptationSet>
-                    <AdaptationSet>
-                      <SegmentTemplate media="%s" timescale="10" duration="40">
-                        <SegmentTimeline>%s</SegmentTimeline>
-                      </SegmentTemplate>
-                      <Representation id="sd" bandwidth="400"/>
-                      <Representation id="hd" bandwidth="800"/>
-                    </AdaptationSet>
-                  </Period>
-                </MPD>
-                """
-                        .formatted(type, media, timeline));
-        assertEquals(next, String.join(" ", play("/v/" + name)).replace("/v/", ""));
-    }
-
-    @Test
-    void aMalformedDtdIsIgnored() throws IOException {
-        open("/a.mpd", "<!DOCTYPE MPD [\1]><MPD/>");
-        assertEquals(List.of(), play("/1.m4s"));
-    }
-
-    @Test
-    void searchesALargeManifestUnderItsFirstBaseUrl() throws IOException {
-        String base = "/2026/12/27/4f1c2a90-7713-4b58-9e26-3851d0472c69/";
-        String track = "<Representation id='%s'/>";
-        open(
-                "/a.mpd",
-                """
-                \357\273\277<MPD mediaPresentationDuration="PT2H">
-                  <BaseURL>%s</BaseURL><BaseURL>//backup.test/</BaseURL>
-                  <SegmentTemplate media="$RepresentationID$-$Number$.m4s" duration="2"/>%s
-                </MPD>
-                """
-                        .formatted(base, track.formatted("a").repeat(30) + track.formatted("b")));
-        assertEquals(List.of(base + "b-1235.m4s", base + "b-1236.m4s"), play(base + "b-1234.m4s"));
-    }
-
-    @Test
-    void aManifestCannotDeclareEntities() throws IOException {
-        open(
-                "/a.mpd",
-                """
-                <!DOCTYPE MPD [<!ENTITY m "$Number$.m4s">]>
-                <MPD mediaPresentationDuration="PT9S"><Representation>
-                  <SegmentTemplate media="&m;" duration="1"/>
-                </Representation></MPD>
-                """);
-        assertEquals(List.of(), play("/1.m4s"));
     }
 
     @ParameterizedTest

@@ -77,12 +77,6 @@ final class KnownObject {
     /** The number of times the object has been prefetched since a client last requested it. */
     int unusedFetches;
 
-    /**
-     * Whether this object is a video segment that is being prefetched because a player requested an
-     * earlier segment.
-     */
-    boolean isNextSegment;
-
     private final long firstClient;
     private boolean isShared;
     private double wait;
@@ -124,17 +118,11 @@ final class KnownObject {
      */
     private boolean isPaid;
 
-    /** When the object was last requested by a client or selected from a playlist. */
+    /** When the object was last requested by a client. */
     double requestedAt;
 
     private double coldExpires;
     private boolean hasReserve;
-
-    /**
-     * Whether {@link #reserve} applies to this object. Video segments are exempt, because every
-     * played segment would otherwise tie up one request's worth of credit.
-     */
-    private boolean needsReserve = true;
 
     /**
      * Whether the object should still count as warmed if the current prefetch finds that the object
@@ -423,7 +411,6 @@ final class KnownObject {
     /** Records the start of a prefetch and sets aside the credit for it. */
     void startFetch(Reason reason, double worth, double now) {
         wasWarmed = isWarmed;
-        needsReserve = !isNextSegment;
         warm();
         fetch = new Fetch(reason, worth, now, expectedBytes());
         unusedFetches++;
@@ -455,7 +442,6 @@ final class KnownObject {
     void endFetch(Response response, long bytes, double now) {
         origin.withhold(-1, -fetch().expectedBytes);
         fetch = null;
-        isNextSegment = false;
 
         Source source = response.source();
         if (source == Source.ORIGIN || source == Source.UNCACHEABLE) {
@@ -502,7 +488,7 @@ final class KnownObject {
      */
     void reserve(double now) {
         double freshUntil = (fetch == null ? expires : fetch.start + lifetime) - stale;
-        boolean isNeeded = isWarmed && needsReserve && coldExpires > Math.max(freshUntil, now);
+        boolean isNeeded = isWarmed && coldExpires > Math.max(freshUntil, now);
         if (isNeeded != hasReserve) {
             hasReserve = isNeeded;
             long bytes = isNeeded ? expectedBytes() : 0;

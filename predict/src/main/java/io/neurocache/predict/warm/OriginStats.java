@@ -9,8 +9,7 @@ import java.util.List;
  * @param with the load that was actually observed
  * @param without the load that the same client requests would have caused without prefetching
  * @param refreshes the number of prefetches for objects that were about to expire
- * @param pageFetches the number of prefetches for a requested page's assets or for upcoming video
- *     segments
+ * @param pageFetches the number of prefetches for a requested page's assets
  * @param purgeFetches the number of prefetches that followed a purge or a configuration change
  * @param usedFetches the number of prefetched responses that were later served to a client
  * @param price the minimum number of visits that an object must be expected to get during its next

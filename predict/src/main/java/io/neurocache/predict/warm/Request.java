@@ -17,12 +17,6 @@ public record Request(
     /** The maximum key length. The warmer ignores requests with longer keys. */
     public static final int MAX_KEY_CHARS = 512;
 
-    /** Returns whether the key's file extension indicates an HLS playlist or a DASH manifest. */
-    boolean isPlaylist() {
-        int end = key.contains("?") ? key.indexOf('?') : key.length();
-        return key.startsWith(".m3u8", end - 5) || key.startsWith(".mpd", end - 4);
-    }
-
     /** The part that a request plays in loading a web page. */
     public enum Role {
         /** A document that a person navigates to. */

@@ -1,7 +1,5 @@
 package io.neurocache.predict.warm;
 
-import java.util.List;
-
 /**
  * The interface through which the {@link Warmer} inspects the cache and starts prefetches.
  * Implementations must not block or call back into the warmer.
@@ -34,9 +32,7 @@ public interface WarmedCache {
     enum Reason {
         /** The object is about to expire. */
         EXPIRY,
-        /**
-         * A client requested a page that uses the object, or an earlier segment of the same video.
-         */
+        /** A client requested a page that uses the object. */
         PAGE,
         /** The object was purged, or its route configuration changed. */
         PURGE
@@ -50,15 +46,6 @@ public interface WarmedCache {
 
     /** Returns the size of a stored variant's body, or 0 if the size is not available. */
     long bodyBytes(String key, long variant);
-
-    /**
-     * Returns the keys of up to {@code count} segments that follow the segment {@code key} in a
-     * cached playlist. Returns an empty list if the playlist is not cached or does not contain that
-     * segment.
-     */
-    default List<String> segmentsAfter(String playlist, String key, int count) {
-        return List.of();
-    }
 
     /**
      * Starts fetching or revalidating an object in the background. The cache must later call {@link

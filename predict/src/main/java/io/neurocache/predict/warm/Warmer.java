@@ -2,7 +2,6 @@ package io.neurocache.predict.warm;
 
 import io.neurocache.base.Check;
 import io.neurocache.base.Hashes;
-import io.neurocache.base.LruTable;
 import io.neurocache.predict.forecast.Forecaster;
 import io.neurocache.predict.forecast.Histories;
 import io.neurocache.predict.forecast.History;
@@ -19,13 +18,11 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
-import java.util.Objects;
 import java.util.SequencedMap;
 import java.util.SequencedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -44,9 +41,7 @@ import org.jspecify.annotations.Nullable;
  * requested justifies the price.
  *
  * <p>Because a GET request can have side effects on a poorly built site, an object is prefetched
- * only if its response was cacheable and at least two different clients have requested it. Video is
- * the exception: the upcoming segments in a client's playlist are treated like the assets of a
- * page.
+ * only if its response was cacheable and at least two different clients have requested it.
  *
  * <h2>The budget</h2>
  *
@@ -128,13 +123,6 @@ public final class Warmer {
     private static final int VIEW_SLOTS = 1 << 12;
     private static final double MIN_FILE_CHANCE = .2;
 
-    private static final int SEGMENTS_AHEAD = 2;
-    private static final int MAX_PLAYLISTS = 8;
-    private static final int PLAYERS_BYTES = 4 << 20;
-
-    /** The assumed probability that a player continues with the next segment. */
-    private static final double SEGMENT_CHANCE = .9;
-
     /**
      * The delay between a purge and the search for objects to refetch. Waiting lets one search
      * cover the whole burst of purges from a deployment.
@@ -182,9 +170,6 @@ public final class Warmer {
      * overwrite each other.
      */
     private final @Nullable View[] views = new View[VIEW_SLOTS];
-
-    /** The playlists that each client has requested, most recent first. */
-    private final LruTable<List<String>> players = new LruTable<>(PLAYERS_BYTES);
 
     private double budget;
     private double now = Double.NEGATIVE_INFINITY;
@@ -320,7 +305,6 @@ public final class Warmer {
         }
         double expired = object.expires;
         boolean wasShared = object.isShared();
-        boolean isNew = response.source() != Source.CACHE || object.unusedFetches > 0;
         long avoided = object.origin.waitsAvoided();
         object.served(request.client(), response, budget, now);
         // The cache itself counts the waits that stale responses avoid.
@@ -337,32 +321,15 @@ public final class Warmer {
                 || object.timer == NEVER) {
             scheduleRefresh(object, now);
         }
-        followRelatedObjects(request, object, isNew);
+        if (request.role() == Request.Role.FILE && !request.isCrawler()) {
+            learnFile(object, request.client());
+        }
         if (object.isShared()) {
             unshared.remove(object);
         } else {
             unshared.addLast(object);
         }
         dropSurplusObjects();
-    }
-
-    /**
-     * Associates an asset with the page that loaded it, or prefetches the next segments of a video.
-     */
-    private void followRelatedObjects(Request request, KnownObject object, boolean isNew) {
-        if (request.role() == Request.Role.FILE && !request.isCrawler()) {
-            learnFile(object, request.client());
-        }
-        if (request.isPlaylist()) {
-            addPlaylist(Long.toString(request.client()), request.key());
-        } else if (isNew
-                && !request.isCrawler()
-                && object.lifetime >= MIN_LIFETIME_SECONDS
-                && budget > 0) {
-            // Look ahead only after a miss or the first use of a prefetch. After an ordinary hit,
-            // the next segments are probably cached too.
-            fetchNextSegments(request, object);
-        }
     }
 
     /**
@@ -379,62 +346,6 @@ public final class Warmer {
                     unshared.size() > objects.size() / 4
                             ? unshared.getFirst()
                             : objects.firstEntry().getValue());
-        }
-    }
-
-    private void addPlaylist(String client, String key) {
-        List<String> known = Objects.requireNonNullElse(players.get(client), List.of());
-        List<String> keys =
-                Stream.concat(Stream.of(key), known.stream())
-                        .distinct()
-                        .limit(MAX_PLAYLISTS)
-                        .toList();
-        players.put(client, keys, keys.stream().mapToInt(LruTable::bytesOf).sum());
-    }
-
-    private void fetchNextSegments(Request request, KnownObject current) {
-        List<String> playlists = players.get(Long.toString(request.client()));
-        List<String> keys = List.of();
-        for (int i = 0; playlists != null && i < playlists.size() && keys.isEmpty(); i++) {
-            keys = cache.segmentsAfter(playlists.get(i), request.key(), SEGMENTS_AHEAD);
-        }
-        double chance = 1;
-        for (String key : keys) {
-            chance *= SEGMENT_CHANCE;
-            KnownObject known = objects.get(key);
-            if ((known == null || known.fetch == null)
-                    && cache.state(key, current.variant) != State.FRESH) {
-                Request next =
-                        new Request(
-                                key,
-                                request.origin(),
-                                request.client(),
-                                request.role(),
-                                false,
-                                request.cost());
-                fetchSegment(next, current, chance);
-            }
-        }
-    }
-
-    private void fetchSegment(Request request, KnownObject current, double chance) {
-        boolean isKnown = objects.containsKey(request.key());
-        KnownObject object = track(request);
-        if (object == null) {
-            return;
-        }
-        if (!isKnown) {
-            object.lifetime = current.lifetime;
-            object.variant = current.variant;
-            object.bodyBytes = current.bodyBytes;
-        }
-        object.isNextSegment = true;
-        consider(object, Reason.PAGE, -Math.log1p(-chance));
-        object.isNextSegment = object.fetch != null;
-        if (!isKnown && object.fetch == null) {
-            drop(object);
-        } else if (!object.isShared()) {
-            unshared.addLast(object);
         }
     }
 
@@ -703,7 +614,7 @@ public final class Warmer {
         if (object.lifetime < MIN_LIFETIME_SECONDS) {
             return Decision.NOT_CACHEABLE;
         }
-        if (!object.isShared() && !object.isNextSegment) {
+        if (!object.isShared()) {
             return Decision.ONE_CLIENT;
         }
         return object.unusedFetches >= MAX_UNUSED_FETCHES ? Decision.UNUSED : null;
@@ -790,10 +701,9 @@ public final class Warmer {
         OriginBudget origin = object.origin;
         origin.running--;
         boolean hasFailed = response.lifetimeSeconds() == 0 && response.source() != Source.CACHE;
-        // A missing video segment indicates the end of the stream rather than an origin failure.
-        if (hasFailed && !object.isNextSegment) {
+        if (hasFailed) {
             origin.failed(key);
-        } else if (!hasFailed && response.source() == Source.ORIGIN) {
+        } else if (response.source() == Source.ORIGIN) {
             origin.succeeded();
         }
         object.endFetch(response, bodyBytes, now);

@@ -25,11 +25,6 @@ final class SimulatedCluster {
     /** The keys that warmers have fetched, in order. */
     final List<String> fetched = new ArrayList<>();
 
-    /** The segments of each playlist. */
-    final Map<String, List<String>> playlists = new HashMap<>();
-
-    int playlistSearches;
-
     double now;
     long originRequests;
     long waits;
@@ -145,16 +140,6 @@ final class SimulatedCluster {
 
         Node(double budget) {
             warmer = new Warmer(this, new Histories(100_000), new RateForecaster(), budget);
-        }
-
-        @Override
-        public List<String> segmentsAfter(String playlist, String key, int count) {
-            playlistSearches++;
-            return playlists.getOrDefault(playlist, List.of()).stream()
-                    .dropWhile(each -> !each.equals(key))
-                    .skip(1)
-                    .limit(count)
-                    .toList();
         }
 
         private boolean get(Request request, long variant) {

@@ -13,7 +13,6 @@ import io.neurocache.predict.warm.Request.Role;
 import io.neurocache.predict.warm.Response.Source;
 import java.util.List;
 import java.util.Objects;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -168,52 +167,6 @@ class WarmerTest {
         }
         assertEquals(List.of(), site.fetched);
         assertEquals(Decision.ONE_CLIENT, forecast("/mine").decision());
-    }
-
-    private List<String> playlist(String name, int segments) {
-        List<String> keys = IntStream.range(0, segments).mapToObj(i -> name + "/" + i).toList();
-        site.playlists.put(name + ".m3u8", keys);
-        return keys;
-    }
-
-    @Test
-    void aPlayerWaitsOnlyForTheFirstSegmentOfEachStream() {
-        site.sizes = _ -> 1_000_000;
-        earn(40);
-        List<String> video = playlist("/video", 50);
-        List<String> audio = playlist("/audio", 50);
-        view(7, "/video.m3u8", "/audio.m3u8");
-        long waits = site.waits;
-        for (int i = 0; i < 50; i++) {
-            view(7, video.get(i), audio.get(i));
-            site.pass(4);
-        }
-        assertEquals(2, site.waits - waits);
-        assertEquals(40 + 2 + 100, site.originRequests);
-        assertEquals(40 + 2 + 100, site.stats().without().originRequests());
-        site.pass(86_400);
-        assertEquals(40 + 2 + 100, site.originRequests);
-    }
-
-    @Test
-    void playlistsAreNotSearchedForHitsOrForOtherClients() {
-        earn(100);
-        List<String> film = playlist("/film", 9);
-        view(7, "/film.m3u8");
-        view(8, film.get(0), film.get(1));
-        view(7, film.get(0), film.get(1));
-        assertEquals(0, site.playlistSearches);
-        assertEquals(List.of(), site.fetched);
-    }
-
-    @Test
-    void playersThatLeaveImmediatelyStayWithinTheBudget() {
-        for (int film = 0; film < 100; film++) {
-            view(7, "/" + film + ".m3u8", playlist("/" + film, 9).getFirst());
-            site.pass(1);
-        }
-        assertTrue(
-                site.originRequests > 200 && site.originRequests <= 250, "" + site.originRequests);
     }
 
     @Test

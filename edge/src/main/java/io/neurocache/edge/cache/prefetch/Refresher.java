@@ -8,7 +8,6 @@ import io.neurocache.edge.cache.fill.FillRequest;
 import io.neurocache.edge.cache.fill.StaleResponse;
 import io.neurocache.edge.cache.purging.Invalidator;
 import io.neurocache.edge.cache.request.CacheRequest;
-import io.neurocache.edge.cache.request.HeapCopy;
 import io.neurocache.edge.cache.request.StoredResponses;
 import io.neurocache.edge.cache.upstream.UpstreamSelector;
 import io.neurocache.edge.client.OwnRequest;
@@ -16,8 +15,6 @@ import io.neurocache.edge.client.Purpose;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.Tokens;
-import io.neurocache.edge.http.UrlPath;
-import io.neurocache.edge.http.UrlText;
 import io.neurocache.edge.http.rules.CacheKey;
 import io.neurocache.edge.http.rules.Freshness;
 import io.neurocache.edge.http.rules.Slices;
@@ -40,10 +37,6 @@ import io.neurocache.edge.store.ObjectRef;
 import io.neurocache.edge.store.ResponseStore;
 import io.neurocache.edge.store.StoredHead;
 import io.neurocache.edge.store.Variants;
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.net.URI;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.Iterator;
 import java.util.List;
@@ -53,9 +46,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.ObjLongConsumer;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -73,7 +64,6 @@ import org.slf4j.LoggerFactory;
 public final class Refresher implements CacheRefresher {
 
     private static final Logger LOG = LoggerFactory.getLogger(Refresher.class);
-    private static final int MAX_PLAYLIST_BYTES = 1 << 20;
 
     private static final Result NOTHING = new Result(Outcome.HIT, 0, 0, 0, 0, 0);
 
@@ -221,75 +211,6 @@ public final class Refresher implements CacheRefresher {
         try (ObjectRef object = request == null ? null : stored.acquire(request)) {
             return object == null ? 0 : object.bodyLength();
         }
-    }
-
-    @Override
-    public List<String> segmentsAfter(String playlist, String key, int count) {
-        CacheRequest list = request(playlist, SelectedVariant.NONE.id());
-        try {
-            String text = list == null ? null : text(playlist, list);
-            CacheRequest current = request(key, VaryKey.ANY);
-            if (text == null || current == null) {
-                return List.of();
-            }
-            URI base = URI.create(playlist);
-            Predicate<String> isCurrent =
-                    uri -> listedKey(base, uri, current).anyMatch(current.key()::equals);
-            List<String> uris =
-                    text.startsWith("#EXTM3U")
-                            ? listedAfter(text, key, isCurrent).limit(count).toList()
-                            : new DashSearch(key, isCurrent, count).in(base, text);
-            return uris.stream().flatMap(uri -> listedKey(base, uri, current)).toList();
-        } catch (UncheckedIOException | IllegalArgumentException e) {
-            LOG.debug("cannot read the playlist {}", UrlText.of(playlist));
-            return List.of();
-        }
-    }
-
-    /** Returns the text of a stored playlist, or null if it is absent, purged or too large. */
-    private @Nullable String text(String key, CacheRequest request) {
-        try (ObjectRef playlist = stored.acquire(request)) {
-            return playlist == null
-                            || state(key, playlist.head()) == State.ABSENT
-                            || playlist.bodyLength() > MAX_PLAYLIST_BYTES
-                    ? null
-                    : decode(playlist);
-        }
-    }
-
-    private static String decode(ObjectRef playlist) {
-        try {
-            return new String(
-                    HeapCopy.of(playlist).decode(MAX_PLAYLIST_BYTES), StandardCharsets.UTF_8);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-    }
-
-    /** Returns the URIs that follow the current segment in an HLS media playlist (RFC 8216). */
-    static Stream<String> listedAfter(String text, String key, Predicate<String> isCurrent) {
-        String name = key.replaceAll("^[^?]*/|\\?.*", "");
-        return text.lines()
-                .filter(line -> !line.isBlank() && !line.startsWith("#"))
-                .filter(line -> line.length() <= DashSearch.MAX_URI_CHARS)
-                .distinct()
-                .dropWhile(uri -> !uri.contains(name) || !isCurrent.test(uri))
-                .skip(1);
-    }
-
-    /**
-     * Returns the cache key for a URI in a playlist. The stream is empty if the URI belongs to a
-     * different site or route, or contains dot segments.
-     */
-    private Stream<String> listedKey(URI playlist, String uri, CacheRequest current) {
-        URI url = playlist.resolve(uri.strip());
-        CacheRequest request = named(url.toString(), VaryKey.ANY);
-        return request != null
-                        && request.routeIdentity() == current.routeIdentity()
-                        && request.target().equals(UrlPath.withoutDotSegments(request.target()))
-                        && url.resolve("/").equals(playlist.resolve("/"))
-                ? Stream.of(request.key())
-                : Stream.empty();
     }
 
     /**

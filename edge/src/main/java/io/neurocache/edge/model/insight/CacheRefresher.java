@@ -73,12 +73,6 @@ public interface CacheRefresher {
     long bodyBytes(String key, long variant);
 
     /**
-     * Returns the keys of up to {@code count} media segments that follow {@code key} in a cached
-     * HLS or DASH playlist. Only segments with the same site and origins are included.
-     */
-    List<String> segmentsAfter(String playlist, String key, int count);
-
-    /**
      * Revalidates or fetches an object, unless it will stay fresh for a while or must not be
      * refreshed. The caller is responsible for limiting the number of concurrent refreshes.
      *
