@@ -10,6 +10,7 @@ import io.neurocache.edge.cache.fill.ChangeTracker;
 import io.neurocache.edge.cache.fill.KeyHints;
 import io.neurocache.edge.cache.fill.OriginAllowance;
 import io.neurocache.edge.cache.fill.StaleRules;
+import io.neurocache.edge.cache.prefetch.ReadAhead;
 import io.neurocache.edge.cache.prefetch.Refresher;
 import io.neurocache.edge.cache.purging.BuildWatcher;
 import io.neurocache.edge.cache.purging.Invalidator;
@@ -116,6 +117,7 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
     private final CacheInspector inspector;
     private final Worker inspections;
     private final Refresher refresher;
+    private final ReadAhead readAhead;
     private final BuildWatcher builds;
     private final ObjectApi objectApi;
     private final RefusedPurges refusedPurges;
@@ -225,6 +227,26 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
 
         invalidator = new Invalidator(context, objects.variants(), upstreams);
 
+        refresher =
+                new Refresher(
+                        context,
+                        store,
+                        objects.variants(),
+                        fills,
+                        changes,
+                        invalidator,
+                        upstreams,
+                        routes::get,
+                        outside.loops());
+        readAhead =
+                new ReadAhead(
+                        context,
+                        store,
+                        refresher,
+                        hints,
+                        allowance,
+                        upstreams.origins(),
+                        routes::get);
         cache =
                 new Cache(
                         context,
@@ -236,6 +258,7 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
                         hints,
                         allowance,
                         invalidator,
+                        readAhead,
                         uploads,
                         history,
                         responses,
@@ -257,17 +280,6 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
                 new BuildWatcher(
                         cluster, invalidator, upstreams, outside.loops(), inspections, buildFile);
         upstreams.observeFetches(builds::observe);
-        refresher =
-                new Refresher(
-                        context,
-                        store,
-                        objects.variants(),
-                        fills,
-                        changes,
-                        invalidator,
-                        upstreams,
-                        routes::get,
-                        outside.loops());
         refusedPurges = new RefusedPurges(objects.clock()::nanoTime);
         objectApi =
                 new ObjectApi(
@@ -401,6 +413,11 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
      */
     public CacheRefresher refresher() {
         return refresher;
+    }
+
+    /** Sets whether {@code prefetch: read-ahead} has any effect, which it initially has. */
+    public void setReadAheadEnabled(boolean isEnabled) {
+        readAhead.setEnabled(isEnabled);
     }
 
     public CacheInspector inspector() {

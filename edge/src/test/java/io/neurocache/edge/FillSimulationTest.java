@@ -16,6 +16,8 @@ import io.neurocache.edge.http.glob.Glob;
 import io.neurocache.edge.model.coherence.Purge;
 import io.neurocache.edge.model.config.Limit;
 import io.neurocache.edge.model.config.Limits;
+import io.neurocache.edge.model.config.Prefetch;
+import io.neurocache.edge.model.config.RouteKey;
 import io.neurocache.edge.model.config.Routes;
 import io.neurocache.edge.model.exchange.ExchangeHandler;
 import io.neurocache.edge.model.tls.KeyFingerprint;
@@ -48,9 +50,9 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Runs a whole edge without sockets. The test randomly interleaves clients, an origin, a peer,
- * purges, prefetches and clock advances, so that fetches end in every state and in every way.
- * Afterwards, nothing may have leaked, and each client must have received a correct response or a
- * justified error.
+ * purges, prefetches, read-ahead and clock advances, so that fetches end in every state and in
+ * every way. Afterwards, nothing may have leaked, and each client must have received a correct
+ * response or a justified error.
  *
  * <p>Each run is determined by its seed, and {@code -Dseed=N} repeats it.
  */
@@ -127,6 +129,7 @@ class FillSimulationTest {
 
     private static final Set<String> ALL_ENDINGS =
             Set.of(
+                    "read ahead",
                     "canceled before the head",
                     "canceled while passing",
                     "canceled while storing",
@@ -183,8 +186,13 @@ class FillSimulationTest {
                     new Routes(
                             List.of(
                                     Rules.of(
-                                            Glob.of("**"),
-                                            List.of(new OriginAddress(false, "origin", 80, ""))))));
+                                                    Glob.of("**"),
+                                                    List.of(
+                                                            new OriginAddress(
+                                                                    false, "origin", 80, "")))
+                                            .with(
+                                                    RouteKey.EXTRA_PREFETCH,
+                                                    List.of(Prefetch.READ_AHEAD)))));
             if (random.nextBoolean()) {
                 PeerAddress address =
                         new PeerAddress("peer", 443, Set.of(KeyFingerprint.ofBytes(new byte[32])));

@@ -21,7 +21,7 @@ final class SimulatedSite {
     /** The name of the page that is too large for the slab. */
     static final String LARGE = "/large";
 
-    static final List<String> PATHS = List.of("/a", "/b", "/c", "/d", LARGE);
+    static final List<String> PATHS = List.of("/1", "/2", "/3", "/4", LARGE);
     private static final int LARGE_BYTES = 3 << 20;
 
     private final Random random;
@@ -85,7 +85,7 @@ final class SimulatedSite {
         }
         if (kind == 1) {
             return new Response(
-                    new ResponseHead(302, Fields.of("Location", "/b", "Content-Length", "0")),
+                    new ResponseHead(302, Fields.of("Location", "/2", "Content-Length", "0")),
                     new byte[0],
                     true,
                     false);

@@ -12,6 +12,7 @@ import io.neurocache.edge.client.OriginFailure;
 import io.neurocache.edge.client.OriginListener;
 import io.neurocache.edge.client.PeerAddress;
 import io.neurocache.edge.client.PeerClient;
+import io.neurocache.edge.client.Purpose;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.PeerRequestInfo;
 import io.neurocache.edge.http.PeerResponseInfo;
@@ -89,6 +90,9 @@ final class SimulatedUpstreams implements OriginClient, PeerClient {
             long bodyLength,
             Caller caller,
             OriginListener listener) {
+        if (caller.purpose() == Purpose.READ_AHEAD) {
+            endings.add("read ahead");
+        }
         return new Call(head, listener, false);
     }
 

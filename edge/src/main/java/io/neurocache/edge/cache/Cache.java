@@ -7,6 +7,7 @@ import io.neurocache.edge.cache.fill.ChangeTracker;
 import io.neurocache.edge.cache.fill.KeyHints;
 import io.neurocache.edge.cache.fill.OriginAllowance;
 import io.neurocache.edge.cache.forwarding.Forwarder;
+import io.neurocache.edge.cache.prefetch.ReadAhead;
 import io.neurocache.edge.cache.purging.Invalidator;
 import io.neurocache.edge.cache.purging.WritePurges;
 import io.neurocache.edge.cache.request.CacheRequest;
@@ -147,6 +148,7 @@ public final class Cache {
     private final Auditor auditor;
     private final Observer observer;
     private final Lookup lookup;
+    private final ReadAhead readAhead;
 
     /**
      * Creates a cache from the given components. The caller remains responsible for closing them.
@@ -161,6 +163,7 @@ public final class Cache {
             KeyHints hints,
             OriginAllowance allowance,
             Invalidator invalidator,
+            ReadAhead readAhead,
             Uploads uploads,
             RequestHistory history,
             SyntheticResponses responses,
@@ -170,6 +173,7 @@ public final class Cache {
         this.counters = context.counters();
         this.uploads = uploads;
         this.hints = hints;
+        this.readAhead = readAhead;
 
         SteadyClock clock = context.clock();
         var stored = new StoredResponses(objects.store(), objects.variants());
@@ -277,6 +281,7 @@ public final class Cache {
         CacheRequest request = trustsKeyHeaders ? received.trustingKeyHeaders() : received;
         if (peer == null) {
             lookup.start(exchange, request, Attempt.FIRST);
+            readAhead.requested(exchange, request);
         } else {
             counters.peerRequests.increment();
             Slice slice = Slice.ofPeer(exchange.request().fields());

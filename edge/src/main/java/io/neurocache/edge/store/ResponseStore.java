@@ -64,13 +64,18 @@ public final class ResponseStore implements AutoCloseable {
     final Set<BodyWriter> bodyWriters = ConcurrentHashMap.newKeySet();
     final LongAdder unwrittenBytes = new LongAdder();
 
+    private static final long MAX_ADMISSION_WINDOW_BYTES = 1L << 30;
+
     private final Slab slab;
     private final Pins pins;
     private final Evictor evictor;
+    private final long admissionWindowBytes;
 
     private ResponseStore(Slab slab, Evictor evictor) {
         this.slab = slab;
         this.evictor = evictor;
+        this.admissionWindowBytes =
+                Math.min(slab.stats().dataBytes() / 8, MAX_ADMISSION_WINDOW_BYTES);
         this.pins = new Pins(slab.stats().dataBytes(), slab.maxBodyBytes());
     }
 
@@ -321,13 +326,49 @@ public final class ResponseStore implements AutoCloseable {
      * @param cost the cost of fetching from the object's origins
      */
     public boolean admits(byte[] key, byte[] meta, long bodyBytes, FetchCost cost) {
-        long bytes = bodyBytes + key.length + meta.length;
-        long keyHash = slab.keyHash(key);
+        judgeOverdue();
+        return admits(slab.keyHash(key), bodyBytes + key.length + meta.length, cost);
+    }
+
+    private boolean admits(long keyHash, long bytes, FetchCost cost) {
         boolean isAdmitted = evictor.policy.admit(keyHash, bytes, cost);
         if (isAdmitted) {
             evictor.makeRoom(slab, () -> evictor.policy.surplus(keyHash, bytes));
         }
         return isAdmitted;
+    }
+
+    /**
+     * Works like {@link #admits(byte[], byte[], long, FetchCost)}, but lets the object be stored
+     * now and asks the policy later; see {@link AdmissionWindow}.
+     */
+    public void postponeAdmission(byte[] key, byte[] meta, long bodyBytes, FetchCost cost) {
+        judgeOverdue();
+        evictor.window.open(slab.keyHash(key), bodyBytes + key.length + meta.length, cost);
+    }
+
+    /** Returns how many bytes can be stored before a postponed admission is decided. */
+    public long admissionWindowBytes() {
+        return admissionWindowBytes;
+    }
+
+    private void judgeOverdue() {
+        AdmissionWindow window = evictor.window;
+        for (AdmissionWindow.Entry entry = window.pollOverdue(admissionWindowBytes);
+                entry != null;
+                entry = window.pollOverdue(admissionWindowBytes)) {
+            try {
+                if (!window.ids(entry).isEmpty()
+                        && !admits(entry.keyHash(), entry.bytes(), entry.cost())) {
+                    evictor.counters.notAdmitted.increment();
+                    window.ids(entry).stream()
+                            .filter(id -> !Evictor.isSpared(slab, id))
+                            .forEach(id -> evictor.evict(slab, id));
+                }
+            } finally {
+                window.close(entry, evictor.policy);
+            }
+        }
     }
 
     /**
@@ -460,6 +501,7 @@ public final class ResponseStore implements AutoCloseable {
         private final EdgeCounters counters;
         private final List<byte[]> stagedKeys = new ArrayList<>();
         private final RemovedKeys removedKeys = new RemovedKeys();
+        private final AdmissionWindow window = new AdmissionWindow();
         private volatile IntUnaryOperator copyInstead = IntUnaryOperator.identity();
         private volatile @Nullable DiskThreads disks;
 
@@ -640,7 +682,9 @@ public final class ResponseStore implements AutoCloseable {
 
         @Override
         public void added(int id, long keyHash, long bytes) {
-            policy.added(id, keyHash, bytes);
+            if (!window.takes(id, keyHash, bytes)) {
+                policy.added(id, keyHash, bytes);
+            }
         }
 
         @Override
@@ -650,6 +694,7 @@ public final class ResponseStore implements AutoCloseable {
                     spared.remove(id);
                 }
             }
+            window.removed(id);
             policy.removed(id);
         }
     }

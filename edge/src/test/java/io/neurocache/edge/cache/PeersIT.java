@@ -12,6 +12,7 @@ import io.neurocache.edge.http.glob.Glob;
 import io.neurocache.edge.model.coherence.Purge;
 import io.neurocache.edge.model.coherence.TagHashes;
 import io.neurocache.edge.model.config.Limits;
+import io.neurocache.edge.model.config.Prefetch;
 import io.neurocache.edge.model.config.RouteKey;
 import io.neurocache.edge.model.config.Routes;
 import io.neurocache.edge.model.config.Rule;
@@ -163,6 +164,22 @@ class PeersIT {
                 0,
                 edge(2).edge().counters().peerRequests.sum()
                         + edge(3).edge().counters().peerRequests.sum());
+    }
+
+    @Test
+    void edgesThatReadAheadFetchEachObjectOnce() throws Exception {
+        Rule rule = route(origin).with(RouteKey.EXTRA_PREFETCH, List.of(Prefetch.READ_AHEAD));
+        rigs.forEach(rig -> rig.edge().activate(new Routes(List.of(rule))));
+        for (int object = 0; object < 30; object++) {
+            assertEquals("v1", edge(1).get("/cache/site/" + object).body());
+            assertEquals("v1", edge(2).get("/cache/site/" + object).body());
+        }
+        assertThat(origin.requests())
+                .extracting(Conversation.Request::target)
+                .doesNotHaveDuplicates();
+        assertThat(origin.requests())
+                .filteredOn(each -> "192.88.99.1".equals(each.field("X-Forwarded-For")))
+                .hasSizeGreaterThan(20);
     }
 
     @Test

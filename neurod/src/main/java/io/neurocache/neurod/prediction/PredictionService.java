@@ -83,6 +83,7 @@ public final class PredictionService implements AutoCloseable {
         this.budget = budget;
         this.forecaster = forecaster;
         this.edge = edge;
+        edge.setReadAheadEnabled(budget.percent() > 0);
         this.requests = requests;
         this.cluster = cluster;
         this.listener = listener;
@@ -168,6 +169,7 @@ public final class PredictionService implements AutoCloseable {
         PrefetchBudget next = configured.switched(ClusterStore.text(state));
         if (!next.equals(budget)) {
             budget = next;
+            edge.setReadAheadEnabled(next.percent() > 0);
             LOG.info(
                     "an operator turned prefetching on or off; the prefetch budget is now {}",
                     next);

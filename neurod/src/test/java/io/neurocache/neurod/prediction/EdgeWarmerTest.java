@@ -15,6 +15,7 @@ import io.neurocache.edge.http.address.HostMap;
 import io.neurocache.edge.http.address.OriginAddress;
 import io.neurocache.edge.http.glob.Glob;
 import io.neurocache.edge.model.coherence.Purge;
+import io.neurocache.edge.model.config.Prefetch;
 import io.neurocache.edge.model.config.RouteKey;
 import io.neurocache.edge.model.config.Routes;
 import io.neurocache.edge.model.config.Rule;
@@ -636,7 +637,10 @@ class EdgeWarmerTest implements PredictionListener {
     }
 
     @Test
-    void theClusterCanTurnPrefetchingOff() {
+    void theClusterCanTurnPrefetchingOff() throws IOException {
+        rig.edge()
+                .activate(
+                        routes(rule().with(RouteKey.EXTRA_PREFETCH, List.of(Prefetch.READ_AHEAD))));
         var cluster =
                 new FakeClusterAccess() {
                     @Override
@@ -655,6 +659,10 @@ class EdgeWarmerTest implements PredictionListener {
             service.followCluster();
             assertEquals(0, service.status().budget());
         }
+        for (int i = 0; i < 5; i++) {
+            rig.get("/" + i);
+        }
+        assertEquals(List.of(), prefetches());
     }
 
     @Test

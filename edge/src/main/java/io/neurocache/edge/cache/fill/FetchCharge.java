@@ -8,9 +8,9 @@ import java.net.InetAddress;
  * that started the fill.
  *
  * <p>Bytes are charged in advance, as soon as the size is known, so that concurrent requests cannot
- * all pass the same allowance check. The charge is corrected when the fill ends. Prefetches are not
- * charged because they have a separate budget, and responses from a peer's cache are not charged
- * because they cost the origin nothing.
+ * all pass the same allowance check. The charge is corrected when the fill ends. Prefetches other
+ * than read-ahead are not charged because they have a separate budget, and responses from a peer's
+ * cache are not charged because they cost the origin nothing.
  *
  * <p>Instances are confined to the fill's event loop.
  */
@@ -41,7 +41,7 @@ final class FetchCharge {
         this.allowance = allowance;
         this.client = request.client().visitor().address();
         this.key = request.key();
-        this.isFree = request.isPrefetch();
+        this.isFree = request.isPrefetch() && !request.isReadAhead();
     }
 
     /**

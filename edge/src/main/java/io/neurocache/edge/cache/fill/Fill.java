@@ -56,6 +56,7 @@ import io.neurocache.edge.model.config.OriginGroup;
 import io.neurocache.edge.model.environment.EdgeContext;
 import io.neurocache.edge.model.environment.SteadyClock;
 import io.neurocache.edge.model.exchange.Outcome;
+import io.neurocache.edge.model.insight.CacheRefresher;
 import io.neurocache.edge.model.insight.EdgeCounters;
 import io.neurocache.edge.store.BodyWriter;
 import io.neurocache.edge.store.PurgeGuard;
@@ -118,8 +119,9 @@ import org.jspecify.annotations.Nullable;
  * <p>A fill sends either a visitor's request or the node's {@linkplain OwnRequest own request}.
  * This {@linkplain FillRequest#purpose purpose} never changes.
  *
- * <p>Client requests never join a prefetch. They are deferred until the prefetch ends or one second
- * has passed, after which the prefetch continues only for peers.
+ * <p>Client requests join a read-ahead, which they often catch up with, and send their own request
+ * if it fails. They never join another prefetch, but are deferred until the prefetch ends or one
+ * second has passed, after which the prefetch continues only for peers.
  *
  * <p>The fill owns the upstream call, its {@link FillBudget} account, a reference to the response
  * being validated, the space for the new response, and the waiting requests. Every fill ends
@@ -529,7 +531,7 @@ final class Fill implements OriginListener {
     }
 
     private boolean isPrefetchFor(WaitingRequest visitor) {
-        return request.isPrefetch() && !visitor.toFetch().isPrefetch();
+        return request.isPrefetch() && !request.isReadAhead() && !visitor.toFetch().isPrefetch();
     }
 
     /**
@@ -979,7 +981,9 @@ final class Fill implements OriginListener {
         if (response.body().hasReaders()) {
             return;
         }
-        if (isDetached) {
+        if (isDetached
+                || (request.isReadAhead()
+                        && response.writer().received() > CacheRefresher.MAX_BODY_BYTES)) {
             close(Fill::deliverNothing);
         } else if (!isWanted && response.isFarFromComplete()) {
             hints.add(request.key(), Hint.UNREAD);
@@ -999,7 +1003,7 @@ final class Fill implements OriginListener {
                 if (response.writer().isActive()) {
                     // The fill remains joinable until the response is published, so a new request
                     // always finds either the fill or the stored response.
-                    response.commit(delivery.startNanos(), request.cost());
+                    response.commit(delivery.startNanos(), request);
                 } else {
                     close(Fill::deliverNothing);
                 }
@@ -1112,14 +1116,7 @@ final class Fill implements OriginListener {
                     hints.notStored(request, failure.kind().status());
                     fallBackAfter(failure);
                 }
-                close(() -> {
-                    if (failure.kind() == Kind.UNREACHABLE && request.isForPeer()) {
-                        // A fill for a peer does not wait for the origin to restart, but the
-                        // requests that joined the fill may be allowed to wait.
-                        delivery.dismissJoined(failure);
-                    }
-                    delivery.fail(failure);
-                });
+                close(() -> deliverFailure(failure));
             }
             case Storing storing -> {
                 transitionTo(
@@ -1137,6 +1134,18 @@ final class Fill implements OriginListener {
             case Passing(_, var response) -> close(() -> response.fail(failure));
             case Closed _ -> {}
         }
+    }
+
+    private void deliverFailure(OriginFailure failure) {
+        if (request.isReadAhead()) {
+            // The URL may not have existed yet when it was guessed.
+            waiting.takeJoined().forEach(WaitingRequest::retry);
+        } else if (failure.kind() == Kind.UNREACHABLE && request.isForPeer()) {
+            // A fill for a peer does not wait for the origin to restart, but the requests that
+            // joined the fill may be allowed to wait.
+            delivery.dismissJoined(failure);
+        }
+        delivery.fail(failure);
     }
 
     /**
@@ -1178,7 +1187,7 @@ final class Fill implements OriginListener {
      * a prefetch, they keep waiting until {@link #PREFETCH_WAIT_TIMEOUT} has elapsed.
      */
     private void stopDeferring() {
-        if (!request.isPrefetch()) {
+        if (!request.isPrefetch() || request.isReadAhead()) {
             releaseDeferred();
         }
     }

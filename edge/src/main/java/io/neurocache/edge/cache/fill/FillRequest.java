@@ -125,6 +125,13 @@ public record FillRequest(
         return purpose().isPrefetch();
     }
 
+    /**
+     * Returns whether the request is a prefetch of the URL that a client is expected to read next.
+     */
+    boolean isReadAhead() {
+        return purpose() == Purpose.READ_AHEAD;
+    }
+
     /** Returns whether another edge sent the request on behalf of one of its clients. */
     boolean isForPeer() {
         return firstHop == Hop.SHIELD || firstHop == Hop.PREVIOUS_OWNER;

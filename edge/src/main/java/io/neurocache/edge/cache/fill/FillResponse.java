@@ -204,16 +204,22 @@ final class FillResponse {
      * policy rejects it. Current readers receive the response either way.
      *
      * @param startNanos when the fill started
-     * @param cost the cost of fetching from the origins. It applies even to a response from a peer,
-     *     because the peer may evict the object before the next request.
      */
-    void commit(long startNanos, FetchCost cost) {
+    void commit(long startNanos, FillRequest request) {
+        // The origin's cost applies even to a response from a peer, because the peer may evict the
+        // object before the next request.
+        FetchCost cost = request.cost();
         fetchNanos = Math.max(0, clock.nanoTime() - startNanos);
         writer.finish(object -> {
+            if (request.isReadAhead() && !head.isSliced()) {
+                store.postponeAdmission(placement.key(), meta, object.written(), cost);
+            }
             // Always admit the metadata of a sliced response, because its slices cannot be found
             // without it.
             isAdmitted =
-                    head.isSliced() || store.admits(placement.key(), meta, object.written(), cost);
+                    head.isSliced()
+                            || request.isReadAhead()
+                            || store.admits(placement.key(), meta, object.written(), cost);
             isPublished = isAdmitted && fillStore.publish(object, placement, purgeGuard);
         });
     }

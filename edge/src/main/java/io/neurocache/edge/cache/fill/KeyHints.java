@@ -69,6 +69,8 @@ public final class KeyHints {
     public enum Hint {
         /** A response looked cacheable. The hint's value is the {@link Outlook}. */
         CACHEABLE,
+        /** The key is being read ahead. The hint's value is the {@link Outlook} of its sequence. */
+        READING_AHEAD,
         /** The last response was not stored, so requests should not wait for each other. */
         NOT_STORED,
         /**
@@ -122,6 +124,21 @@ public final class KeyHints {
      */
     public @Nullable Outlook outlook(String key) {
         return get(key, Hint.CACHEABLE) instanceof Outlook outlook ? outlook : null;
+    }
+
+    /** Records that a key is being read ahead, until {@link #readAheadEnded} is called. */
+    public void readAheadStarted(String key, Outlook outlook) {
+        put(key, Hint.READING_AHEAD, outlook, BRIEF);
+    }
+
+    /** Undoes {@link #readAheadStarted}. */
+    public void readAheadEnded(String key) {
+        table.remove(hash(key, Hint.READING_AHEAD));
+    }
+
+    /** Returns what a running read-ahead of the key expects, or null if there is none. */
+    public @Nullable Outlook readAheadOutlook(String key) {
+        return get(key, Hint.READING_AHEAD) instanceof Outlook outlook ? outlook : null;
     }
 
     /** Returns whether the node should not send its own request with these headers for now. */

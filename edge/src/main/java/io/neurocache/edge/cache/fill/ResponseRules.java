@@ -6,6 +6,8 @@ import io.neurocache.edge.cache.fill.ResponsePlan.ServeStale;
 import io.neurocache.edge.cache.fill.ResponsePlan.Store;
 import io.neurocache.edge.cache.fill.ResponsePlan.StoreSliced;
 import io.neurocache.edge.cache.fill.ResponsePlan.StoreUpload;
+import io.neurocache.edge.http.Fields;
+import io.neurocache.edge.http.HttpDate;
 import io.neurocache.edge.http.PeerResponseInfo;
 import io.neurocache.edge.http.ResponseHead;
 import io.neurocache.edge.http.rules.ResponseTimes;
@@ -16,6 +18,7 @@ import io.neurocache.edge.http.rules.StaleIfError;
 import io.neurocache.edge.http.rules.Storability;
 import io.neurocache.edge.http.rules.Storability.Reason;
 import io.neurocache.edge.model.config.Route;
+import io.neurocache.edge.model.insight.CacheRefresher;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,6 +30,9 @@ import org.jspecify.annotations.Nullable;
  * resulting plan.
  */
 final class ResponseRules {
+    /** A file that was modified at most this long ago may still be growing. */
+    private static final long GROWING_MILLIS = 2_000;
+
     private ResponseRules() {}
 
     /**
@@ -146,11 +152,34 @@ final class ResponseRules {
                 received.peer() == null
                         && Slice.ofKey(request.key()) == null
                         && facts.suitsSlices(storable, received.bodyLength());
+        if (request.isReadAhead() && mayBeGrowing(received)) {
+            return never(Reason.PARTIAL, /* removesCopy= */ false);
+        }
+        if (request.isReadAhead()
+                && !isSliced
+                && received.bodyLength() > CacheRefresher.MAX_BODY_BYTES) {
+            return never(Reason.NOT_READ, /* removesCopy= */ false);
+        }
         // A peer receives the metadata of a sliced response regardless of the origin allowance,
         // because the peer then fetches only the slices that it needs.
         if (facts.isOverAllowance() && !(isSliced && request.isForPeer())) {
             return new Pass(Reason.OVER_ALLOWANCE, decision);
         }
         return isSliced ? new StoreSliced(storable, decision) : new Store(storable, decision);
+    }
+
+    /**
+     * Returns whether the origin may still be writing the file. Some live encoders write a segment
+     * in place before they list it, and a web server sends the part that exists as if it were
+     * complete.
+     */
+    private static boolean mayBeGrowing(Received received) {
+        Fields fields = received.head().fields();
+        long now = received.times().wallMillis();
+        long modified = HttpDate.parse(fields, "Last-Modified", now);
+        long date = HttpDate.parse(fields, "Date", now);
+        return !received.isCopy()
+                && modified != HttpDate.INVALID
+                && (date == HttpDate.INVALID ? now : date) - modified <= GROWING_MILLIS;
     }
 }

@@ -45,6 +45,7 @@ import java.util.Queue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import java.util.function.ObjLongConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -372,9 +373,7 @@ public final class Refresher implements CacheRefresher {
                         .orElseGet(() -> toFetch(request, Purpose.PREFETCH).withoutOrigins());
         // The other mechanisms shift the time at which an object expires, so a hit alone does not
         // show that they have avoided a wait. Their caller works that out.
-        boolean isFirstFetch =
-                (mechanism == Mechanism.ZONES || mechanism == Mechanism.READ_AHEAD)
-                        && !isFresh(request);
+        boolean isFirstFetch = mechanism == Mechanism.ZONES && !isFresh(request);
         if (isFirstFetch) {
             counters.mechanisms.expect(request.key(), mechanism);
         }
@@ -393,8 +392,50 @@ public final class Refresher implements CacheRefresher {
                 });
     }
 
+    /**
+     * Fetches a guessed URL at a client's expense. Of a sliced response, only the first slice is
+     * fetched.
+     *
+     * @param whenDone receives the number of body bytes that arrived, or -1 if no fresh response
+     *     was stored
+     */
+    void readAhead(CacheRequest own, Visitor client, EventLoop loop, LongConsumer whenDone) {
+        counters.mechanisms.expect(own.key(), Mechanism.READ_AHEAD);
+        ObjLongConsumer<Outcome> fetched =
+                (source, bytes) -> {
+                    boolean isStored = isFresh(own);
+                    if (source == Outcome.HIT || !isStored) {
+                        counters.mechanisms.cancel(own.key());
+                    }
+                    CacheRequest slice = isStored && source != Outcome.HIT ? firstSlice(own) : null;
+                    if (slice == null) {
+                        whenDone.accept(isStored ? bytes : -1);
+                    } else {
+                        refresh(
+                                slice,
+                                slice.toFetch(client, invalidator::isUnsettled),
+                                loop,
+                                (_, sliceBytes) -> whenDone.accept(sliceBytes));
+                    }
+                };
+        refresh(own, own.toFetch(client, invalidator::isUnsettled), loop, fetched);
+    }
+
+    /** Returns the request for the stored response's first slice, or null if it has no slices. */
+    private @Nullable CacheRequest firstSlice(CacheRequest request) {
+        if (!(stored.tryAcquire(request) instanceof ObjectRef object)) {
+            return null;
+        }
+        try (object) {
+            Slices slices = object.head().slices();
+            return slices == null
+                    ? null
+                    : request.inCodingOf(object.head().fields()).ofSlice(slices.at(0));
+        }
+    }
+
     /** Returns whether a fresh response is stored, assuming so if only a disk read could tell. */
-    private boolean isFresh(CacheRequest request) {
+    boolean isFresh(CacheRequest request) {
         Acquired found = stored.tryAcquire(request);
         if (!(found instanceof ObjectRef object)) {
             return found == Acquired.Nothing.ON_DISK;

@@ -160,7 +160,8 @@ public record CacheRequest(
         return trusted == head.fields() ? this : with(head.withFields(trusted));
     }
 
-    private CacheRequest with(RequestHead other) {
+    /** Returns a copy of this request with another head, but the same key and route. */
+    public CacheRequest with(RequestHead other) {
         return new CacheRequest(other, key, target, route, fillsAtArrival, peer, own);
     }
 

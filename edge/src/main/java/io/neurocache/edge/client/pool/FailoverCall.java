@@ -438,6 +438,10 @@ final class FailoverCall extends PooledCall {
             // Any long poll can trigger this check, and some healthy servers drop health checks.
             return failedAttempt.kind() == Kind.TIMEOUT && !server.hasRespondedSince(startNanos);
         }
+        if (transfer.caller().purpose() == Purpose.READ_AHEAD && failedAttempt.requestSent()) {
+            // A live origin may hold the request for a segment that does not exist yet.
+            return false;
+        }
         // A bot filter may drop a prefetch's connection while still serving visitors.
         boolean mayBeFiltered =
                 transfer.caller().purpose().isOptional()

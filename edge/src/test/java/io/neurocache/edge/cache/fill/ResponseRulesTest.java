@@ -1,6 +1,7 @@
 package io.neurocache.edge.cache.fill;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.neurocache.edge.cache.fill.ResponsePlan.Freshen;
 import io.neurocache.edge.cache.fill.ResponsePlan.Pass;
@@ -28,6 +29,7 @@ import java.util.List;
 import java.util.OptionalInt;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -37,6 +39,7 @@ class ResponseRulesTest {
     private static final Slice SLICE = new Slice("0".repeat(32), 0, 99);
 
     private enum Given {
+        READ_AHEAD,
         SIGNED_IN,
         CONDITIONAL,
         STALE_ALLOWED,
@@ -100,6 +103,14 @@ class ResponseRulesTest {
         }
     }
 
+    @Test
+    void aLargeGuessThatCannotBeSlicedIsDropped() {
+        var guess = new Situation(List.of(Given.READ_AHEAD));
+        ResponseRules.Received large = new Situation(List.of(Given.LARGE)).response(200, null);
+        assertEquals(
+                "pass NOT_READ", describe(ResponseRules.decide(guess.request(), large, guess)));
+    }
+
     private static String describe(ResponsePlan plan) {
         return switch (plan) {
             case Store _ -> "store";
@@ -123,7 +134,9 @@ class ResponseRulesTest {
                     new ClientRequest(head, key, "/a", null, Visitor.none("https")),
                     given.contains(Given.OWN)
                             ? new OwnRequest(Purpose.REPLACEMENT, List.of())
-                            : null,
+                            : given.contains(Given.READ_AHEAD)
+                                    ? new OwnRequest(Purpose.READ_AHEAD, List.of())
+                                    : null,
                     null,
                     0,
                     given.contains(Given.FOR_PEER) ? Hop.SHIELD : Hop.OWNER,

@@ -1,0 +1,123 @@
+package io.neurocache.edge.store;
+
+import io.neurocache.base.FetchCost;
+import io.neurocache.edge.model.insight.EvictionPolicy;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SequencedMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Hides objects that were read ahead from the eviction policy until their client has had time to
+ * request them. In a full cache, the policy would otherwise reject or evict them first, because
+ * they have never been used.
+ *
+ * <p>An object leaves the window once a fixed number of bytes have been stored after it. The policy
+ * then judges it like a response to a single request, so a long scan cannot flush the cache.
+ *
+ * <p>This class is thread-safe, and takes no lock while the window is empty.
+ */
+final class AdmissionWindow {
+    private static final int MAX_ENTRIES = 4_096;
+
+    private final SequencedMap<Long, Entry> byKeyHash = new LinkedHashMap<>();
+    private final Map<Integer, Entry> byId = new HashMap<>();
+    private long storedBytes;
+
+    /** The number of entries that have been opened but not closed. */
+    private final AtomicInteger open = new AtomicInteger();
+
+    /**
+     * A key whose admission has been postponed.
+     *
+     * @param position the number of bytes that had been stored before it
+     * @param slotBytes the sizes of its objects by ID. There are two while one replaces the other.
+     */
+    record Entry(
+            long keyHash,
+            long bytes,
+            FetchCost cost,
+            long position,
+            Map<Integer, Long> slotBytes) {}
+
+    /** Makes the window take the objects that are stored under a key from now on. */
+    synchronized void open(long keyHash, long bytes, FetchCost cost) {
+        Entry old = byKeyHash.get(keyHash);
+        byKeyHash.putLast(
+                keyHash,
+                new Entry(
+                        keyHash,
+                        bytes,
+                        cost,
+                        storedBytes,
+                        old == null ? new HashMap<>(2) : old.slotBytes));
+        if (old == null) {
+            open.incrementAndGet();
+        }
+    }
+
+    /** Counts a new object, and returns whether it belongs in the window. */
+    boolean takes(int id, long keyHash, long bytes) {
+        if (open.get() == 0) {
+            return false;
+        }
+        synchronized (this) {
+            storedBytes += bytes;
+            Entry entry = byKeyHash.get(keyHash);
+            if (entry != null) {
+                entry.slotBytes.put(id, bytes);
+                byId.put(id, entry);
+            }
+            return entry != null;
+        }
+    }
+
+    void removed(int id) {
+        if (open.get() > 0) {
+            synchronized (this) {
+                Entry entry = byId.remove(id);
+                if (entry != null) {
+                    entry.slotBytes.remove(id);
+                }
+            }
+        }
+    }
+
+    /**
+     * Returns an entry that no longer fits in the window, or null. The caller must {@link #close}
+     * it.
+     */
+    @Nullable Entry pollOverdue(long windowBytes) {
+        if (open.get() == 0) {
+            return null;
+        }
+        synchronized (this) {
+            Map.Entry<Long, Entry> oldest = byKeyHash.firstEntry();
+            return oldest != null
+                            && (byKeyHash.size() > MAX_ENTRIES
+                                    || storedBytes - oldest.getValue().position > windowBytes)
+                    ? byKeyHash.remove(oldest.getKey())
+                    : null;
+        }
+    }
+
+    /** Returns the IDs of an entry's objects. */
+    synchronized List<Integer> ids(Entry entry) {
+        return List.copyOf(entry.slotBytes.keySet());
+    }
+
+    /**
+     * Passes an entry's remaining objects to the policy. The lock makes a concurrent removal reach
+     * the policy afterward.
+     */
+    synchronized void close(Entry entry, EvictionPolicy policy) {
+        entry.slotBytes.forEach((id, bytes) -> {
+            byId.remove(id);
+            policy.added(id, entry.keyHash, bytes);
+        });
+        open.decrementAndGet();
+    }
+}
