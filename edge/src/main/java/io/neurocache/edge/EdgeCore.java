@@ -474,6 +474,11 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
         return upstreams.peerCount();
     }
 
+    /** Returns this edge's current view of the edges in the cluster. */
+    public PeerSet peers() {
+        return upstreams.peerSet();
+    }
+
     /** Returns how many uploaded objects in the cluster have too few copies. */
     public UploadStatus uploads() {
         return repair.status();

@@ -7,6 +7,7 @@ import io.neurocache.edge.EdgeConfig;
 import io.neurocache.edge.handler.access.AccessToken;
 import io.neurocache.edge.handler.access.AccessTokens;
 import io.neurocache.edge.model.config.Routes;
+import io.neurocache.edge.model.environment.EdgeEnvironment;
 import io.neurocache.edge.model.tls.ServerCertificate;
 import io.neurocache.edge.model.tls.ServerCertificates;
 import io.neurocache.edge.server.HttpServer;
@@ -96,6 +97,7 @@ final class Node implements AutoCloseable {
     private final Models models;
     private final EvictionManager eviction;
     private final PredictionService prediction;
+    private final PopularObjects popular;
     private final EdgeMembership membership;
     private final RingObserver requests;
     private final OptionalAccessLog accessLog;
@@ -105,12 +107,6 @@ final class Node implements AutoCloseable {
     private final Interval diskChecks = new Interval();
     private final Interval historySaves = new Interval();
     private final Interval siteSaves = new Interval();
-
-    /**
-     * Whether the cache started empty and has not yet been warmed from peers. Only the main thread
-     * accesses this field.
-     */
-    private boolean isCold;
 
     /**
      * Starts a node without opening the listeners for its sites. This method may wait briefly for a
@@ -200,7 +196,14 @@ final class Node implements AutoCloseable {
         this.prediction = prediction.service();
         this.applications =
                 new Applications(edge, new ClusterStore(raft), data.path().resolve("applications"));
-        this.isCold = edge.recovery().objects() == 0;
+        this.popular =
+                new PopularObjects(
+                        raft,
+                        cluster,
+                        edge,
+                        EdgeEnvironment.real().clock(),
+                        settings.slabBytes(),
+                        () -> prediction.service().status().budget() > 0);
     }
 
     /** Binds the node's own HTTP port. The {@link Reloader} opens the site listeners later. */
@@ -381,26 +384,8 @@ final class Node implements AutoCloseable {
         }
         metrics.health().opened();
         operators.ready(this::unavailableReason);
-        warmFromPeers();
-    }
-
-    /**
-     * Warms an empty slab by copying the most requested objects from peers, as soon as the node has
-     * its routes and a lease.
-     */
-    private void warmFromPeers() {
-        if (isCold
-                && !edge.routes().equals(Routes.PENDING)
-                && cluster.isLeased(cluster.appliedIndex())) {
-            isCold = false;
-            if (edge.peerCount() > 0) {
-                PopularObjects.find(
-                        raft,
-                        settings.prefetchBudget(),
-                        settings.slabBytes(),
-                        edge.refresher()::copyFromPeers);
-            }
-        }
+        prediction.followCluster();
+        popular.runOnce();
     }
 
     /** Returns the reason why the node cannot serve its sites, or an empty string if it can. */
@@ -434,8 +419,9 @@ final class Node implements AutoCloseable {
     }
 
     /**
-     * Saves state that speeds up the next start, and resends any reports that may not have reached
-     * the cluster. The daemon calls this method every few seconds.
+     * Saves state that speeds up the next start, copies popular objects from peers, and resends any
+     * reports that may not have reached the cluster. The daemon calls this method every few
+     * seconds.
      */
     void checkpoint() {
         clusterConfig.repeatReport();
@@ -443,7 +429,7 @@ final class Node implements AutoCloseable {
         tokens.refresh();
         prediction.followCluster();
         eviction.saveIfDue();
-        warmFromPeers();
+        popular.runOnce();
     }
 
     @Override

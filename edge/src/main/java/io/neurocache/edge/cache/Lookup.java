@@ -436,8 +436,12 @@ final class Lookup {
         }
         if (attempt.isFirst() && request.peer() == null) {
             countHit(request.key(), action, detail);
+        } else if (attempt.isFirst() && action == Action.SERVE && isForVisitor(request)) {
+            counters.mechanisms.hit(request.key());
         }
-        object.recordHit();
+        if (!request.isCopy()) {
+            object.recordHit();
+        }
 
         compressor.submit(object);
         long length = object.bodyLength();
@@ -522,11 +526,18 @@ final class Lookup {
     /** Records the reason for a miss. Retried lookups and requests from peers are not counted. */
     private void countMiss(
             Exchange exchange, CacheRequest request, Attempt attempt, MissReason reason) {
+        if (attempt.isFirst() && isForVisitor(request)) {
+            counters.mechanisms.cancel(request.key());
+        }
         if (attempt.isFirst() && request.peer() == null) {
             exchange.missed(reason);
-            counters.mechanisms.cancel(request.key());
             cacheEvents.missed(request.key(), request.route(), request.head(), exchange.visitor());
         }
+    }
+
+    /** Returns whether a visitor waits for the response, either at this edge or at a peer. */
+    private static boolean isForVisitor(CacheRequest request) {
+        return request.purpose() == Purpose.VISITOR || request.purpose() == Purpose.REPLACEMENT;
     }
 
     private static MissReason whyUnusable(Verdict verdict) {

@@ -769,7 +769,13 @@ class PeersIT {
                 () -> holder.edge().refresher().state(key, 0) == CacheRefresher.State.FRESH,
                 () -> "not stored");
 
-        empty.edge().refresher().copyFromPeers(List.of("no route", "site/unknown", key));
+        for (String each : List.of("no route", "site/unknown", key)) {
+            var done = new CompletableFuture<Outcome>();
+            empty.edge()
+                    .refresher()
+                    .copy(each, List.of(fetcher(key)), (source, _) -> done.complete(source));
+            assertEquals(each.equals(key), done.get(1, TimeUnit.MINUTES) == Outcome.PEER);
+        }
         Await.until(
                 () -> empty.edge().refresher().state(key, 0) == CacheRefresher.State.FRESH,
                 () -> "not copied");

@@ -25,6 +25,7 @@ public final class TopEntries {
     private final ToDoubleFunction<CacheEntry> rank;
     private final Comparator<CacheEntry> order;
     private final PriorityQueue<CacheEntry> best;
+    private Predicate<CacheEntry> filter = _ -> true;
     private int pages;
 
     /**
@@ -39,6 +40,12 @@ public final class TopEntries {
         this.rank = rank;
         this.order = Comparator.comparingDouble(rank);
         this.best = new PriorityQueue<>(order);
+    }
+
+    /** Restricts this search by a condition that, unlike the rank, is evaluated once per entry. */
+    public TopEntries matching(Predicate<CacheEntry> condition) {
+        filter = condition;
+        return this;
     }
 
     /**
@@ -101,7 +108,7 @@ public final class TopEntries {
     }
 
     private void add(CacheEntry entry) {
-        if (!entry.edges().isEmpty() && rank.applyAsDouble(entry) >= 0) {
+        if (!entry.edges().isEmpty() && rank.applyAsDouble(entry) >= 0 && filter.test(entry)) {
             best.add(entry);
         }
         if (best.size() > limit) {

@@ -181,7 +181,8 @@ public final class RingObserver implements CacheObserver {
         if (response.isObjectServed()) {
             served(response, route);
         } else if (response.source() == Outcome.TO_PEER
-                && response.visitor().isPrefetching(response.request())) {
+                && response.visitor().isPrefetching(response.request())
+                && !neverWaits(response)) {
             add(Kind.REFRESHED_BY_PEER, response.key());
         }
     }

@@ -84,6 +84,7 @@ final class NodeSimulation implements Edges {
     private @Nullable Downloads downloads;
     private boolean isCalm;
     private boolean hasChecks;
+    private boolean hasCopies;
     private @Nullable Routes scriptedRoutes;
     private @Nullable Function<RequestHead, Origin.Response> scriptedOrigin;
     private boolean isStalled;
@@ -140,6 +141,17 @@ final class NodeSimulation implements Edges {
     static void liveWithChecks(
             long seed, Map<String, Long> counts, @Nullable Consumer<String> tracer) {
         live(seed, false, counts, NodeSimulation::withChecks, tracer);
+    }
+
+    /**
+     * Runs a simulation in which the edges copy pages from each other. Odd seeds include {@link
+     * SiteVisitors}.
+     *
+     * @param counts receives the number of times that each kind of event occurred
+     */
+    static void liveWithCopies(
+            long seed, Map<String, Long> counts, @Nullable Consumer<String> tracer) {
+        live(seed, seed % 2 != 0, counts, NodeSimulation::withCopies, tracer);
     }
 
     /**
@@ -237,8 +249,8 @@ final class NodeSimulation implements Edges {
     @Override
     public CacheListener started(int id, SimulatedServer server) {
         if (!disks.containsKey(id)) {
-            // Downloads, and the bursts of requests in simulations with checks, need more space.
-            boolean isWhole = hasChecks || downloads != null;
+            // Downloads, scripted copies and the bursts of requests for checks need more space.
+            boolean isWhole = hasChecks || downloads != null || (hasCopies && isCalm);
             Path home = directory.resolve("slab" + id);
             unchecked(() -> disks.put(id, new SlabDisk(home, random, isWhole)));
         }
@@ -260,6 +272,7 @@ final class NodeSimulation implements Edges {
             EdgeCounters counters = edge.core().counters();
             counts.merge("collapsed", counters.collapsed.sum(), Long::sum);
             counts.merge("validated", counters.revalidated.sum(), Long::sum);
+            counts.merge("copies", counters.mechanisms.copies(), Long::sum);
             counts.merge("from peers", counters.peerFills.sum(), Long::sum);
             unchecked(() -> edge.end(isClean));
             backUpSometimes(id);
@@ -541,6 +554,16 @@ origins:
 
         hasChecks = true;
         return this;
+    }
+
+    /** Lets the edges copy popular pages from each other. */
+    NodeSimulation withCopies() {
+        hasCopies = true;
+        return this;
+    }
+
+    boolean hasCopies() {
+        return hasCopies;
     }
 
     private NodeSimulation withDownloads() {

@@ -20,8 +20,12 @@ import io.neurocache.edge.cache.response.Responder;
 import io.neurocache.edge.cache.slices.SlicedBody;
 import io.neurocache.edge.cache.upstream.PeerSet;
 import io.neurocache.edge.handler.access.AccessToken;
+import io.neurocache.edge.http.Fields;
+import io.neurocache.edge.http.PeerRequestInfo;
 import io.neurocache.edge.http.RequestHead;
+import io.neurocache.edge.http.ResponseHead;
 import io.neurocache.edge.http.address.HostPort;
+import io.neurocache.edge.http.rules.CacheKey;
 import io.neurocache.edge.model.coherence.Purge;
 import io.neurocache.edge.model.config.Limit;
 import io.neurocache.edge.model.config.Limits;
@@ -41,6 +45,7 @@ import io.neurocache.neurod.common.config.Eviction;
 import io.neurocache.neurod.monitoring.health.ClusterHealth;
 import io.neurocache.neurod.monitoring.health.Probe;
 import io.neurocache.neurod.monitoring.health.SimulatedWatchdog;
+import io.neurocache.neurod.prediction.PopularObjects;
 import io.neurocache.neurod.prediction.eviction.PolicyEviction;
 import io.neurocache.raft.sim.SimRandom;
 import io.neurocache.slab.SlabConfig;
@@ -108,12 +113,17 @@ final class SimEdge implements EdgeEnvironment, EdgeClock {
     private final EdgeMembership membership;
     private final CatalogReporter reporter;
 
+    private final PopularObjects popular;
     private final CacheListener listener;
     private @Nullable ExchangeHandler handler;
     private @Nullable SimLoop running;
     private PeerSet published = PeerSet.ALONE;
     private long causeIndex;
     private boolean isAlive = true;
+    private boolean isPrefetching = true;
+    private boolean isAdmitting = true;
+    private boolean isEvicting;
+    private int policyHits;
 
     /**
      * Unwinds a stalled thread whose process has ended. It is not an {@link Error}, because an
@@ -185,12 +195,21 @@ final class SimEdge implements EdgeEnvironment, EdgeClock {
                 new EdgeMembership(server, id, simulation.zones().place(id), this::publishPeers);
 
         reporter = new CatalogReporter(server, cluster, id, () -> 1, core, world::nowNanos);
+        popular =
+                new PopularObjects(
+                        server,
+                        cluster,
+                        core,
+                        this,
+                        SlabConfig.MIN_SIZE_BYTES,
+                        () -> isPrefetching);
         listener =
                 cluster.listener(
                         membership,
                         new ForgottenPurges(core, index -> simulation.discardedBefore(id, index)),
                         (index, purge, found) -> {
                             simulation.applied(index, purge);
+                            copyAfterPurge();
                             if (world.isTraced()) {
                                 world.trace(
                                         "n%d applies %d: %.80s, found %d"
@@ -238,6 +257,77 @@ final class SimEdge implements EdgeEnvironment, EdgeClock {
         membership.announce(address(), Set.of(key.fingerprint()));
         writeBackLater();
         simulation.traffic().readAll(id);
+        if (simulation.hasCopies()) {
+            copyLater();
+        }
+    }
+
+    /** Runs the rounds more often than a real node does, because simulations are short. */
+    private void copyLater() {
+        var _ =
+                main.schedule(
+                        () -> {
+                            popular.runOnce();
+                            copyLater();
+                        },
+                        simulation.isCalm() ? 5_000 : 300,
+                        TimeUnit.MILLISECONDS);
+    }
+
+    /** Copies a page whatever the catalog says, so that many copies race with purges. */
+    private void copyDuringFaults(String key, int host) {
+        if (!simulation.isCalm() && handler != null && host != id) {
+            core.refresher().copy(key, List.of(simulation.memberId(host)), (_, _) -> {});
+        }
+    }
+
+    /** Asks for every page right after a purge, which the peer may not have applied yet. */
+    private void copyAfterPurge() {
+        for (int page = 0; simulation.hasCopies() && page < simulation.plan().pages(); page++) {
+            copyDuringFaults(new Key(page, false).url(), simulation.traffic().anyNode());
+        }
+    }
+
+    void setPrefetching(boolean prefetching) {
+        isPrefetching = prefetching;
+    }
+
+    /** Makes the eviction policy reject all new objects. */
+    void stopAdmitting() {
+        isAdmitting = false;
+    }
+
+    /** Makes each new object evict all others. */
+    void startEvicting() {
+        isEvicting = true;
+    }
+
+    /** Returns the number of hits that the eviction policy has seen. */
+    int policyHits() {
+        return policyHits;
+    }
+
+    /**
+     * Reports a visitor's hit to the catalog. While there are faults, the other nodes also copy
+     * each requested page.
+     */
+    private SimExchange.Receiver spreading(RequestHead request, SimExchange.Receiver next) {
+        String key = CacheKey.ofPage(request.scheme(), request.authority(), request.target());
+        return new SimExchange.Receiver() {
+            @Override
+            public void head(ResponseHead head) {
+                if (String.valueOf(head.fields().first("Cache-Status")).contains("; hit")) {
+                    reporter.addHits(key, 1);
+                }
+                simulation.edges().forEach(other -> other.copyDuringFaults(key, id));
+                next.head(head);
+            }
+
+            @Override
+            public void end(@Nullable String body, Fields trailers) {
+                next.end(body, trailers);
+            }
+        };
     }
 
     private void writeBackLater() {
@@ -325,8 +415,16 @@ final class SimEdge implements EdgeEnvironment, EdgeClock {
             // Report a hit, to check that hit reports do not corrupt an upload's catalog entry.
             reporter.addHits(request.target().substring("/cache/".length()), 1);
         }
+        boolean isSpread =
+                simulation.hasCopies()
+                        && request.isRead()
+                        && !request.target().startsWith("/cache/")
+                        && !request.fields().contains(PeerRequestInfo.NAME);
         SimExchange exchange =
-                new SimExchange(loops.get(random.nextInt(loops.size())), body, receiver);
+                new SimExchange(
+                        loops.get(random.nextInt(loops.size())),
+                        body,
+                        isSpread ? spreading(request, receiver) : receiver);
         exchange.eventLoop().execute(() -> exchange.start(serving, request));
         return exchange;
     }
@@ -492,7 +590,8 @@ final class SimEdge implements EdgeEnvironment, EdgeClock {
 
         @Override
         public int surplus(long keyHash, long bytes) {
-            if (simulation.isCalm() || !random.chance(simulation.plan().evictPermille())) {
+            if (!isEvicting
+                    && (simulation.isCalm() || !random.chance(simulation.plan().evictPermille()))) {
                 return policy.surplus(keyHash, bytes);
             }
             simulation.mayLoseUploads();
@@ -501,7 +600,7 @@ final class SimEdge implements EdgeEnvironment, EdgeClock {
 
         @Override
         public boolean admit(long keyHash, long bytes, FetchCost cost) {
-            return policy.admit(keyHash, bytes, cost);
+            return isAdmitting && policy.admit(keyHash, bytes, cost);
         }
 
         @Override
@@ -512,6 +611,7 @@ final class SimEdge implements EdgeEnvironment, EdgeClock {
 
         @Override
         public void hit(int object) {
+            policyHits++;
             policy.hit(object);
         }
 

@@ -7,6 +7,7 @@ import io.neurocache.edge.cache.upstream.PeerSet.Place;
 import io.neurocache.edge.http.PeerRequestInfo;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.ResponseHead;
+import io.neurocache.edge.http.rules.CacheControl;
 import io.neurocache.raft.sim.SimRandom;
 import java.util.ArrayList;
 import java.util.List;
@@ -146,7 +147,11 @@ final class SimZones {
         PeerRequestInfo info = Objects.requireNonNull(PeerRequestInfo.of(request.fields()));
         boolean leavesZone = zoneNumber(from) != zoneNumber(to);
         boolean isToShield = info.isForShield() && (wasConfused || place(to).zone().equals(shield));
-        if (info.isPage() && leavesZone && !isToShield) {
+        boolean isCopy =
+                simulation.hasCopies()
+                        && request.fields().contains("Sec-Purpose")
+                        && CacheControl.ofRequest(request.fields()).onlyIfCached();
+        if (info.isPage() && leavesZone && !isToShield && !isCopy) {
             world.violated(
                     "TowardsTheOrigin",
                     "n%d asks n%d for %s, and the shield is %s"

@@ -121,7 +121,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Client requests join a read-ahead, which they often catch up with, and send their own request
  * if it fails. They never join another prefetch, but are deferred until the prefetch ends or one
- * second has passed, after which the prefetch continues only for peers.
+ * second has passed, after which the prefetch continues only for peers. No request waits for a
+ * {@linkplain FillRequest#isCopy copy}, whose source may be farther away than the origin. The
+ * request starts its own fill, which supersedes the copy.
  *
  * <p>The fill owns the upstream call, its {@link FillBudget} account, a reference to the response
  * being validated, the space for the new response, and the waiting requests. Every fill ends
@@ -288,10 +290,12 @@ final class Fill implements OriginListener {
 
         boolean usesPeers = isShared && mayUsePeers();
         this.path =
-                upstreams.path(
-                        request.client(),
-                        usesPeers ? request.firstHop() : Hop.ORIGIN,
-                        validation == null ? null : validation.stored());
+                usesPeers && request.isCopy() && request.firstHop() != Hop.ORIGIN
+                        ? upstreams.pathTo(request.key(), request.holders())
+                        : upstreams.path(
+                                request.client(),
+                                usesPeers ? request.firstHop() : Hop.ORIGIN,
+                                validation == null ? null : validation.stored());
     }
 
     /**
@@ -323,6 +327,7 @@ final class Fill implements OriginListener {
      */
     boolean isJoinable(boolean needsVisitor, Hop firstHop) {
         return purgeGuard.isCurrent()
+                && !request.isCopy()
                 && path.hasReached(firstHop)
                 && !(needsVisitor && request.isPrefetch());
     }
@@ -1107,7 +1112,9 @@ final class Fill implements OriginListener {
                 isAwaitingUpload()
                         ? new OriginFailure(Kind.ABSENT, cause.origin(), cause.detail())
                         : cause;
-        reports.failed(request.key(), failure, state instanceof Storing);
+        if (!request.isCopy()) {
+            reports.failed(request.key(), failure, state instanceof Storing);
+        }
         switch (state) {
             case Created _, Starting _, AwaitingHead _, Freshening _ -> {
                 if (failure.kind().mayDependOnRequest()) {

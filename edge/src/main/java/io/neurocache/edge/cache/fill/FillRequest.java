@@ -44,6 +44,8 @@ import org.jspecify.annotations.Nullable;
  * @param storePolicy determines which responses may be stored and how long they stay fresh
  * @param staleIfError determines when a stale response may be served in place of an error
  * @param timeout the maximum time to wait for the response headers, across all attempts
+ * @param holders the IDs of the edges to copy the object from, or an empty list to take the usual
+ *     path to the origin
  */
 public record FillRequest(
         ClientRequest client,
@@ -53,18 +55,32 @@ public record FillRequest(
         Hop firstHop,
         StorePolicy storePolicy,
         StaleIfError staleIfError,
-        Duration timeout) {
+        Duration timeout,
+        List<Integer> holders) {
     public String key() {
         return client.key();
     }
 
     /**
-     * Returns a copy of this request that checks only the peers' caches and never contacts an
-     * origin.
+     * Returns a request that checks only the caches of the given edges and of the key's owners in
+     * their zones, and never contacts an origin.
      */
-    public FillRequest withoutOrigins() {
+    public FillRequest asCopyFrom(List<Integer> edges) {
         return new FillRequest(
-                client, own, null, routeIdentity, firstHop, storePolicy, staleIfError, timeout);
+                client,
+                own,
+                null,
+                routeIdentity,
+                firstHop,
+                storePolicy,
+                staleIfError,
+                timeout,
+                List.copyOf(edges));
+    }
+
+    /** Returns whether the request was created by {@link #asCopyFrom}. */
+    boolean isCopy() {
+        return !holders.isEmpty();
     }
 
     /** Returns the request headers, excluding any that the route has made part of the cache key. */
@@ -148,7 +164,8 @@ public record FillRequest(
 
     /** Returns the configured cost of fetching from the origins. */
     FetchCost cost() {
-        return origins == null ? FetchCost.DEFAULT : origins.rules().cost();
+        Route route = client.route();
+        return route == null ? FetchCost.DEFAULT : route.originGroup().rules().cost();
     }
 
     /**

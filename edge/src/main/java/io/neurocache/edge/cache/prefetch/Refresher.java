@@ -26,6 +26,7 @@ import io.neurocache.edge.model.config.RouteKey;
 import io.neurocache.edge.model.config.Routes;
 import io.neurocache.edge.model.environment.EdgeContext;
 import io.neurocache.edge.model.environment.SteadyClock;
+import io.neurocache.edge.model.exchange.MissReason;
 import io.neurocache.edge.model.exchange.Outcome;
 import io.neurocache.edge.model.exchange.SelectedVariant;
 import io.neurocache.edge.model.exchange.Visitor;
@@ -38,12 +39,10 @@ import io.neurocache.edge.store.ResponseStore;
 import io.neurocache.edge.store.StoredHead;
 import io.neurocache.edge.store.Variants;
 import java.util.ArrayDeque;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.ObjLongConsumer;
@@ -84,9 +83,6 @@ public final class Refresher implements CacheRefresher {
      * capacity left for client requests.
      */
     private static final int MAX_RUNNING = 8;
-
-    /** The delay before copying from peers again. It exceeds a peer's longest default backoff. */
-    private static final int COPY_RETRY_SECONDS = 20;
 
     /**
      * The placeholder authority for objects under {@code /cache/}, which do not belong to a site.
@@ -192,9 +188,11 @@ public final class Refresher implements CacheRefresher {
     @Override
     public State state(String key, long variant) {
         CacheRequest request = request(key, variant);
-        if (request == null || isLimited(request)) {
-            return State.FORBIDDEN;
-        }
+        return request == null || isLimited(request) ? State.FORBIDDEN : state(request);
+    }
+
+    private State state(CacheRequest request) {
+        String key = request.key();
         try (ObjectRef object = stored.acquire(request)) {
             if (object == null) {
                 return State.ABSENT;
@@ -320,9 +318,11 @@ public final class Refresher implements CacheRefresher {
                 whenDone.accept(NOTHING);
             } else {
                 long start = clock.millis();
-                fetchFor(
-                        mechanism,
+                Purpose purpose =
+                        mechanism == null ? Purpose.PREFETCH : Purpose.of(mechanism).orElseThrow();
+                refresh(
                         request,
+                        toFetch(request, purpose),
                         loop,
                         (source, bytes) -> whenDone.accept(result(request, source, bytes, start)));
             }
@@ -330,66 +330,36 @@ public final class Refresher implements CacheRefresher {
     }
 
     @Override
-    public void copyFromPeers(List<String> keys) {
-        List<String> all = List.copyOf(keys);
-        // One failed connection makes all requests to that peer fail during its backoff, so the
-        // list is tried a second time. Objects that are still fresh are then skipped.
-        Runnable retry = () -> copy(all.iterator(), _ -> {});
-        copy(
-                all.iterator(),
-                loop -> {
-                    var _ = loop.schedule(retry, COPY_RETRY_SECONDS, TimeUnit.SECONDS);
-                });
+    public boolean wantsCopy(String key) {
+        CacheRequest request = request(key, SelectedVariant.NONE.id());
+        return request != null
+                && switch (state(request)) {
+                    case STALE -> true;
+                    case ABSENT -> stored.whyAbsent(key) != MissReason.EVICTED;
+                    case FRESH, SERVED_STALE, FORBIDDEN -> false;
+                };
     }
 
-    private void copy(Iterator<String> keys, Consumer<EventLoop> whenDone) {
+    @Override
+    public void copy(String key, List<Integer> holders, ObjLongConsumer<Outcome> whenDone) {
         execute(loop -> {
-            if (!keys.hasNext()) {
-                whenDone.accept(loop);
+            CacheRequest request = request(key, SelectedVariant.NONE.id());
+            if (request == null || invalidator.isUnsettled(key)) {
+                whenDone.accept(Outcome.HIT, 0);
                 return;
             }
-            CacheRequest request = request(keys.next(), SelectedVariant.NONE.id());
-            if (request == null) {
-                copy(keys, whenDone);
-            } else {
-                fetchFor(Mechanism.ZONES, request, loop, (_, _) -> copy(keys, whenDone));
-            }
-        });
-    }
-
-    /** Fetches an object for a mechanism, and counts what that gains and costs. */
-    private void fetchFor(
-            @Nullable Mechanism mechanism,
-            CacheRequest request,
-            EventLoop loop,
-            ObjLongConsumer<Outcome> whenDone) {
-        if (mechanism == null) {
-            refresh(request, loop, whenDone);
-            return;
-        }
-        FillRequest fill =
-                Purpose.of(mechanism)
-                        .map(purpose -> toFetch(request, purpose))
-                        .orElseGet(() -> toFetch(request, Purpose.PREFETCH).withoutOrigins());
-        // The other mechanisms shift the time at which an object expires, so a hit alone does not
-        // show that they have avoided a wait. Their caller works that out.
-        boolean isFirstFetch = mechanism == Mechanism.ZONES && !isFresh(request);
-        if (isFirstFetch) {
-            counters.mechanisms.expect(request.key(), mechanism);
-        }
-        refresh(
-                request,
-                fill,
-                loop,
-                (source, bytes) -> {
-                    if (isFirstFetch && (source == Outcome.HIT || !isFresh(request))) {
-                        counters.mechanisms.cancel(request.key());
-                    }
-                    if (mechanism == Mechanism.ZONES) {
+            refresh(
+                    request,
+                    toFetch(request, Purpose.PREFETCH).asCopyFrom(holders),
+                    loop,
+                    (source, bytes) -> {
                         counters.mechanisms.copied(bytes);
-                    }
-                    whenDone.accept(source, bytes);
-                });
+                        if (source == Outcome.PEER && isFresh(request)) {
+                            counters.mechanisms.storedCopy(key);
+                        }
+                        whenDone.accept(source, bytes);
+                    });
+        });
     }
 
     /**

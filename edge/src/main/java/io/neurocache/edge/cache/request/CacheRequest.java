@@ -171,6 +171,12 @@ public record CacheRequest(
             return request;
         }
         Fields kept = changes.without(request.fields());
+        if (kept.count() < request.fields().count()
+                && kept.contains(PeerRequestInfo.NAME)
+                && CacheControl.ofRequest(request.fields()).onlyIfCached()) {
+            // A route that changes Cache-Control must not turn a peer's lookup into a fetch.
+            kept = kept.toBuilder().set("Cache-Control", "only-if-cached").build();
+        }
         if (!route.access().users().isEmpty()) {
             // Remove the password, which is meant for this edge. All authenticated users share the
             // same cached responses.
@@ -386,7 +392,8 @@ public record CacheRequest(
                 isUnsettled.test(key) ? Hop.ORIGIN : firstHop(),
                 storePolicy(),
                 staleIfError(),
-                fillTimeout());
+                fillTimeout(),
+                List.of());
     }
 
     /**
@@ -436,5 +443,12 @@ public record CacheRequest(
     /** Returns whether a peer sent this request to refresh its own copy. */
     public boolean isRefresh(Visitor visitor) {
         return peer != null && visitor.isPrefetching(head);
+    }
+
+    /**
+     * Returns whether a peer sent this request to copy an object that no visitor has asked it for.
+     */
+    public boolean isCopy() {
+        return peer != null && purpose().isPrefetch() && isOnlyIfCached();
     }
 }

@@ -32,8 +32,8 @@ public final class FetchPath {
         /** The edge that owns the key in the shield zone. */
         SHIELD,
         /**
-         * An edge in this zone that previously owned the key. It only checks its cache, and never
-         * fetches or waits.
+         * An edge that may hold the object, usually because it previously owned the key. It only
+         * checks its cache, and never fetches or waits.
          */
         PREVIOUS_OWNER,
         ORIGIN

@@ -139,7 +139,7 @@ public record PeerSet(
     }
 
     /** Returns whether a peer is in the same zone as this edge. */
-    boolean isNear(Peer peer) {
+    public boolean isNear(Peer peer) {
         return peer.place().zone().equals(place.zone());
     }
 

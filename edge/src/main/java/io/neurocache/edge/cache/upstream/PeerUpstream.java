@@ -168,7 +168,7 @@ final class PeerUpstream implements Upstream {
                     return;
                 }
             }
-            if (step.hop() == FetchPath.Hop.PREVIOUS_OWNER) {
+            if (step.hop() == FetchPath.Hop.PREVIOUS_OWNER && call.request.origins() != null) {
                 call.selector.handover.record(info != null);
             }
             if (info == null

@@ -33,16 +33,19 @@ import io.neurocache.edge.model.insight.EdgeCounters;
 import io.neurocache.edge.model.insight.OriginSample;
 import io.neurocache.edge.model.tls.PeerKey;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.Semaphore;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.IntConsumer;
 import java.util.function.ToIntFunction;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -58,6 +61,7 @@ public final class UpstreamSelector {
      */
     private static final int MAX_PEERS_PER_HOP = 2;
 
+    private static final int MAX_PEERS_PER_COPY = 4;
     private static final int MAX_HELD_BYTES = 8 << 20;
 
     /** Limits the memory used to buffer peer responses, with one permit per byte. */
@@ -271,6 +275,27 @@ public final class UpstreamSelector {
                     steps,
                     edges.ranked(key, peer -> peer.place().zone().equals(shield) && isUsable(peer)),
                     Hop.SHIELD);
+        }
+        return new FetchPath(steps);
+    }
+
+    /**
+     * Selects the peers whose caches are checked for a copy of an object. The key's owner in each
+     * holder's zone is included, because it has that zone's newest response.
+     */
+    public FetchPath pathTo(String key, List<Integer> holders) {
+        List<Peer> ranked = peerSet.ranked(key, this::isUsable);
+        Set<String> zones =
+                ranked.stream()
+                        .filter(peer -> holders.contains(peer.member()))
+                        .map(peer -> peer.place().zone())
+                        .collect(Collectors.toCollection(HashSet::new));
+        List<Step> steps = new ArrayList<>();
+        for (Peer peer : ranked) {
+            boolean isOwner = zones.remove(peer.place().zone());
+            if ((isOwner || holders.contains(peer.member())) && steps.size() < MAX_PEERS_PER_COPY) {
+                steps.add(new Step(peer, Hop.PREVIOUS_OWNER));
+            }
         }
         return new FetchPath(steps);
     }

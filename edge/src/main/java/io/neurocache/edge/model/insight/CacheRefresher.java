@@ -4,6 +4,7 @@ import io.neurocache.edge.model.exchange.Outcome;
 import io.neurocache.edge.model.exchange.SelectedVariant;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.ObjLongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -85,8 +86,19 @@ public interface CacheRefresher {
             String key, long variant, @Nullable Mechanism mechanism, Consumer<Result> whenDone);
 
     /**
-     * Copies objects from the peers' caches one at a time, without contacting any origin. Objects
-     * that could not be copied are tried once more after a short delay.
+     * Returns whether an object may be copied from a peer, and a visitor would otherwise have to
+     * wait for it. An object that this edge has evicted is not wanted back. This method may block
+     * on disk I/O.
      */
-    void copyFromPeers(List<String> keys);
+    boolean wantsCopy(String key);
+
+    /**
+     * Copies an object from a peer's cache. Neither this edge nor the peer contacts an origin.
+     *
+     * @param holders the IDs of the edges that are believed to hold the object
+     * @param whenDone a callback that runs once on an event loop, unless the edge has been closed.
+     *     It receives {@link Outcome#PEER} if a peer supplied the object, even if it was not
+     *     admitted, and the number of body bytes that arrived.
+     */
+    void copy(String key, List<Integer> holders, ObjLongConsumer<Outcome> whenDone);
 }

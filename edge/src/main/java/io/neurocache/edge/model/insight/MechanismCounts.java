@@ -22,7 +22,11 @@ public final class MechanismCounts {
     /** The bits of an entry that hold the mechanism. The others hold the key's hash. */
     private static final long MECHANISM_BITS = 0xff;
 
+    /** Replaces the mechanism in an entry once its object has been requested. */
+    private static final long REQUESTED = MECHANISM_BITS;
+
     private final Tally<Mechanism> waits = new Tally<>(Mechanism.class);
+    private final LongAdder copies = new LongAdder();
     private final LongAdder copiedBytes = new LongAdder();
 
     /** The table is null until it is needed, so that hits do not pay for unused mechanisms. */
@@ -48,6 +52,26 @@ public final class MechanismCounts {
     /** Returns the sum of the bytes that were reported to {@link #copied}. */
     public long copiedBytes() {
         return copiedBytes.sum();
+    }
+
+    /**
+     * Counts an object that {@link Mechanism#ZONES} has stored or renewed, and awaits its request.
+     */
+    public void storedCopy(String key) {
+        copies.increment();
+        expect(key, Mechanism.ZONES);
+    }
+
+    /** Returns the number of calls to {@link #storedCopy}. */
+    public long copies() {
+        return copies.sum();
+    }
+
+    /** Returns true once after a {@link #hit} or {@link #cancel} for an expected key. */
+    public boolean takeRequested(String key) {
+        AtomicLongArray table = awaited;
+        long hash = hash(key);
+        return table != null && table.compareAndSet(slot(hash), hash | REQUESTED, 0);
     }
 
     /** Credits the mechanism with an avoided wait if the next request for the key is a hit. */
@@ -81,7 +105,9 @@ public final class MechanismCounts {
         }
         long hash = hash(key);
         long entry = table.get(slot(hash));
-        return (entry & ~MECHANISM_BITS) == hash && table.compareAndSet(slot(hash), entry, 0)
+        return (entry & ~MECHANISM_BITS) == hash
+                        && entry != (hash | REQUESTED)
+                        && table.compareAndSet(slot(hash), entry, hash | REQUESTED)
                 ? MECHANISMS[(int) (entry & MECHANISM_BITS)]
                 : null;
     }

@@ -142,7 +142,8 @@ class ResponseRulesTest {
                     given.contains(Given.FOR_PEER) ? Hop.SHIELD : Hop.OWNER,
                     StorePolicy.DEFAULT,
                     StaleIfError.NONE,
-                    Duration.ofSeconds(1));
+                    Duration.ofSeconds(1),
+                    List.of());
         }
 
         ResponseRules.Received response(int status, @Nullable String header) {
