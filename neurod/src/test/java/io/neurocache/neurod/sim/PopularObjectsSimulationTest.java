@@ -337,6 +337,8 @@ class PopularObjectsSimulationTest {
     }
 
     private void watchAFilm() {
+        // Every node has fetched the film at its start, so let those responses expire.
+        nodes.zones().skip(7_200_000);
         var film = new Key(4, false);
         for (int i = 0; i < 4; i++) {
             nodes.traffic().read(1, film, _ -> {});
