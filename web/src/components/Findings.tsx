@@ -2,6 +2,7 @@ import { useState } from "react";
 import type { Change } from "../api/config";
 import { counted } from "../domain/format";
 import type { Finding, Fix } from "../domain/siteTraffic";
+import { siteName } from "../domain/siteTraffic";
 import { explainQuery } from "../screens/screens";
 import type { FoundFindings } from "../store/findings";
 import { useCanModify } from "../store/hooks";
@@ -73,7 +74,7 @@ export function FindingActions({ finding, onChosen }: FindingActionsProps) {
 
 function changeOf({ site }: Finding, fix: Fix): Change {
     return {
-        title: `${site}: ${fix.label}`,
+        title: `${siteName(site)}: ${fix.label}`,
         effect: `${fix.saving} ${fix.risk}`,
         query: { site, path: fix.paths.join("\n"), set: fix.settings.join("\n") },
         command: fix.command,

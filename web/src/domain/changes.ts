@@ -42,7 +42,7 @@ export function addSite(host: string, origin: string): Change {
 export function setLifetime(site: string, path: string, key: LifetimeKey, time: string): Change {
     const set = `${key}=${time}`;
     return {
-        title: `Cache ${site}${path} for ${time}`,
+        title: `Cache ${site === "*" ? path || "the default site" : site + path} for ${time}`,
         effect: `${LIFETIMES[key].effect} Pages that are already cached keep their old lifetime unless you purge them.`,
         query: { site, path, set },
         command: neuroctl("site", "set", site, set, ...(path === "" ? [] : ["--path", path])),

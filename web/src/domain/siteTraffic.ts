@@ -97,7 +97,7 @@ export interface SitePoint extends Counts {
 
 /** Returns a site's display name. The site "*" serves the hosts that match no other site. */
 export function siteName(site: string): string {
-    return site === "*" ? "Any host" : site;
+    return site === "*" ? "Default site" : site;
 }
 
 const LISTS = ["paths", "clients", "agents", "statuses", "reasons"] as const;

@@ -49,7 +49,13 @@ public final class AuditCommand implements Action.OnEdge {
                                             each.refused()));
             for (AdminReply.SiteAudit each : audit.sites()) {
                 if (each.observing() || each.checked() > 0 || !each.groups().isEmpty()) {
-                    io.out().lines(List.of("", each.site()));
+                    io.out()
+                            .lines(
+                                    List.of(
+                                            "",
+                                            each.site().equals("*")
+                                                    ? "Default site"
+                                                    : each.site()));
                     io.out()
                             .lines(
                                     each.lines(Integer.MAX_VALUE).stream()

@@ -150,7 +150,7 @@ public final class StatusCommand implements Action {
         StringBuilder text = new StringBuilder();
         for (AdminReply.SiteTraffic site : sites.stream().limit(MAX_SITES).toList()) {
             AdminReply.Pages pages = site.pages();
-            text.append("Site " + site.site() + ": ");
+            text.append(site.site().equals("*") ? "Default site: " : "Site " + site.site() + ": ");
             text.append(
                     pages.views() == 0
                             ? "no recent page views\n"

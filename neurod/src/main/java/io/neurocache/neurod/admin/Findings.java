@@ -6,6 +6,7 @@ import io.neurocache.cluster.admin.AdminReply.Finding;
 import io.neurocache.cluster.admin.AdminReply.Fix;
 import io.neurocache.cluster.admin.AdminReply.TopEntry;
 import io.neurocache.edge.http.address.AddressRange;
+import io.neurocache.edge.http.address.HostMap;
 import io.neurocache.edge.model.config.Route;
 import io.neurocache.edge.model.config.RouteKey;
 import io.neurocache.edge.model.config.Routes;
@@ -193,7 +194,10 @@ final class Findings {
             fixes.add(fix(Remedy.BLOCK, own, List.of(client), warning));
         }
         String title =
-                percent(own, fetched) + " % of origin requests for " + name() + " come from ";
+                percent(own, fetched)
+                        + " % of origin requests for "
+                        + HostMap.inWords(name())
+                        + " come from ";
         String text =
                 "It mostly requests " + path(url) + (isLimited ? ", which has a rate limit," : "");
         text +=
@@ -246,7 +250,8 @@ final class Findings {
             fixes.add(fix(Remedy.KEEP, some, List.of(folder + "**"), warning));
         }
         List<String> named = top(some, each -> path(each.url()), 2);
-        String place = name() + (named.size() == 1 ? named.getFirst() : folder + "*");
+        String host = name().equals(HostMap.ANY) ? "" : name();
+        String place = host + (named.size() == 1 ? named.getFirst() : folder + "*");
         add(
                 cause(some.getFirst()),
                 "A short lifetime causes needless revalidation of " + place,

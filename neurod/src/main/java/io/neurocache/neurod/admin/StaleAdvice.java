@@ -5,6 +5,7 @@ import io.neurocache.base.staleness.ExpiredCopy;
 import io.neurocache.base.staleness.StaleRule;
 import io.neurocache.cluster.admin.AdminReply.Finding;
 import io.neurocache.cluster.admin.AdminReply.Fix;
+import io.neurocache.edge.http.address.HostMap;
 import io.neurocache.edge.model.config.RouteKey;
 import io.neurocache.edge.model.config.Routes;
 import io.neurocache.edge.model.config.Site;
@@ -81,7 +82,9 @@ final class StaleAdvice {
                 new Finding(
                         name + " unchanged",
                         name,
-                        "Visitors to " + name + " wait for content that has not changed",
+                        "Visitors to "
+                                + HostMap.inWords(name)
+                                + " wait for content that has not changed",
                         String.join(" ", evidence),
                         name.contains("*") ? "/" : name + "/",
                         waits,

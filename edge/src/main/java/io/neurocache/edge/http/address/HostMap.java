@@ -129,4 +129,9 @@ public record HostMap<T>(Map<String, T> byHost) {
     public Collection<T> values() {
         return new LinkedHashSet<>(byHost.values());
     }
+
+    /** Returns the name of a site for use in a sentence. */
+    public static String inWords(String host) {
+        return host.equals(ANY) ? "the default site" : host;
+    }
 }

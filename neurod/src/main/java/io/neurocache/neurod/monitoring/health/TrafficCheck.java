@@ -3,6 +3,7 @@ package io.neurocache.neurod.monitoring.health;
 import io.neurocache.edge.Edge;
 import io.neurocache.edge.client.OriginClock;
 import io.neurocache.edge.client.OriginStats;
+import io.neurocache.edge.http.address.HostMap;
 import io.neurocache.edge.http.address.OriginAddress;
 import io.neurocache.edge.model.config.LearnedCookies;
 import io.neurocache.edge.model.config.Routes;
@@ -104,7 +105,7 @@ final class TrafficCheck {
         return Kind.TOO_MANY_COOKIES.about(
                 site,
                 "The origin of %s has set more than %d different cookies, so visitors with any unknown cookie count as signed in and get no cached pages."
-                        .formatted(site, LearnedCookies.MAX_NAMES),
+                        .formatted(HostMap.inWords(site), LearnedCookies.MAX_NAMES),
                 "Run neuroctl site cookies to see the names. Add a pattern for similar names to the"
                         + " site's login-cookies, and then run neuroctl site cookies --clear '"
                         + site
