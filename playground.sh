@@ -28,7 +28,7 @@ CDPATH='' cd -P -- "$(dirname "${BASH_SOURCE[0]}")"
 [ "$(locale charmap 2>/dev/null)" = UTF-8 ] || export LC_ALL=C.UTF-8
 state=.playground
 nodes=(node1 node2 node3)
-processes=(traffic "${nodes[@]}" origin)
+processes=(traffic downloads "${nodes[@]}" origin)
 start_deadline_seconds=180
 stop_deadline_seconds=20
 shopping_seconds=8
@@ -125,12 +125,15 @@ prediction() {
   step "The cache predicts which pages will be requested again, and refreshes them before they expire."
   note "For $shopping_seconds seconds, simulated visitors browse two identical shops, of which only one has prefetching."
   run "./playground.sh shoppers"
+  # Keep the result among the dashboard's events.
+  local comparison=${output//$'\n'/ }
+  curl -o /dev/null -d "{\"text\":\"Two shops: $comparison\"}" "$edge/admin/annotations"
   # On a busy machine, the models may still be loading.
   within "$start_deadline_seconds" responds "$edge/metrics.json" '"prefetches":[1-9]' || true
   output=$(curl "$edge/metrics.json" 2>&1) || true
   expect "pages were prefetched" '"prefetches":[1-9]'
   if [[ $output == *'"model":"shipped"'* ]]; then
-    expect "GPT-2 and the PPO agent ran on ONNX Runtime" '"forecasts":[1-9]'
+    expect "GPT-2 ran on ONNX Runtime" '"forecasts":[1-9]'
   else
     note "The models are not running, so a simple rule made the predictions. See $state/node1.log."
   fi
@@ -160,6 +163,7 @@ story() {
 }
 
 next_steps() {
+  spawn downloads download_forever
   # The node can explain only a page that someone has requested.
   curl -o /dev/null "$edge/private"
   say
@@ -168,6 +172,7 @@ next_steps() {
     wait "$link_request" || die "cannot get a link to the dashboard"
     say "   Dashboard: $(cat "$state/link")"
     say "   The link works once. To get another, run: $neuroctl ui"
+    say "   The caches fill up within a minute. Then the Prediction page shows the PPO agent learning, compared with LRU."
   else
     say "   There is no dashboard, because Node.js was not available for the build."
   fi
@@ -281,7 +286,7 @@ launch() {
     spawn origin demo_program DemoOrigin --port "$origin_port"
   else
     spawn "$1" env NEURO_JAVA_OPTS="$quick_jit ${NEURO_JAVA_OPTS:-}" bin/neurod --id "${1#node}" \
-      --config "$state/nodes.yaml" --data-dir "$state/data-${1#node}" --slab-size 128m
+      --config "$state/nodes.yaml" --data-dir "$state/data-${1#node}" --slab-size 16m
   fi
 }
 
@@ -324,9 +329,26 @@ visit_forever() {
       product=shop/warm/$((RANDOM % (1 + RANDOM % 20) + 1))
       curl -H 'Host: shop.example' -H "X-Forwarded-For: 198.51.100.$((RANDOM % 250 + 1))" \
         -A "Mozilla/5.0 ${agents[RANDOM % 3]}" \
-        "$(url_of "$node")/{$product,$product.svg,style.css,app.js,logo.svg,picture.png,${more[RANDOM % 5]}}" || true
+        "$(url_of "$node")/{$product,$product.svg,style.css,app.js,logo.svg,picture.png,short,${more[RANDOM % 5]}}" || true
     done
     sleep 1.5
+  done >/dev/null 2>&1
+}
+
+# Requests more files than the caches can hold, so that the eviction agent has something to learn. Half of the
+# requests favor popular files, and the rest are for files that nobody requests again.
+download_forever() {
+  local node ids
+  while [ -f "$state/ports" ]; do
+    for node in "${nodes[@]}"; do
+      ids=0
+      for _ in {1..15}; do
+        ids=$ids,$((RANDOM % (1 + RANDOM % 400))),$((RANDOM * 30000 + RANDOM))
+      done
+      curl -H 'Host: files.example' -H "X-Forwarded-For: 203.0.113.$((RANDOM % 250 + 1))" \
+        -A 'Mozilla/5.0 Firefox/140.0' "$(url_of "$node")/archive.zip?id={$ids}" || true
+    done
+    sleep 1
   done >/dev/null 2>&1
 }
 
@@ -374,7 +396,11 @@ write_configuration() {
 trusted-proxies: [127.0.0.1]
 listen: []
 sites:
-  shop.example: http://127.0.0.1:$origin_port
+  shop.example:
+    origin: http://127.0.0.1:$origin_port
+    routes:
+      - { path: /short, stale-while-revalidate: auto }
+  files.example: http://127.0.0.1:$origin_port
   "*":
     origin: http://127.0.0.1:$origin_port
     routes:

@@ -72,7 +72,10 @@ public final class DemoOrigin implements AutoCloseable {
             DemoResponse demoResponse = isRead ? site.respond(exchange) : methodNotAllowed();
             String target = exchange.getRequestURI().toString();
             if (!exchange.getRequestURI().getPath().equals("/stats")) {
-                counts.add(target, demoResponse.status());
+                // The archive has so many files that they would crowd out all other counts.
+                counts.add(
+                        target.startsWith(Site.ARCHIVE) ? Site.ARCHIVE : target,
+                        demoResponse.status());
                 LOG.info("{} {} {}", method, "%.128s".formatted(target), demoResponse.status());
                 // Number each response. The cache stores the Demo-Request header, so a client can
                 // tell which origin response it was served.

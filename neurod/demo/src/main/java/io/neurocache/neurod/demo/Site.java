@@ -28,6 +28,11 @@ final class Site {
     static final String COLD_SHOP = "/shop/cold/";
     static final int PRODUCTS = 40;
 
+    /**
+     * The path of an endless collection of files, with which the playground overflows the cache.
+     */
+    static final String ARCHIVE = "/archive.zip";
+
     private static final String SHOP_CACHE_CONTROL = "public, max-age=4";
     private static final Duration SHOP_DELAY = Duration.ofMillis(100);
 
@@ -96,6 +101,7 @@ final class Site {
         return switch (path) {
             case "/language" -> greeting(exchange);
             case "/slow" -> slow(exchange, number(query, "ms", 1_000, 0, MAX_SLOW_MILLIS));
+            case ARCHIVE -> archived(number(query, "id", 0, 0, Integer.MAX_VALUE)).reply(exchange);
             case "/news" -> news(exchange);
             case "/publish" -> publish();
             case "/fail" -> failure(number(query, "status", 503, 400, 599), "no-store");
@@ -114,6 +120,14 @@ final class Site {
         return digits.matches("\\d{1,9}")
                 ? Math.clamp(Integer.parseInt(digits), min, max)
                 : fallback;
+    }
+
+    /** Returns a file of 16, 32, 64 or 128 KB whose content depends only on its ID. */
+    private static Page archived(int id) {
+        SplittableRandom random = new SplittableRandom(id);
+        byte[] body = new byte[16_000 << random.nextInt(4)];
+        random.nextBytes(body);
+        return new Page("application/octet-stream", "public, max-age=86400", body);
     }
 
     private DemoResponse greeting(HttpExchange exchange) {

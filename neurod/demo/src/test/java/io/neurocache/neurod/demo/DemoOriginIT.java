@@ -216,4 +216,12 @@ final class DemoOriginIT {
         assertEquals("no-store", header(get("/publish"), "Cache-Control"));
         assertFalse(Arrays.equals(before.body(), get("/news").body()));
     }
+
+    @Test
+    void archivedFilesAreStableAndCountedTogether() throws Exception {
+        assertThat(get("/archive.zip?id=1").body())
+                .isEqualTo(get("/archive.zip?id=1").body())
+                .isNotEqualTo(get("/archive.zip?id=2").body());
+        assertThat(text(get("/stats?of=/archive.zip"))).contains("\"requests\":3");
+    }
 }
