@@ -10,6 +10,7 @@ import io.neurocache.edge.client.OriginStats;
 import io.neurocache.edge.client.OriginWork;
 import io.neurocache.edge.client.PeerOptions;
 import io.neurocache.edge.client.PoolCounters;
+import io.neurocache.edge.client.Purpose;
 import io.neurocache.edge.client.pool.OriginPool;
 import io.neurocache.edge.client.pool.PeerPool;
 import io.neurocache.edge.http.address.OriginAddress;
@@ -335,6 +336,14 @@ public final class Edge extends EdgeCore {
     /** Returns statistics about the calls to one origin address. */
     public OriginStats originStats(OriginAddress address) {
         return sockets.origins().stats(address);
+    }
+
+    /**
+     * Returns the number of requests with the given purpose that have reached any origin, including
+     * origins that are no longer configured.
+     */
+    public long originRequests(Purpose purpose) {
+        return sockets.origins().requests(purpose);
     }
 
     /**

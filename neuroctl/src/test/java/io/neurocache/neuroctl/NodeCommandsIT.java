@@ -566,19 +566,34 @@ class NodeCommandsIT {
                 """
                 {"storage":{"evictions":%d},"predict":{%s,"origins":{"shop":{%s}},"budget":0.25,
                 "model":"rate","model_problem":"no library","policy":"ppo",
+                "waits_avoided":{"refresh":11,"auto":5},"waits_caused":{"refresh":1},
+                "spent":{"refresh":20,"auto":4},"received":100,"received_for_visitors":70,
+                "forecasts_checked":{"0-20":0,"20-40":10},"forecasts_expected":{"20-40":2.5},
+                "forecasts_visited":{"20-40":3},"policy_updates":7,
                 "policy_hit_ratio":0.861,"policy_hit_ratio_lru":0.8}}
                 """;
         pages.put("/metrics.json", metrics.formatted(0, counters, counters));
         assertEquals(0, run("predict", "status"), err::toString);
         assertEquals(
                 """
-                Prefetching has saved 1.5 s of waiting: visitors waited for an origin 30 times instead of 40.
+                Since the nodes started:
+                MECHANISM   WAITS_AVOIDED  ORIGIN_REQUESTS
+                refresh     10             20
+                auto        5              4
+                (visitors)  -              70
+                (other)     -              6
+                total       15             100
 
+                Forecasts of a visit, compared with what happened:
+                CHANCE%  CHECKED  FORECAST%  VISITED%
+                20-40    10       25         30
+
+                The prefetch budget, which counts only requests for cacheable objects:
                 ORIGIN  SAVED  WAITS  WITHOUT  REQUESTS  WITHOUT  EXTRA%
                 shop    1.5 s  30     40       50        40       25
 
-                NODE  BUDGET%  MODELS  EVICTION  HIT%  LRU_HIT%
-                n1    25       rate    ppo       -     -
+                NODE  BUDGET%  MODELS  EVICTION  HIT%  LRU_HIT%  UPDATES
+                n1    25       rate    ppo       -     -         7
                 n1: no library
                 """,
                 out.toString(UTF_8));

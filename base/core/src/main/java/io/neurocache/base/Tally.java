@@ -25,7 +25,7 @@ public final class Tally<E extends Enum<E>> {
         add(constant, 1);
     }
 
-    /** Adds an amount, which may be negative, to the count for the given constant. */
+    /** Adds an amount to the count for the given constant. */
     public void add(E constant, long amount) {
         Objects.requireNonNull(counts.get(constant)).add(amount);
     }

@@ -12,8 +12,8 @@ import io.neurocache.neuroctl.command.Json;
 import io.neurocache.neuroctl.command.Output;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import picocli.CommandLine.Command;
@@ -24,7 +24,7 @@ import picocli.CommandLine.Command;
  */
 @Command(
         name = "predict status",
-        header = "Show the time saved by prefetching and its cost in extra origin requests.",
+        header = "Show what prediction saves and costs, and how well its models do.",
         footer = {"neuroctl predict status", "neuroctl predict status --json"})
 public final class PredictStatusCommand implements Action {
 
@@ -63,6 +63,74 @@ public final class PredictStatusCommand implements Action {
         }
     }
 
+    /** The sums over all nodes, since each of them started. */
+    private static final class Totals {
+        @JsonProperty final Map<String, Gain> mechanisms = new LinkedHashMap<>();
+        @JsonProperty final Map<String, Checked> forecasts = new LinkedHashMap<>();
+        @JsonProperty long received;
+        @JsonProperty long receivedForVisitors;
+        @JsonProperty long copiedBytes;
+
+        void add(JsonNode predict) {
+            received += predict.path("received").asLong();
+            receivedForVisitors += predict.path("received_for_visitors").asLong();
+            copiedBytes += predict.path("copied_bytes").asLong();
+            for (var each : predict.path("waits_avoided").properties()) {
+                String name = each.getKey();
+                long waits =
+                        each.getValue().asLong() - predict.path("waits_caused").path(name).asLong();
+                mechanisms.merge(
+                        name,
+                        new Gain(waits, predict.path("spent").path(name).asLong()),
+                        Gain::plus);
+            }
+            for (var each : predict.path("forecasts_checked").properties()) {
+                String range = each.getKey();
+                var checked =
+                        new Checked(
+                                each.getValue().asLong(),
+                                predict.path("forecasts_expected").path(range).asDouble(),
+                                predict.path("forecasts_visited").path(range).asLong());
+                forecasts.merge(range, checked, Checked::plus);
+            }
+        }
+
+        List<List<?>> rows() {
+            Gain all = mechanisms.values().stream().reduce(new Gain(0, 0), Gain::plus);
+            List<List<?>> rows = new ArrayList<>();
+            mechanisms.forEach((name, gain) ->
+                    rows.add(List.of(name, gain.waitsAvoided, gain.originRequests)));
+            rows.add(List.of("(visitors)", "-", receivedForVisitors));
+            rows.add(List.of("(other)", "-", received - receivedForVisitors - all.originRequests));
+            rows.add(List.of("total", all.waitsAvoided, received));
+            return rows;
+        }
+    }
+
+    /** The waits that a mechanism has avoided, less those that it has caused, and its requests. */
+    private record Gain(long waitsAvoided, long originRequests) {
+        Gain plus(Gain other) {
+            return new Gain(
+                    waitsAvoided + other.waitsAvoided, originRequests + other.originRequests);
+        }
+    }
+
+    /** A number of forecasts, how many of them should have come true, and how many did. */
+    private record Checked(long checked, double expected, long visited) {
+        Checked plus(Checked other) {
+            return new Checked(
+                    checked + other.checked, expected + other.expected, visited + other.visited);
+        }
+
+        List<?> row(String range) {
+            return List.of(
+                    range,
+                    checked,
+                    Output.number("%.0f", 100 * expected / checked),
+                    Output.number("%.0f", 100.0 * visited / checked));
+        }
+    }
+
     /**
      * The prediction status of one node. The hit ratios are NaN until the node has evicted an
      * object, because all eviction policies behave the same before then.
@@ -70,6 +138,7 @@ public final class PredictStatusCommand implements Action {
      * @param modelProblem the reason why the node is not using the selected models, or an empty
      *     string
      * @param hitRatioLru the hit ratio that LRU eviction would have achieved
+     * @param updates the training steps that the eviction agent has taken
      */
     private record Node(
             String node,
@@ -78,7 +147,8 @@ public final class PredictStatusCommand implements Action {
             String modelProblem,
             String eviction,
             double hitRatio,
-            double hitRatioLru) {
+            double hitRatioLru,
+            double updates) {
         static Node of(String node, JsonNode metrics) {
             JsonNode predict = metrics.path("predict");
             boolean hasEvicted = Json.number(metrics, "/storage/evictions") > 0;
@@ -89,7 +159,8 @@ public final class PredictStatusCommand implements Action {
                     predict.path("model_problem").asText(""),
                     predict.path("policy").asText(""),
                     hasEvicted ? Json.number(predict, "/policy_hit_ratio") : Double.NaN,
-                    hasEvicted ? Json.number(predict, "/policy_hit_ratio_lru") : Double.NaN);
+                    hasEvicted ? Json.number(predict, "/policy_hit_ratio_lru") : Double.NaN,
+                    Json.number(predict, "/policy_updates"));
         }
 
         List<?> row() {
@@ -99,13 +170,14 @@ public final class PredictStatusCommand implements Action {
                     model,
                     eviction,
                     Output.number("%.1f", 100 * hitRatio),
-                    Output.number("%.1f", 100 * hitRatioLru));
+                    Output.number("%.1f", 100 * hitRatioLru),
+                    Output.number("%.0f", updates));
         }
     }
 
     @Override
     public void run(Io io) throws IOException {
-        Warming total = new Warming();
+        Totals total = new Totals();
         Map<String, Warming> origins = new TreeMap<>();
         List<Node> nodes = new ArrayList<>();
         for (Reply.Member member : io.client().members()) {
@@ -137,37 +209,43 @@ public final class PredictStatusCommand implements Action {
     }
 
     /** The complete report, with results for the cluster, each origin and each node. */
-    private record Status(Warming total, Map<String, Warming> origins, List<Node> nodes) {}
+    private record Status(Totals total, Map<String, Warming> origins, List<Node> nodes) {}
 
     private static void print(Status status, Output out) throws IOException {
-        out.line(summary(status));
+        if (status.nodes().stream().allMatch(node -> node.budget() == 0)) {
+            out.line("Prefetching is off. Turn it on with neuroctl predict on.");
+        }
+        Totals total = status.total();
+        out.line("Since the nodes started:");
+        out.table("MECHANISM,WAITS_AVOIDED,ORIGIN_REQUESTS", total.rows(), row -> row);
+        if (total.copiedBytes > 0) {
+            out.line("Zones have copied " + Output.size(total.copiedBytes) + " from other nodes.");
+        }
+        var forecasts =
+                total.forecasts.entrySet().stream()
+                        .filter(each -> each.getValue().checked > 0)
+                        .toList();
+        if (!forecasts.isEmpty()) {
+            out.line("");
+            out.line("Forecasts of a visit, compared with what happened:");
+            out.table(
+                    "CHANCE%,CHECKED,FORECAST%,VISITED%",
+                    forecasts, each -> each.getValue().row(each.getKey()));
+        }
         if (!status.origins().isEmpty()) {
             out.line("");
+            out.line("The prefetch budget, which counts only requests for cacheable objects:");
             out.table(
                     "ORIGIN,SAVED,WAITS,WITHOUT,REQUESTS,WITHOUT,EXTRA%",
                     List.copyOf(status.origins().entrySet()),
                     each -> each.getValue().row(each.getKey()));
         }
         out.line("");
-        out.table("NODE,BUDGET%,MODELS,EVICTION,HIT%,LRU_HIT%", status.nodes(), Node::row);
+        out.table("NODE,BUDGET%,MODELS,EVICTION,HIT%,LRU_HIT%,UPDATES", status.nodes(), Node::row);
         for (Node node : status.nodes()) {
             if (!node.modelProblem().isEmpty()) {
                 out.line(node.node() + ": " + node.modelProblem());
             }
         }
-    }
-
-    private static String summary(Status status) {
-        if (status.nodes().stream().allMatch(node -> node.budget() == 0)) {
-            return "Prefetching is off. Turn it on with neuroctl predict on.";
-        }
-        Warming total = status.total();
-        return String.format(
-                Locale.ROOT,
-                "Prefetching has saved %.1f s of waiting: visitors waited for an origin %d times"
-                        + " instead of %d.",
-                total.savedSeconds,
-                total.waits,
-                total.waitsWithout);
     }
 }

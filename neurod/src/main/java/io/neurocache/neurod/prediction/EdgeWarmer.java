@@ -12,6 +12,7 @@ import io.neurocache.edge.model.exchange.Outcome;
 import io.neurocache.edge.model.insight.CacheRefresher;
 import io.neurocache.edge.model.insight.Mechanism;
 import io.neurocache.neurod.prediction.EventRing.Event;
+import io.neurocache.predict.forecast.Calibration;
 import io.neurocache.predict.forecast.Forecaster;
 import io.neurocache.predict.forecast.Histories;
 import io.neurocache.predict.warm.Forecast;
@@ -61,6 +62,7 @@ final class EdgeWarmer implements WarmedCache {
     private final RingObserver requests;
     private final PredictionListener listener;
     private final RationedForecaster forecaster;
+    private final Calibration calibration;
     private final Warmer warmer;
     private final long salt = new SecureRandom().nextLong();
 
@@ -94,7 +96,8 @@ final class EdgeWarmer implements WarmedCache {
         this.refresher = edge.refresher();
         this.requests = requests;
         this.listener = listener;
-        this.forecaster = new RationedForecaster(models);
+        this.calibration = new Calibration(models);
+        this.forecaster = new RationedForecaster(calibration);
         this.wakeUpNanos = requests.nanos();
         this.warmer = new Warmer(this, new Histories(Histories.NODE_LIMIT), forecaster, 0);
     }
@@ -115,6 +118,7 @@ final class EdgeWarmer implements WarmedCache {
             requests.allowWakeUp();
         }
         endFetches(nanos);
+        calibration.advance(nanos / NANOS);
         if (requests.takeLostCount()) {
             warmer.lostCount(nanos / NANOS);
         }
@@ -136,7 +140,10 @@ final class EdgeWarmer implements WarmedCache {
         endFetches(event.nanos - 1);
         double now = event.nanos / NANOS;
         switch (event.kind) {
-            case MISSED -> warmer.requested(request(event), now);
+            case MISSED -> {
+                calibration.requested(event.key, now);
+                warmer.requested(request(event), now);
+            }
             case SERVED, SERVED_MISS, COUNTED -> {
                 count(event);
                 Request request = request(event);
@@ -166,6 +173,7 @@ final class EdgeWarmer implements WarmedCache {
     }
 
     private void count(Event event) {
+        calibration.requested(event.key, event.nanos / NANOS);
         listener.served(event.key, event.outcome == Outcome.HIT || event.outcome == Outcome.STALE);
     }
 
@@ -263,11 +271,16 @@ final class EdgeWarmer implements WarmedCache {
      * no timer is set.
      */
     long nanosToTimer() {
-        return (long) Math.ceil(warmer.nextTimer() * NANOS - (double) requests.nanos());
+        double next = Math.min(warmer.nextTimer(), calibration.nextEnd());
+        return (long) Math.ceil(next * NANOS - (double) requests.nanos());
     }
 
     boolean hasBacklog() {
         return warmer.hasBacklog();
+    }
+
+    List<Calibration.Bin> calibration() {
+        return calibration.bins();
     }
 
     List<OriginStats> stats() {

@@ -8,6 +8,7 @@ import io.neurocache.edge.EdgeCore;
 import io.neurocache.edge.model.insight.ErrorBarrier;
 import io.neurocache.neurod.cluster.ClusterStore;
 import io.neurocache.neurod.common.config.PrefetchBudget;
+import io.neurocache.predict.forecast.Calibration;
 import io.neurocache.predict.forecast.Forecaster;
 import io.neurocache.predict.warm.Forecast;
 import io.neurocache.predict.warm.OriginStats;
@@ -58,6 +59,7 @@ public final class PredictionService implements AutoCloseable {
 
     private volatile PrefetchBudget budget;
     private volatile List<OriginStats> stats = List.of();
+    private volatile List<Calibration.Bin> calibration = List.of();
     private volatile boolean isClosed;
     private final AtomicLong failures = new AtomicLong();
     private final Heartbeat heartbeat =
@@ -121,6 +123,7 @@ public final class PredictionService implements AutoCloseable {
         warmer = current;
         boolean isActive = current.runOnce(budget.share());
         stats = current.stats();
+        calibration = current.calibration();
 
         for (int i = 0; i < MAX_TASKS && !tasks.isEmpty(); i++) {
             tasks.remove().accept(current);
@@ -178,7 +181,8 @@ public final class PredictionService implements AutoCloseable {
 
     /** Returns the current status. It may be slightly out of date. */
     public PredictionStatus status() {
-        return new PredictionStatus(budget.share(), stats, requests.dropped(), failures.get());
+        return new PredictionStatus(
+                budget.share(), stats, calibration, requests.dropped(), failures.get());
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.neurocache.neurod.prediction;
 
+import io.neurocache.predict.forecast.Calibration;
 import io.neurocache.predict.warm.OriginStats;
 import java.util.List;
 
@@ -9,11 +10,16 @@ import java.util.List;
  * @param budget the maximum fraction by which prefetching may increase the requests to each origin,
  *     or 0 if prefetching is off
  * @param origins the costs and savings of prefetching for each origin, sorted by name
+ * @param calibration the model's forecasts, compared with the requests that followed
  * @param dropped the number of events dropped because the queue was full
  * @param failures the number of times that prediction has restarted after an internal error
  */
 public record PredictionStatus(
-        double budget, List<OriginStats> origins, long dropped, long failures) {
+        double budget,
+        List<OriginStats> origins,
+        List<Calibration.Bin> calibration,
+        long dropped,
+        long failures) {
     public OriginStats total() {
         return OriginStats.sum(origins);
     }

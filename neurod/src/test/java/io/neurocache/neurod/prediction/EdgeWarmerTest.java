@@ -10,6 +10,7 @@ import io.neurocache.base.Check;
 import io.neurocache.base.FetchCost;
 import io.neurocache.cluster.protocol.Content;
 import io.neurocache.edge.EdgeObservers;
+import io.neurocache.edge.client.Purpose;
 import io.neurocache.edge.http.address.AddressRange;
 import io.neurocache.edge.http.address.HostMap;
 import io.neurocache.edge.http.address.OriginAddress;
@@ -20,6 +21,7 @@ import io.neurocache.edge.model.config.RouteKey;
 import io.neurocache.edge.model.config.Routes;
 import io.neurocache.edge.model.config.Rule;
 import io.neurocache.edge.model.config.StaleWindow;
+import io.neurocache.edge.model.insight.Mechanism;
 import io.neurocache.edge.testing.Await;
 import io.neurocache.edge.testing.Call;
 import io.neurocache.edge.testing.Conversation;
@@ -309,6 +311,32 @@ class EdgeWarmerTest implements PredictionListener {
         int whileLearning = prefetches().size();
         visitForAMinute();
         assertThat(prefetches()).isNotEmpty().hasSize(whileLearning);
+        assertCounted(Mechanism.REFRESH, whileLearning);
+        long revalidations = rig.originStats(origin.address()).requests(Purpose.AUTO_REVALIDATION);
+        assertThat(waitsAvoided(Mechanism.AUTO)).isPositive().isEqualTo(revalidations);
+        assertEquals(0, waitsAvoided(Mechanism.STALE));
+    }
+
+    private long waitsAvoided(Mechanism mechanism) {
+        return rig.edge().counters().mechanisms.waitsAvoided(mechanism);
+    }
+
+    private void assertCounted(Mechanism mechanism, long originRequests) {
+        Purpose purpose = Purpose.of(mechanism).orElseThrow();
+        assertEquals(originRequests, rig.originStats(origin.address()).requests(purpose));
+        assertThat(waitsAvoided(mechanism)).isBetween(1L, originRequests);
+    }
+
+    @Test
+    void forecastsAreCheckedWhetherOrNotAVisitFollows() throws IOException {
+        makePopular("/abandoned");
+        pass(25);
+        assertThat(warmer.calibration())
+                .anyMatch(bin -> bin.forecasts() > 0)
+                .allMatch(bin -> bin.visited() == 0);
+        makePopular("/");
+        visitForAMinute();
+        assertThat(warmer.calibration()).anyMatch(bin -> bin.visited() > 0);
     }
 
     private void visitForAMinute() throws IOException {
@@ -538,6 +566,8 @@ class EdgeWarmerTest implements PredictionListener {
         held.countDown();
         assertFalse(isHit(page.get()));
         assertTrue(isHit(get("/a.css")));
+        pass(.25);
+        assertCounted(Mechanism.PAGE_FILES, 1);
     }
 
     /** Serves pages without a lifetime on a site with the given settings. */

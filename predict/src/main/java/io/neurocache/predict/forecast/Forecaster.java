@@ -14,8 +14,15 @@ public interface Forecaster {
      *
      * @param lifetime the number of seconds for which the object would be fresh after a refresh;
      *     must be positive
+     * @param key the cache key under which a {@link Calibration} checks the forecast, or an empty
+     *     string if it is not to be checked
      */
-    record Expiry(History history, double lifetime) {}
+    record Expiry(History history, double lifetime, String key) {
+        /** Creates a candidate whose forecast is not checked. */
+        public Expiry(History history, double lifetime) {
+            this(history, lifetime, "");
+        }
+    }
 
     /**
      * Returns the probability that each object is visited during a freshness lifetime that starts

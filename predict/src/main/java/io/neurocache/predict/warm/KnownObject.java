@@ -153,6 +153,12 @@ final class KnownObject {
 
     private long reservedBytes;
 
+    /**
+     * Whether the cache serves this object after it has expired, as it does under {@code
+     * stale-while-revalidate: auto}. Clients would then not wait even without prefetching.
+     */
+    private boolean isServedStale;
+
     /** A queued or running prefetch for which credit has been set aside. */
     record Fetch(Reason reason, double worth, double start, long expectedBytes) {}
 
@@ -276,6 +282,9 @@ final class KnownObject {
             abandon(now);
         }
         double arrival = now - response.waitedSeconds();
+        if (response.source() != Source.CACHE) {
+            isServedStale = response.source() == Source.STALE && response.freshSeconds() == 0;
+        }
         boolean hadExpired = arrival >= expires;
         update(response, now);
         if (isWarmed && isFromWarming(response.source())) {
@@ -366,7 +375,7 @@ final class KnownObject {
     }
 
     private void compare(Response response, double arrival, double budget, double now) {
-        if (arrival >= coldExpires + stale) {
+        if (arrival >= coldExpires + stale && !isServedStale) {
             origin.wouldHaveWaited(Math.max(response.waitedSeconds(), waitSeconds()));
         } else {
             waitedAnyway(response);
@@ -415,6 +424,7 @@ final class KnownObject {
         fetch = new Fetch(reason, worth, now, expectedBytes());
         unusedFetches++;
         lastReason = reason;
+        isServedStale = false;
         origin.withhold(1, fetch.expectedBytes);
         reserve(now);
     }

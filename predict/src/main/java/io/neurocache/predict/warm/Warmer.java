@@ -583,7 +583,7 @@ public final class Warmer {
             if (reason != null && history != null && mayFetch(object) && budget > 0) {
                 due.add(object);
                 reasons.add(reason);
-                batch.add(new Forecaster.Expiry(history, object.lifetime));
+                batch.add(new Forecaster.Expiry(history, object.lifetime, object.key));
             }
         }
         if (batch.isEmpty()) {

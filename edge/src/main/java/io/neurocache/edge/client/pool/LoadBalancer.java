@@ -2,6 +2,7 @@ package io.neurocache.edge.client.pool;
 
 import io.neurocache.base.Hashes;
 import io.neurocache.edge.client.Caller;
+import io.neurocache.edge.client.Purpose;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.address.OriginAddress;
 import io.neurocache.edge.model.config.OriginGroup;
@@ -123,5 +124,9 @@ final class LoadBalancer {
             choices.sort(Comparator.comparing(choice -> ranks.computeIfAbsent(choice, rank)));
         }
         return choices;
+    }
+
+    long requests(Purpose purpose) {
+        return loads.values().stream().mapToLong(load -> load.stats.requests(purpose)).sum();
     }
 }

@@ -13,6 +13,7 @@ import io.neurocache.edge.client.OriginOptions;
 import io.neurocache.edge.client.OriginStats;
 import io.neurocache.edge.client.OriginWork;
 import io.neurocache.edge.client.PoolCounters;
+import io.neurocache.edge.client.Purpose;
 import io.neurocache.edge.client.transport.OriginTls;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.address.OriginAddress;
@@ -191,6 +192,11 @@ public final class OriginPool implements OriginClient, AutoCloseable {
      */
     public OriginStats stats(OriginAddress address) {
         return load(address).stats;
+    }
+
+    /** Returns the sum of {@link OriginStats#requests} over all addresses. */
+    public long requests(Purpose purpose) {
+        return origins.requests(purpose);
     }
 
     /**

@@ -4,6 +4,7 @@ import io.netty.channel.EventLoop;
 import io.netty.util.concurrent.Ticker;
 import io.neurocache.edge.client.Caller;
 import io.neurocache.edge.client.OriginOptions;
+import io.neurocache.edge.client.Purpose;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.address.OriginAddress;
 import io.neurocache.edge.model.config.OriginGroup;
@@ -144,5 +145,9 @@ final class Origins {
                 kept.accept(origin);
             }
         });
+    }
+
+    long requests(Purpose purpose) {
+        return balancer.requests(purpose);
     }
 }

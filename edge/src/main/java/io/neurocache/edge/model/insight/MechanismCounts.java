@@ -26,6 +26,7 @@ public final class MechanismCounts {
     private static final long REQUESTED = MECHANISM_BITS;
 
     private final Tally<Mechanism> waits = new Tally<>(Mechanism.class);
+    private final Tally<Mechanism> caused = new Tally<>(Mechanism.class);
     private final LongAdder copies = new LongAdder();
     private final LongAdder copiedBytes = new LongAdder();
 
@@ -36,12 +37,17 @@ public final class MechanismCounts {
 
     /** Counts avoided waits. The count is negative for waits that the mechanism has caused. */
     public void avoided(Mechanism mechanism, long count) {
-        waits.add(mechanism, count);
+        (count < 0 ? caused : waits).add(mechanism, Math.abs(count));
     }
 
-    /** Returns the waits that a mechanism has avoided, minus those that it has caused. */
+    /** Returns the waits that a mechanism has avoided. */
     public long waitsAvoided(Mechanism mechanism) {
         return waits.of(mechanism);
+    }
+
+    /** Returns the waits that a mechanism has caused by shifting an object's expiration time. */
+    public long waitsCaused(Mechanism mechanism) {
+        return caused.of(mechanism);
     }
 
     /** Counts body bytes that {@link Mechanism#ZONES} has copied from another node. */

@@ -5,6 +5,7 @@ import static io.neurocache.edge.model.exchange.Outcome.MISSES;
 import static io.neurocache.edge.model.exchange.Outcome.OF_VISITORS;
 
 import io.neurocache.base.OffHeapTable;
+import io.neurocache.edge.client.Purpose;
 import io.neurocache.edge.http.HttpVersion;
 import io.neurocache.edge.model.exchange.MissReason;
 import io.neurocache.edge.model.exchange.Outcome;
@@ -13,12 +14,14 @@ import io.neurocache.edge.model.insight.Mechanism;
 import io.neurocache.edge.server.limits.RejectReason;
 import io.neurocache.neurod.monitoring.metrics.Metric.Section;
 import io.neurocache.predict.eviction.GuardStats;
+import io.neurocache.predict.forecast.Calibration;
 import io.neurocache.predict.warm.OriginStats;
 import io.neurocache.raft.server.RaftCounters;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Function;
 
 /**
@@ -33,6 +36,12 @@ final class Metrics {
     /** The outcomes for which the response body came from this node's cache. */
     private static final List<Outcome> FROM_CACHE =
             List.of(Outcome.HIT, Outcome.STALE, Outcome.REVALIDATED);
+
+    private static final Set<Purpose> FOR_VISITORS =
+            Set.of(Purpose.VISITOR, Purpose.REPLACEMENT, Purpose.SLICE);
+
+    /** Costs are reported in billionths, because the history stores whole numbers. */
+    private static final double COST_UNITS = 1e9;
 
     /** A prefetching statistic that is reported both per origin and as a total. */
     record Warming(String name, String help, Function<OriginStats, Number> read) {}
@@ -83,6 +92,7 @@ final class Metrics {
         upstreams(section("cache"));
         tables();
         storage(section("storage"));
+        mechanisms(section("predict"));
         prefetching(section("predict"));
         models(section("predict"));
         eviction(section("predict"));
@@ -319,6 +329,36 @@ final class Metrics {
         storage.counters(new EdgeCounters(), s -> s.edge.counters());
     }
 
+    private static void mechanisms(Section predict) {
+        predict.counter(
+                "waits_avoided{mechanism}",
+                "Requests that did not have to wait, by the mechanism that spared them: refresh,"
+                        + " page_files, refill, auto, stale, zones, read_ahead or links.",
+                s -> Sample.byName(Mechanism.values(), s.edge.counters().mechanisms::waitsAvoided));
+        predict.counter(
+                "waits_caused{mechanism}",
+                "Requests that had to wait only because a prefetch had shifted the time at which an"
+                        + " object expires.",
+                s -> Sample.byName(Mechanism.values(), s.edge.counters().mechanisms::waitsCaused));
+        predict.json(
+                "received",
+                "All requests that reached an origin. This is the sum of"
+                        + " neurocache_origin_received_total.",
+                s -> s.received(_ -> true));
+        predict.json(
+                "received_for_visitors",
+                "Requests that reached an origin with the purpose visitor, replacement or slice.",
+                s -> s.received(FOR_VISITORS::contains));
+        predict.json(
+                "spent{mechanism}",
+                "Requests that reached an origin because of each mechanism.",
+                s -> Sample.byName(Mechanism.values(), s::spentBy));
+        predict.counter(
+                "copied_bytes",
+                "Body bytes copied from other nodes before a visitor requested them here.",
+                s -> s.edge.counters().mechanisms.copiedBytes());
+    }
+
     private static void prefetching(Section predict) {
         predict.json(
                 "prefetching",
@@ -337,27 +377,10 @@ final class Metrics {
                 "The six metrics above for each origin, along with the origin's price: the number"
                         + " of expected visits that an object needs in order to be refreshed.",
                 Sample::warmingByOrigin);
-        predict.counter(
+        predict.json(
                 "prefetches",
-                "Objects prefetched automatically because they were expected to be requested.",
-                s -> s.warming.refreshes() + s.warming.pageFetches() + s.warming.purgeFetches());
-        predict.counter(
-                "refreshes",
-                "Prefetches that refreshed an object shortly before it expired.",
-                s -> s.warming.refreshes());
-        predict.counter(
-                "page_prefetches",
-                "Prefetches triggered by a related request, such as those for a page's resources or"
-                        + " a video's next segments.",
-                s -> s.warming.pageFetches());
-        predict.counter(
-                "purge_prefetches",
-                "Prefetches that fetched an object again after it was purged.",
-                s -> s.warming.purgeFetches());
-        predict.counter(
-                "prefetch_hits",
-                "Prefetched objects that were later used to serve a request.",
-                s -> s.warming.usedFetches());
+                "Prefetches of any kind that reached an origin.",
+                s -> s.received(Purpose::isPrefetch));
         predict.counter(
                 "events_dropped",
                 "Request events dropped because the prediction thread could not keep up.",
@@ -383,6 +406,19 @@ final class Metrics {
                 "forecasts",
                 "Objects scored by the prediction models.",
                 s -> s.parts.models().forecasts());
+        predict.counter(
+                "forecasts_checked{chance}",
+                "Forecasts that were compared with what happened, by the forecast chance of a"
+                        + " visit, in percent.",
+                s -> s.byChance(Calibration.Bin::forecasts));
+        predict.counter(
+                "forecasts_expected{chance}",
+                "Sum of the chances of the checked forecasts.",
+                s -> s.byChance(Calibration.Bin::expected));
+        predict.counter(
+                "forecasts_visited{chance}",
+                "Checked forecasts whose object was requested within its lifetime.",
+                s -> s.byChance(Calibration.Bin::visited));
     }
 
     private static void eviction(Section predict) {
@@ -403,6 +439,23 @@ final class Metrics {
                 "policy_resets",
                 "Number of times the learned eviction model was reset.",
                 s -> s.guard(GuardStats::modelResets));
+        predict.counter(
+                "policy_updates",
+                "Training steps that the eviction agent has taken.",
+                s -> s.guard(GuardStats::updates));
+        predict.counter(
+                "policy_cost",
+                "What the requests for a sample of keys would have cost without a cache, in"
+                        + " billionths of the currency of the origins' prices.",
+                s -> s.guard(guard -> Math.round(guard.requestedCost() * COST_UNITS)));
+        predict.counter(
+                "policy_saved",
+                "The part of policy_cost that the cache saved.",
+                s -> s.guard(guard -> Math.round(guard.savedCost() * COST_UNITS)));
+        predict.counter(
+                "policy_saved_lru",
+                "The part of policy_cost that LRU would have saved.",
+                s -> s.guard(guard -> Math.round(guard.lruSavedCost() * COST_UNITS)));
         predict.gauge(
                 "policy_hit_ratio",
                 "Hit ratio of the active eviction policy on a sample of keys, with each request"

@@ -31,7 +31,7 @@ import java.util.TreeMap;
 public final class MetricsHistory {
     /**
      * The columns recorded for each node. All but the last two are named after their paths in
-     * {@code /metrics.json}.
+     * {@code /metrics.json}. A metric with labels is recorded as its sum.
      */
     static final List<String> COLUMNS =
             List.of(
@@ -45,6 +45,13 @@ public final class MetricsHistory {
                     "status.4xx",
                     "status.5xx",
                     "predict.prefetches",
+                    "predict.waits_avoided",
+                    "predict.waits_caused",
+                    "predict.spent",
+                    "predict.policy_cost",
+                    "predict.policy_saved",
+                    "predict.policy_saved_lru",
+                    "storage.evictions",
                     "cache_kib",
                     "fetched_kib");
 
@@ -78,7 +85,7 @@ public final class MetricsHistory {
     private static final int MAX_REPORT_SECONDS = 25;
 
     private static final int MAX_OTHER_NODES = 8;
-    private static final int VERSION = 2;
+    private static final int VERSION = 3;
     private static final int MAX_STEP_SECONDS = 86_400;
 
     private static final long DEFAULT_MILLIS = 900_000;
@@ -175,7 +182,11 @@ public final class MetricsHistory {
         JsonNode cache = stats.path("cache");
         long[] now = new long[COLUMNS.size()];
         for (int i = 0; i < now.length - 2; i++) {
-            now[i] = stats.at("/" + COLUMNS.get(i).replace('.', '/')).asLong();
+            JsonNode value = stats.at("/" + COLUMNS.get(i).replace('.', '/'));
+            now[i] =
+                    value.isObject()
+                            ? value.valueStream().mapToLong(JsonNode::asLong).sum()
+                            : value.asLong();
         }
         long fetched =
                 cache.path("bytes_from_origin").asLong() + cache.path("bytes_from_peers").asLong();

@@ -1,6 +1,7 @@
 package io.neurocache.neurod.monitoring.metrics;
 
 import io.neurocache.base.Histogram;
+import io.neurocache.base.Tally;
 import io.neurocache.cluster.protocol.NodeStatus;
 import io.neurocache.edge.Edge;
 import io.neurocache.edge.client.OriginStats;
@@ -8,12 +9,14 @@ import io.neurocache.edge.client.Purpose;
 import io.neurocache.edge.http.address.OriginAddress;
 import io.neurocache.edge.model.config.Routes;
 import io.neurocache.edge.model.exchange.Outcome;
+import io.neurocache.edge.model.insight.Mechanism;
 import io.neurocache.edge.model.insight.RouteTraffic;
 import io.neurocache.edge.server.limits.ServerCounters;
 import io.neurocache.neurod.monitoring.health.HealthMonitor;
 import io.neurocache.neurod.monitoring.health.Problem;
 import io.neurocache.neurod.prediction.PredictionStatus;
 import io.neurocache.predict.eviction.GuardStats;
+import io.neurocache.predict.forecast.Calibration;
 import io.neurocache.slab.SlabStats;
 import java.time.Duration;
 import java.time.Instant;
@@ -27,6 +30,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -73,6 +78,9 @@ final class Sample {
     /** The cumulative latency histograms, keyed by {@link Timer} or {@link OriginAddress}. */
     final Map<Object, Histogram> timers = new LinkedHashMap<>();
 
+    /** The requests that have reached any origin. */
+    private final Tally<Purpose> received = new Tally<>(Purpose.class);
+
     private final NodeMetrics node;
     private final @Nullable GuardStats guard;
 
@@ -90,6 +98,9 @@ final class Sample {
         warming = prediction.total();
 
         guard = parts.eviction().guardStats().orElse(null);
+        for (Purpose purpose : Purpose.values()) {
+            received.add(purpose, edge.originRequests(purpose));
+        }
         routes = edge.traffic().routes();
         total = RouteTraffic.sum(routes.values());
         for (Routes.Listed listed : edge.routes().all()) {
@@ -173,6 +184,20 @@ final class Sample {
                     rows.put(each.origin(), row);
                 });
         return rows;
+    }
+
+    long received(Predicate<Purpose> isIncluded) {
+        return Stream.of(Purpose.values()).filter(isIncluded).mapToLong(received::of).sum();
+    }
+
+    long spentBy(Mechanism mechanism) {
+        return Purpose.of(mechanism).map(received::of).orElse(0L);
+    }
+
+    Map<String, Number> byChance(Function<Calibration.Bin, Number> read) {
+        Map<String, Number> values = new LinkedHashMap<>();
+        prediction.calibration().forEach(bin -> values.put(bin.range(), read.apply(bin)));
+        return values;
     }
 
     static Map<String, Long> outcomes(RouteTraffic traffic) {

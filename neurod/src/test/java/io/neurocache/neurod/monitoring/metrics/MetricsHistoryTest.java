@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.neurocache.neurod.common.http.Query;
 import io.neurocache.neurod.common.http.RequestException;
@@ -186,7 +187,7 @@ class MetricsHistoryTest {
         Map<String, Object> read = read(history, period(START, START + 60, 1));
         Map<String, Object> second = JsonReader.objects(read, "nodes").getLast();
         assertEquals(2L, second.get("node"));
-        String row = ", 9" + ", 0".repeat(9) + ", 4, 0]";
+        String row = ", 9" + ", 0".repeat(MetricsHistory.COLUMNS.size() - 3) + ", 4, 0]";
         assertEquals(
                 "[[" + (START + 1) + row + ", [" + (START + 2) + row + "]",
                 String.valueOf(second.get("points")));
@@ -248,5 +249,18 @@ class MetricsHistoryTest {
         run(history, START + 60 + Duration.ofDays(90).toSeconds(), 30, 2);
 
         assertThat(first(read(history, ""), "nodes")).isNotEmpty().isEqualTo(before);
+    }
+
+    @Test
+    void aMetricWithLabelsIsRecordedAsItsSum() {
+        ObjectNode stats = JsonNodeFactory.instance.objectNode();
+        stats.putObject("predict")
+                .put("policy_saved", 7)
+                .putObject("spent")
+                .put("refresh", 2)
+                .put("auto", 3);
+        long[] columns = MetricsHistory.columns(stats);
+        assertEquals(5, columns[MetricsHistory.COLUMNS.indexOf("predict.spent")]);
+        assertEquals(7, columns[MetricsHistory.COLUMNS.indexOf("predict.policy_saved")]);
     }
 }
