@@ -18,13 +18,16 @@ export class Origin {
         const [status, headers] = PAGES[request.url] ?? [200, SHARED];
         response.writeHead(this.isFailing ? 500 : status, {
             "content-type": "text/plain",
-            "content-length": 1024,
+            "content-length": this.bodyBytes,
             ...headers,
         });
-        response.end(this.textFor(request).padEnd(1024, "x"));
+        response.end(this.textFor(request).padEnd(this.bodyBytes, "x"));
     });
 
     isFailing = false;
+
+    /** The length of every response body. */
+    bodyBytes = 1024;
 
     /** Returns the text with which a page begins. Tests can replace this function. */
     textFor = () => "";

@@ -9,7 +9,7 @@ import { OUTCOME_NAMES, OUTCOMES } from "../domain/traffic";
 import type { Point } from "../domain/trafficSeries";
 import { useDashboard, useLocation, useView } from "../store/hooks";
 import { pushQuery } from "../store/location";
-import { LONGER_RANGES, type RequestSeries } from "../store/traffic";
+import { LONGER_RANGES, type Series } from "../store/traffic";
 import { ChartFlags } from "./ChartFlags";
 import { useSize } from "./useSize";
 
@@ -20,7 +20,7 @@ const TOP = 30;
 const BOTTOM = 22;
 
 interface RequestsChartProps {
-    series: RequestSeries;
+    series: Series;
     happenings: readonly Happening[];
 }
 
@@ -58,7 +58,7 @@ export const RequestsChart = memo(function RequestsChart({
  * Lets the user choose the chart's time range. Recordings show only a label, because longer ranges
  * require the nodes' history.
  */
-function RangePicker({ windowMs }: { windowMs: number }) {
+export function RangePicker({ windowMs }: { windowMs: number }) {
     const { source } = useView();
     const range = useLocation().query.get("w") ?? "";
     const last = `last ${duration(windowMs)}`;
@@ -193,7 +193,7 @@ function LayerPaths({ layer, points, x, y }: LayerPathsProps) {
     );
 }
 
-function nearest(t: number, { points, end, windowMs }: RequestSeries): number {
+function nearest(t: number, { points, end, windowMs }: Series): number {
     const place = ((t - (end - windowMs)) / windowMs) * points.length - 1;
     return Math.max(0, Math.min(points.length - 1, Math.round(place)));
 }

@@ -51,8 +51,16 @@ function arrayOf(value: unknown): readonly unknown[] {
 }
 
 /** Returns each node's request counts per interval, with the values in the order of OUTCOMES. */
-export function outcomesOf({ columns, nodes }: History): Interval[][] {
-    const places = OUTCOMES.map((outcome) => columns.indexOf(`outcomes.${outcome}`));
+export function outcomesOf(history: History): Interval[][] {
+    return columnsOf(
+        history,
+        OUTCOMES.map((outcome) => `outcomes.${outcome}`),
+    );
+}
+
+/** Returns each node's counts per interval, with the values in the order of `names`. */
+export function columnsOf({ columns, nodes }: History, names: readonly string[]): Interval[][] {
+    const places = names.map((name) => columns.indexOf(name));
     return nodes.map(({ counts }) =>
         counts.map((each) => ({ ...each, grown: places.map((i) => each.grown[i] ?? 0) })),
     );

@@ -6,12 +6,27 @@ import type { Metrics } from "../api/wire.gen";
  * does not report it.
  */
 export function metric(metrics: Metrics | null, name: string): number | null {
-    let value: unknown = metrics;
-    for (const part of name.split(".")) {
-        if (!isObject(value)) return null;
-        value = value[part];
-    }
+    const value = valueAt(metrics, name);
     return typeof value === "number" && Number.isFinite(value) ? value : null;
+}
+
+/**
+ * Returns the counters with the given paths as the history records them: a counter with labels is
+ * summed, and a missing counter is 0.
+ */
+export function counters(metrics: Metrics, names: readonly string[]): number[] {
+    return names.map((name) => {
+        const value = valueAt(metrics, name) ?? 0;
+        return (isObject(value) ? Object.values(value) : [value])
+            .map(Number)
+            .reduce((a, b) => a + b, 0);
+    });
+}
+
+function valueAt(metrics: Metrics | null, name: string): unknown {
+    return name
+        .split(".")
+        .reduce<unknown>((value, part) => (isObject(value) ? value[part] : null), metrics);
 }
 
 export function metricText(metrics: Metrics | null, section: string, name: string): string {

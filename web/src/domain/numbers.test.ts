@@ -1,33 +1,57 @@
 import { expect, test } from "vitest";
 import { event } from "../testing/events";
 import { ago, bytes, duration, NO_DATA, percent, rate, waitingTime } from "./format";
-
+import { counters } from "./metrics";
 import {
-    evictionRules,
+    accountOf,
+    CHARTED,
     extraShare,
+    forecastBins,
+    gainsPerMinute,
     mostPrefetched,
+    savedShares,
     warmingByOrigin,
-    warmingIn,
 } from "./prediction";
 
-test("warming is the difference that prefetching makes in the time range", () => {
-    const stats = (t: number, n: number) =>
-        event("stats", {
-            t,
-            stats: {
-                predict: {
-                    waits: 3 * n,
-                    waits_without: 4 * n,
-                    wait_seconds: n,
-                    wait_seconds_without: 1.5 * n,
-                    origin_requests: 5 * n,
-                    origin_requests_without: 4 * n,
-                },
-            },
-        });
-    const warming = warmingIn([stats(1_000, 10), stats(2_000, 30)], 1, 60_000);
-    expect(warming).toMatchObject({ waits: 60, waitsWithout: 80, savedSeconds: 10 });
-    expect(extraShare(warming)).toBe(0.25);
+test("the rows of the account add up to what the origins received", () => {
+    const predict = {
+        received: 100,
+        received_for_visitors: 70,
+        spent: { refresh: 20, auto: 4 },
+        waits_avoided: { refresh: 11, auto: 5 },
+        waits_caused: { refresh: 1 },
+    };
+    const account = accountOf([{ predict }, null, { predict }]);
+    expect(account).toMatchObject({ waits: 30, spent: 48, received: 200 });
+    expect(
+        account?.rows
+            .filter(({ requests }) => requests > 0)
+            .map(({ name, waits, requests }) => [name, waits, requests]),
+    ).toEqual([
+        ["Refresh", 20, 40],
+        ["Stale (auto)", 10, 8],
+        ["Visitors", null, 140],
+        ["Other", null, 12],
+    ]);
+    expect(gainsPerMinute(counters({ predict }, CHARTED))).toEqual([15 * 60, 24 * 60]);
+    expect(accountOf([null])).toBeNull();
+});
+
+test("forecasts of several nodes are weighted by their number", () => {
+    const node = (checked: number, expected: number, visited: number) => ({
+        predict: {
+            forecasts_checked: { "0-20": 0, "20-40": checked },
+            forecasts_expected: { "20-40": expected },
+            forecasts_visited: { "20-40": visited },
+        },
+    });
+    expect(forecastBins([node(10, 3, 10), node(90, 22, 20)])).toEqual([
+        { range: "0-20", checked: 0, forecast: null, visited: null },
+        { range: "20-40", checked: 100, forecast: 0.25, visited: 0.3 },
+    ]);
+});
+
+test("a waiting time may be short or negative", () => {
     expect([0, 0.44, -2, 75].map(waitingTime)).toEqual(["0 s", "0.4 s", "-2.0 s", "1 min 15 s"]);
 });
 
@@ -56,13 +80,10 @@ test("prefetched objects are weighted by sampling", () => {
     ]);
 });
 
-test("eviction rules are compared once something was evicted", () => {
-    const predict = { policy_live: "lru", policy_hit_ratio: 0.9, policy_hit_ratio_lru: 0.8 };
-    expect(evictionRules([{ predict, storage: { evictions: 0 } }])).toEqual([]);
-    expect(evictionRules([{ predict, storage: { evictions: 1 } }, null])).toEqual([
-        { name: "PPO", isLive: false, hitRatio: 0.9 },
-        { name: "LRU", isLive: true, hitRatio: 0.8 },
-    ]);
+test("an interval without requests has no saved share", () => {
+    const predict = { policy_cost: 200, policy_saved: 100, policy_saved_lru: 50 };
+    expect(savedShares(counters({ predict }, CHARTED))).toEqual([0.5, 0.25]);
+    expect(savedShares(counters({}, CHARTED))).toEqual([null, null]);
 });
 
 test("numbers are formatted for people", () => {

@@ -1,16 +1,13 @@
 import { isObject, type WireEvent } from "../api/wire";
 import type { Metrics } from "../api/wire.gen";
-import { metric, metricText, total } from "./metrics";
-import { samplesIn } from "./samples";
-import { growth } from "./traffic";
+import { bytes } from "./format";
+import { ratio, total } from "./metrics";
 
 /**
  * The effect of prefetching: the actual counts, alongside estimates of what they would have been
  * without prefetching.
  */
 export interface Warming {
-    waits: number;
-    waitsWithout: number;
     savedSeconds: number;
     originRequests: number;
     originRequestsWithout: number;
@@ -18,8 +15,6 @@ export interface Warming {
 
 function warming(counter: (name: string) => number): Warming {
     return {
-        waits: counter("waits"),
-        waitsWithout: counter("waits_without"),
         savedSeconds: counter("wait_seconds_without") - counter("wait_seconds"),
         originRequests: counter("origin_requests"),
         originRequestsWithout: counter("origin_requests_without"),
@@ -35,23 +30,6 @@ export function extraShare({ originRequests, originRequestsWithout }: Warming): 
 }
 
 /**
- * Returns the effect of prefetching across all nodes and origins during the `windowMs` before the
- * event at index `end`.
- */
-export function warmingIn(events: readonly WireEvent[], end: number, windowMs: number): Warming {
-    const samples = samplesIn(events, end, windowMs);
-    const nodes = [...new Set(samples.map(({ node }) => node))].map((node) =>
-        samples.filter((sample) => sample.node === node).map(({ metrics }) => metrics),
-    );
-    return warming((name) =>
-        nodes.reduce((sum, own) => {
-            const at = (i: number) => metric(own.at(i) ?? null, `predict.${name}`) ?? 0;
-            return sum + growth(at(0), at(-1));
-        }, 0),
-    );
-}
-
-/**
  * Returns the effect of prefetching on each origin since the nodes started, busiest origin first.
  */
 export function warmingByOrigin(all: readonly (Metrics | null)[]): [string, Warming][] {
@@ -64,17 +42,6 @@ export function warmingByOrigin(all: readonly (Metrics | null)[]): [string, Warm
             return [origin, warming((name) => total(rows, name) ?? 0)];
         })
         .sort(([, a], [, b]) => b.originRequestsWithout - a.originRequestsWithout);
-}
-
-/**
- * Returns the counters that the chart uses to compute avoided waits and extra origin requests, or
- * null if any counter is missing.
- */
-export function warmingCounts(metrics: Metrics): readonly number[] | null {
-    const counts = ["waits", "waits_without", "origin_requests", "origin_requests_without"].map(
-        (name) => metric(metrics, `predict.${name}`),
-    );
-    return counts.every((each) => each !== null) ? counts : null;
 }
 
 export interface Prefetched {
@@ -102,36 +69,119 @@ export function mostPrefetched(
     return [...byKey.values()].sort((a, b) => b.times - a.times).slice(0, limit);
 }
 
-export interface EvictionRule {
-    name: string;
-    /**
-     * Whether this is the active eviction policy. The other policies are only simulated for
-     * comparison.
-     */
-    isLive: boolean;
-    hitRatio: number;
-}
-
-const RULES = [
-    ["ppo", "PPO", "policy_hit_ratio"],
-    ["s3fifo", "S3-FIFO", "policy_hit_ratio_s3fifo"],
-    ["lru", "LRU", "policy_hit_ratio_lru"],
+const MECHANISMS = [
+    ["refresh", "Refresh", "Fetches an object again before it expires."],
+    ["page_files", "Page files", "Fetches the expired files of a requested page."],
+    ["refill", "Refill", "Fetches popular objects again after a purge."],
+    ["auto", "Stale (auto)", "Serves an expired copy that has probably not changed."],
+    ["stale", "Stale (fixed window)", "Serves an expired copy within stale-while-revalidate."],
+    ["zones", "Zones", "Copies popular objects from other nodes."],
+    ["read_ahead", "Read-ahead", "Fetches the next URLs of a numbered sequence."],
+    ["links", "Links", "Sends a cached page as the visitor presses its link."],
 ] as const;
 
-/**
- * Returns each eviction policy's hit ratio on a sample of keys, averaged over the nodes. Nodes that
- * have not evicted anything are ignored, because all policies behave the same until the cache is
- * full.
- */
-export function evictionRules(nodes: readonly (Metrics | null)[]): EvictionRule[] {
-    const all = nodes.filter((each) => (metric(each, "storage.evictions") ?? 0) > 0);
-    const live = all.map((each) => metricText(each, "predict", "policy_live")).find(Boolean);
-    return RULES.flatMap(([id, name, field]) => {
-        const known = all
-            .map((each) => metric(each, `predict.${field}`))
-            .filter((value) => value !== null);
-        if (known.length === 0) return [];
-        const hitRatio = known.reduce((a, b) => a + b, 0) / known.length;
-        return [{ name, isLive: id === live, hitRatio }];
+/** The avoided waits and the origin requests since the nodes started.  */
+export interface Account {
+    rows: { name: string; meaning: string; waits: number | null; requests: number }[];
+    waits: number;
+    /** The origin requests of all mechanisms. */
+    spent: number;
+    /** All requests that the origins received, which is the sum of the rows. */
+    received: number;
+}
+
+/** Adds up the nodes' counts by mechanism, or returns null if no node reports them. */
+export function accountOf(all: readonly (Metrics | null)[]): Account | null {
+    const received = total(all, "predict.received");
+    if (received === null) return null;
+    const sum = (name: string) => total(all, `predict.${name}`) ?? 0;
+    const rows = MECHANISMS.map(([id, name, meaning]) => ({
+        name,
+        meaning:
+            id === "zones" && sum("copied_bytes") > 0
+                ? `${meaning} It has copied ${bytes(sum("copied_bytes"))}.`
+                : meaning,
+        waits: sum(`waits_avoided.${id}`) - sum(`waits_caused.${id}`),
+        requests: sum(`spent.${id}`),
+    }));
+    const spent = rows.reduce((before, row) => before + row.requests, 0);
+    const visitors = sum("received_for_visitors");
+    return {
+        rows: [
+            ...rows,
+            {
+                name: "Visitors",
+                meaning: "Misses and requests that cannot be cached.",
+                waits: null,
+                requests: visitors,
+            },
+            {
+                name: "Other",
+                meaning: "Health checks, other checks and manual prefetches.",
+                waits: null,
+                requests: received - visitors - spent,
+            },
+        ],
+        waits: rows.reduce((before, row) => before + row.waits, 0),
+        spent,
+        received,
+    };
+}
+
+/** The forecasts in one range of chances. The shares are null if none has been checked. */
+export interface ForecastBin {
+    range: string;
+    checked: number;
+    forecast: number | null;
+    visited: number | null;
+}
+
+/** Returns the checked forecasts of all nodes, from the lowest chances to the highest. */
+export function forecastBins(all: readonly (Metrics | null)[]): ForecastBin[] {
+    const ranges = all
+        .map((each) => (isObject(each?.predict) ? each.predict.forecasts_checked : null))
+        .filter(isObject)
+        .flatMap((table) => Object.keys(table));
+    return [...new Set(ranges)].map((range) => {
+        const sum = (name: string) => total(all, `predict.forecasts_${name}.${range}`) ?? 0;
+        const checked = sum("checked");
+        return {
+            range,
+            checked,
+            forecast: ratio(sum("expected"), checked),
+            visited: ratio(sum("visited"), checked),
+        };
     });
+}
+
+/** The counters that the page charts over time. The functions below take their rates. */
+export const CHARTED = [
+    "predict.policy_cost",
+    "predict.policy_saved",
+    "predict.policy_saved_lru",
+    "storage.evictions",
+    "predict.waits_avoided",
+    "predict.waits_caused",
+    "predict.spent",
+] as const;
+
+export function rateOf(rates: readonly number[], name: (typeof CHARTED)[number]): number {
+    return rates[CHARTED.indexOf(name)] ?? 0;
+}
+
+/** Returns the shares of the origin's cost that the cache saved and that LRU would have saved. */
+export function savedShares(rates: readonly number[]): [number | null, number | null] {
+    const cost = rateOf(rates, "predict.policy_cost");
+    // The three counters are not read at the same instant, so a share can slightly exceed 1.
+    const share = (saved: number) => ratio(Math.min(saved, cost), cost);
+    return [
+        share(rateOf(rates, "predict.policy_saved")),
+        share(rateOf(rates, "predict.policy_saved_lru")),
+    ];
+}
+
+/** Returns the waits that the mechanisms avoid and the origin requests that they send, per minute. */
+export function gainsPerMinute(rates: readonly number[]): [number, number] {
+    const waits = rateOf(rates, "predict.waits_avoided") - rateOf(rates, "predict.waits_caused");
+    return [60 * Math.max(0, waits), 60 * rateOf(rates, "predict.spent")];
 }

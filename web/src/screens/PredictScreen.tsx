@@ -1,96 +1,202 @@
 import type { Metrics } from "../api/wire.gen";
 import { Block } from "../components/Block";
-import { EvictionRules } from "../components/EvictionRules";
 import { Link } from "../components/Link";
-import { PrefetchBars } from "../components/PrefetchBars";
-import { count, counted, duration, nodeName, percent, rate, waitingTime } from "../domain/format";
-import { metric, metricText } from "../domain/metrics";
+import { MechanismTable } from "../components/MechanismTable";
+import { ForecastBars, Lines } from "../components/PredictionCharts";
+import { RangePicker } from "../components/RequestsChart";
+import { count, counted, nodeName, percent, rate, waitingTime } from "../domain/format";
+import { columnsOf } from "../domain/history";
+import { counters, metric, metricText, total } from "../domain/metrics";
 import {
-    evictionRules,
+    accountOf,
+    CHARTED,
     extraShare,
+    forecastBins,
+    gainsPerMinute,
     mostPrefetched,
+    rateOf,
+    savedShares,
     type Warming,
     warmingByOrigin,
-    warmingIn,
 } from "../domain/prediction";
 import { shortOrigin } from "../domain/routes";
 import { useEvents, useView } from "../store/hooks";
 import { linkTo } from "../store/location";
-import { useLoadedWindow } from "../store/traffic";
+import { type Series, useSeries } from "../store/traffic";
 import { explainQuery } from "./screens";
 import "../styles/prediction.css";
 
 const LISTED = 6;
 
-/**
- * The Prediction page, which shows the benefit and cost of prefetching and compares the eviction
- * policies.
- */
+/** The number of points in a chart. With more, each share would rest on too few requests. */
+const POINTS = 30;
+
+/** The Prediction page, which shows how well the models do and what each mechanism gains and costs. */
 export function PredictScreen() {
     const { state, historyStepMs } = useView();
-    const windowMs = useLoadedWindow();
-    const warming = useEvents((events, end) => warmingIn(events, end, windowMs));
+    const series = useSeries(
+        POINTS,
+        (metrics) => counters(metrics, CHARTED),
+        (history) => columnsOf(history, CHARTED),
+    );
+    const sums = CHARTED.map((_, i) =>
+        series.points.reduce((sum, { rates }) => sum + (rates?.[i] ?? 0), 0),
+    );
     const metrics = state.nodes.map((each) => each.metrics);
     const budgets = metrics.map((each) => metric(each, "predict.budget")).filter((b) => b !== null);
     const budget = budgets.length === 0 ? null : Math.max(...budgets);
-    const rules = evictionRules(metrics);
+    const account = accountOf(metrics);
     if (historyStepMs !== null) {
-        return <h1 className="panel state">Prediction data is not kept in the history.</h1>;
+        return (
+            <h1 className="panel state">
+                This page cannot be rewound that far. Go back to live and choose a longer time
+                range.
+            </h1>
+        );
     }
     return (
         <>
             <h1 className="visually-hidden">Prediction</h1>
             <div className="saved">
                 <p className="figure" data-testid="saved">
-                    {waitingTime(warming.savedSeconds)} <span>of waiting saved</span>
+                    {count(account?.waits ?? null)}{" "}
+                    <span>{account?.waits === 1 ? "wait" : "waits"} avoided</span>
                 </p>
                 <div>
-                    <p>{explained(warming, budget, windowMs)}</p>
+                    {account === null ? null : (
+                        <p>
+                            Since the nodes started, the origins have received{" "}
+                            {counted(account.received, "request")}, including {count(account.spent)}{" "}
+                            sent in the background to spare visitors a wait.
+                        </p>
+                    )}
+                    {budget === 0 ? (
+                        <p>Prefetching is off. Turn it on with neuroctl predict on.</p>
+                    ) : null}
                     {state.nodes.map(({ id, metrics }) => (
                         <ModelProblem key={id} id={id} metrics={metrics} />
                     ))}
                 </div>
             </div>
-            <Block
-                title="Benefit and cost of prefetching"
-                note={
-                    <span className="keys-of">
-                        <i className="key hit" /> waits avoided
-                        <i className="key extra" />
-                        extra requests
-                    </span>
-                }
-            >
-                <PrefetchBars windowMs={windowMs} />
-            </Block>
-            <div className="two">
+            <div className="two prediction">
                 <Block
-                    title="Prefetch budget per origin"
-                    note="extra requests since the nodes started"
+                    title="Eviction: PPO against LRU"
+                    note={<RangePicker windowMs={series.windowMs} />}
                 >
-                    <Budgets origins={warmingByOrigin(metrics)} budget={budget ?? 0} />
+                    <Eviction series={series} sums={sums} />
                 </Block>
-                <Block title="Prefetched most often" note="expected visits">
-                    <MostPrefetched />
+                <Block title="Forecasts against what happened" note="since the nodes started">
+                    <Forecasts metrics={metrics} />
                 </Block>
+                <Block title="By mechanism" note="since the nodes started">
+                    {account === null ? (
+                        <p className="calm">No node has reported these counts.</p>
+                    ) : (
+                        <MechanismTable account={account} />
+                    )}
+                    <p className="soft">
+                        When a background request avoids a wait, it replaces the request that the
+                        visitor would have caused. Only the others are extra load.
+                    </p>
+                </Block>
+                <div>
+                    <Block title="All mechanisms over time" note="per minute">
+                        {Math.max(...gainsPerMinute(sums)) === 0 ? (
+                            <p className="calm">No mechanism was active in this period.</p>
+                        ) : (
+                            <Lines
+                                label="Avoided waits and background requests per minute, over time"
+                                names={["waits avoided", "origin requests"]}
+                                series={series}
+                                read={gainsPerMinute}
+                                minTop={4}
+                                format={count}
+                            />
+                        )}
+                    </Block>
+                    <Block
+                        title="Prefetch budget per origin"
+                        note="extra requests for cacheable objects"
+                    >
+                        <Budgets origins={warmingByOrigin(metrics)} budget={budget ?? 0} />
+                    </Block>
+                    <Block title="Prefetched most often" note="expected visits">
+                        <MostPrefetched />
+                    </Block>
+                </div>
             </div>
-            {rules.length === 0 ? null : (
-                <Block title="Hit ratio by eviction policy" note="weighted by fetch cost">
-                    <EvictionRules rules={rules} />
-                </Block>
-            )}
         </>
     );
 }
 
-function explained(warming: Warming, budget: number | null, windowMs: number): string {
-    if (budget === 0) return "Prefetching is off. Turn it on with neuroctl predict on.";
-    const range = windowMs === 60_000 ? "minute" : duration(windowMs);
-    const { waits, waitsWithout, originRequests, originRequestsWithout } = warming;
-    if (waitsWithout === 0) return `There were no cache misses in the last ${range}.`;
+function Eviction({ series, sums }: { series: Series; sums: readonly number[] }) {
+    const { nodes } = useView().state;
+    const all = nodes.map((each) => each.metrics);
+    const updates = total(all, "predict.policy_updates");
+    const [saved, savedByLru] = savedShares(sums);
+    if (updates === null)
+        return <p className="calm">No node reports a PPO agent. It runs with --eviction ppo.</p>;
+    if (!total(all, "storage.evictions") && rateOf(sums, "storage.evictions") === 0) {
+        return (
+            <p className="calm">
+                The cache has not had to evict anything yet. The comparison appears once it is full,
+                because until then every policy keeps the same objects.
+            </p>
+        );
+    }
+    if (saved === null) return <p className="calm">No requests were compared in this period.</p>;
     return (
-        `In the last ${range}, visitors waited for an origin ${counted(waits, "time")}, compared with an estimated ${count(waitsWithout)} without prefetching. ` +
-        `The origins received ${counted(originRequests, "request")} instead of ${count(originRequestsWithout)}.`
+        <>
+            <Lines
+                label="The share of the origin's cost that the cache saved and that LRU would have saved, over time"
+                names={["origin cost saved", "with LRU"]}
+                series={series}
+                read={savedShares}
+                minTop={0.04}
+                format={(level) => percent(level, 0)}
+            />
+            <p>
+                In this period, the cache saved <b>{percent(saved)}</b> of the origin's cost. LRU
+                would have saved <b>{percent(savedByLru)}</b> on the same requests. The agent has
+                taken {counted(updates, "training step")}.
+            </p>
+            {nodes.map(({ id, metrics }) => {
+                const live = metricText(metrics, "predict", "policy_live");
+                return live === "" || live === "ppo" ? null : (
+                    <p key={id} className="soft">
+                        {nodeName(id)} is using {live} for now, because its agent fell behind.
+                    </p>
+                );
+            })}
+        </>
+    );
+}
+
+function Forecasts({ metrics }: { metrics: readonly (Metrics | null)[] }) {
+    const bins = forecastBins(metrics);
+    const models = metrics
+        .filter((each) => forecastBins([each]).some(({ checked }) => checked > 0))
+        .map((each) =>
+            metricText(each, "predict", "model") === "rate" ? "the rate rule" : "GPT-2",
+        );
+    if (models.length === 0) {
+        return (
+            <p className="calm">
+                No forecast has been checked yet. GPT-2 makes one when an object that several
+                visitors have requested is about to expire, and the result is known one lifetime
+                later.
+            </p>
+        );
+    }
+    return (
+        <>
+            <ForecastBars bins={bins} />
+            <p>
+                When an object expires, {[...new Set(models)].join(" or ")} forecasts the chance of
+                a visit within its next lifetime. The forecasts are grouped by that chance. If they
+                are accurate, the two bars of each group are equally high.
+            </p>
+        </>
     );
 }
 
@@ -106,7 +212,7 @@ function ModelProblem({ id, metrics }: { id: number; metrics: Metrics | null }) 
 
 function Budgets({ origins, budget }: { origins: [string, Warming][]; budget: number }) {
     if (origins.length === 0)
-        return <p className="calm">No requests have been sent to an origin yet.</p>;
+        return <p className="calm">No cacheable objects have been fetched yet.</p>;
     return (
         <ul className="ahead budgets">
             {origins.map(([origin, warming]) => {

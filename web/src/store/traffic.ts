@@ -1,5 +1,6 @@
 import { useEffect, useMemo, useState } from "react";
 import { trafficHistory } from "../api/http";
+import type { Metrics } from "../api/wire.gen";
 import { type Headline, headline } from "../domain/headline";
 import {
     beginOf,
@@ -14,7 +15,7 @@ import { effectOf, type Problem, problemsAt } from "../domain/problems";
 import { samplesIn } from "../domain/samples";
 import { OUTCOMES, outcomeCounts } from "../domain/traffic";
 import { type Traffic, trafficAt } from "../domain/trafficNow";
-import { binned, type Point, ratesOver } from "../domain/trafficSeries";
+import { binned, type Interval, type Point, ratesOver } from "../domain/trafficSeries";
 import { useDashboard, useDisplayedSecond, useLocation, useView } from "./hooks";
 
 const MINUTE_MS = 60_000;
@@ -77,23 +78,26 @@ function rangeFor(knownMs: number): number {
     return RANGES_MS.find((range) => range >= knownMs) ?? QUARTER_MS;
 }
 
-/**
- * Returns the time range, in milliseconds, for charts that are drawn only from the loaded events.
- */
-export function useLoadedWindow(): number {
-    const { log } = useDashboard();
-    const { state } = useView();
-    return rangeFor(state.t - log.range[0]);
-}
-
-export interface RequestSeries {
+export interface Series {
     points: readonly Point[];
     end: number;
     windowMs: number;
 }
 
 /** Returns a time series of request rates by outcome, ending at the displayed time. */
-export function useRequestSeries(): RequestSeries {
+export function useRequestSeries(): Series {
+    return useSeries(POINTS, outcomeCounts, outcomesOf);
+}
+
+/**
+ * Returns a time series of rates from the loaded events, extended into the past by the nodes'
+ * history. The two functions must select the same counters, and must not change between renders.
+ */
+export function useSeries(
+    points: number,
+    ofMetrics: (metrics: Metrics) => readonly number[] | null,
+    ofHistory: (history: History) => Interval[][],
+): Series {
     const dashboard = useDashboard();
     const { position, state, source } = useView();
     const second = useDisplayedSecond();
@@ -104,10 +108,10 @@ export function useRequestSeries(): RequestSeries {
         const { events, range } = dashboard.log;
         const known = state.t - Math.min(range[0], beginOf(history));
         const windowMs = longer ?? rangeFor(known);
-        const span = { end: state.t, windowMs, points: POINTS };
-        const recent = ratesOver(samplesIn(events, position, windowMs), span, outcomeCounts);
+        const span = { end: state.t, windowMs, points };
+        const recent = ratesOver(samplesIn(events, position, windowMs), span, ofMetrics);
         return {
-            points: filled(recent, binned(outcomesOf(history), span), range[0] + SPARSE_MS),
+            points: filled(recent, binned(ofHistory(history), span), range[0] + SPARSE_MS),
             end: state.t,
             windowMs,
         };
@@ -138,7 +142,7 @@ export function useHistory(t: number, windowMs: number): History {
 }
 
 /** Returns the highest total request rate in the series. */
-export function peakOf({ points }: RequestSeries): number {
+export function peakOf({ points }: Series): number {
     const sums = points.map(({ rates }) =>
         OUTCOMES.reduce((sum, _, i) => sum + (rates?.[i] ?? 0), 0),
     );
