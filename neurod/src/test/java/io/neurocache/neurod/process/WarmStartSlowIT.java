@@ -39,9 +39,9 @@ class WarmStartSlowIT {
             NeurodProcess empty = cluster.restart(1);
             empty.awaitReady();
 
-            empty.awaitMetric("peer_fills", 1);
+            empty.awaitMetric("copied_objects", 1);
             String status = empty.get(PATH).headers().firstValue("Cache-Status").orElseThrow();
-            assertTrue(status.contains("; hit") || status.contains("; collapsed"), status);
+            assertTrue(status.contains("; hit"), status);
             assertEquals(fetches, origin.requests().size());
         }
     }

@@ -354,6 +354,11 @@ final class Metrics {
                 "Requests that reached an origin because of each mechanism.",
                 s -> Sample.byName(Mechanism.values(), s::spentBy));
         predict.counter(
+                "copied_objects",
+                "Objects copied from other nodes, or renewed from them, before a visitor requested"
+                        + " them here.",
+                s -> s.edge.counters().mechanisms.copies());
+        predict.counter(
                 "copied_bytes",
                 "Body bytes copied from other nodes before a visitor requested them here.",
                 s -> s.edge.counters().mechanisms.copiedBytes());
