@@ -1,5 +1,6 @@
 package io.neurocache.edge;
 
+import io.neurocache.base.Check;
 import io.neurocache.edge.cache.request.CacheRequest;
 import io.neurocache.edge.cache.upstream.UpstreamSelector;
 import io.neurocache.edge.handler.access.PasswordCheck;
@@ -100,6 +101,33 @@ final class RouteGate implements AutoCloseable {
             next.run();
             return;
         }
+        changeHeaders(exchange, cacheRequest, route);
+        List<ForwardAuth> services = route.access().services();
+        Runnable serve =
+                route.origins().isEmpty()
+                        ? () -> respond(exchange, cacheRequest.target(), route)
+                        : next;
+        admit(exchange, route, () -> askServices(exchange, cacheRequest.key(), services, serve));
+    }
+
+    /**
+     * Applies the rules of a route that is not {@linkplain AccessRules#isRestricted restricted} to
+     * a request without a body. Unlike {@link #enter}, this method never responds.
+     *
+     * @return whether the request may be served
+     */
+    boolean tryEnter(Exchange exchange, CacheRequest cacheRequest, Route route) {
+        AccessRules access = route.access();
+        Check.argument(!access.isRestricted(), "the route must not be restricted");
+        InetAddress client = exchange.visitor().address();
+        if (!access.permits(client) || waitNanos(access.rateLimits(), client) > 0) {
+            return false;
+        }
+        changeHeaders(exchange, cacheRequest, route);
+        return true;
+    }
+
+    private static void changeHeaders(Exchange exchange, CacheRequest cacheRequest, Route route) {
         if (route.find(RouteKey.HEADERS) != null && cacheRequest.peer() == null) {
             RequestValues values = exchange.visitor().values(exchange.request());
             boolean isPage = CacheKey.isPage(cacheRequest.key());
@@ -110,12 +138,6 @@ final class RouteGate implements AutoCloseable {
                 return isPage ? changes : changes.keeping("Content-Security-Policy");
             });
         }
-        List<ForwardAuth> services = route.access().services();
-        Runnable serve =
-                route.origins().isEmpty()
-                        ? () -> respond(exchange, cacheRequest.target(), route)
-                        : next;
-        admit(exchange, route, () -> askServices(exchange, cacheRequest.key(), services, serve));
     }
 
     /** Runs {@code next} if the client may use the route, and sends an error response otherwise. */

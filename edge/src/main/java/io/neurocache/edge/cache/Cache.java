@@ -43,6 +43,7 @@ import io.neurocache.edge.store.SelectedResponse;
 import io.neurocache.edge.store.StoredObjects;
 import io.neurocache.edge.store.compression.Compressor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /**
@@ -274,11 +275,7 @@ public final class Cache {
      */
     public void serve(Exchange exchange, CacheRequest received) {
         PeerRequestInfo peer = received.peer();
-        // A peer forwards proxy headers only if it received them from a trusted proxy.
-        boolean trustsKeyHeaders =
-                !received.keyHeaders().isEmpty()
-                        && (peer != null || trust(exchange) == UpstreamFields.Trust.TRUSTED_PROXY);
-        CacheRequest request = trustsKeyHeaders ? received.trustingKeyHeaders() : received;
+        CacheRequest request = withTrust(exchange, received);
         if (peer == null) {
             lookup.start(exchange, request, Attempt.FIRST);
             readAhead.requested(exchange, request);
@@ -291,6 +288,28 @@ public final class Cache {
                 serveSlice(exchange, request.forPeer(peer), slice);
             }
         }
+    }
+
+    /**
+     * Serves a client's request if a fresh HTML page for it is in memory. This never causes a
+     * request to an origin or a peer. Must be called on the exchange's event loop.
+     *
+     * @param admission called only if such a page exists, and returns whether the client may have
+     *     it
+     * @return false if nothing was sent, in which case no miss has been counted either
+     */
+    public boolean tryServeFreshPage(
+            Exchange exchange, CacheRequest request, BooleanSupplier admission) {
+        return lookup.tryServeFreshPage(exchange, withTrust(exchange, request), admission);
+    }
+
+    private CacheRequest withTrust(Exchange exchange, CacheRequest request) {
+        // A peer forwards proxy headers only if it received them from a trusted proxy.
+        boolean trustsKeyHeaders =
+                !request.keyHeaders().isEmpty()
+                        && (request.peer() != null
+                                || trust(exchange) == UpstreamFields.Trust.TRUSTED_PROXY);
+        return trustsKeyHeaders ? request.trustingKeyHeaders() : request;
     }
 
     private void serveSlice(Exchange exchange, CacheRequest request, Slice slice) {

@@ -58,6 +58,21 @@ public final class Fields {
     }
 
     /**
+     * Decodes lines of the form {@code Name: value CRLF} that the edge itself has encoded. They are
+     * not validated.
+     */
+    public static Fields ofLines(String lines) {
+        Builder fields = builder();
+        int end;
+        for (int start = 0; start < lines.length(); start = end + 2) {
+            int colon = lines.indexOf(':', start);
+            end = lines.indexOf('\r', colon);
+            fields.add(lines.substring(start, colon), lines.substring(colon + 2, end));
+        }
+        return fields.build();
+    }
+
+    /**
      * Copies headers from an iterator of name-value pairs, like those returned by Netty's header
      * classes.
      */

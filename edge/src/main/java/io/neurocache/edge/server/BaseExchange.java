@@ -322,7 +322,7 @@ abstract class BaseExchange extends RoutedExchange implements RequestBodyReader.
             body = new RequestBodyReader(this, null, client.server().counters);
         }
         sendHead(
-                withCookies(head),
+                withSpeculationRules(withCookies(head), storedFields),
                 storedFields,
                 tunnel ? BodyKind.TUNNEL : kind(bodyless, bodyFollows, length));
         if (!bodyFollows && phase == Phase.STREAMING) {

@@ -251,16 +251,8 @@ public final class StoredHead {
     }
 
     private static Fields decodeLines(MemorySegment block) {
-        String lines =
-                new String(block.toArray(ValueLayout.JAVA_BYTE), StandardCharsets.ISO_8859_1);
-        Fields.Builder fields = Fields.builder();
-        int end;
-        for (int start = 0; start < lines.length(); start = end + 2) {
-            int colon = lines.indexOf(':', start);
-            end = lines.indexOf('\r', colon);
-            fields.add(lines.substring(start, colon), lines.substring(colon + 2, end));
-        }
-        return fields.build();
+        return Fields.ofLines(
+                new String(block.toArray(ValueLayout.JAVA_BYTE), StandardCharsets.ISO_8859_1));
     }
 
     private byte[] with(Freshness fresh, long index, Fields lines, CompressedCopies copies) {

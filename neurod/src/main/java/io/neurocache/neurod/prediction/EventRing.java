@@ -83,6 +83,7 @@ final class EventRing {
         @Nullable String destination;
 
         boolean hasReferrer;
+        boolean isPressedLink;
         Outcome outcome = Outcome.HIT;
         boolean isCacheable;
         long freshMillis;

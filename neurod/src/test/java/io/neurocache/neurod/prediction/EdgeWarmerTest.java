@@ -570,6 +570,32 @@ class EdgeWarmerTest implements PredictionListener {
         assertCounted(Mechanism.PAGE_FILES, 1);
     }
 
+    @ParameterizedTest
+    @CsvSource({"'\"neurocache\"', 0", "'\"application\"', 1"})
+    void aPressedLinkDoesNotPrefetchSubresources(String tags, int expected) throws IOException {
+        for (int client = 1_000; client < 1_002; client++) {
+            fields = "Content-Type: text/html\r\nCache-Control: max-age=600";
+            begin(client, "/page").get();
+            fields = "Cache-Control: max-age=10";
+            begin(client, "/a.css", "Referer", SITE + "/page").get();
+        }
+        pass(11);
+        makePopular("/other");
+        assertTrue(isHit(begin(1_002, "/page", "Sec-Speculation-Tags", tags).get()));
+        runOnce();
+        assertEquals(expected, prefetches().size());
+    }
+
+    @Test
+    void aPageThatIsReachedOnlyByPressedLinksStaysFresh() throws IOException {
+        fields = "Content-Type: text/html\r\nCache-Control: max-age=10";
+        makePopular("/");
+        for (int i = 0; i < 80; i++) {
+            assertEquals(200, get("/", "Sec-Speculation-Tags", "\"neurocache\"").statusCode());
+            pass(2.5);
+        }
+    }
+
     /** Serves pages without a lifetime on a site with the given settings. */
     private void serveGuessedPages(Path folder, String settings)
             throws IOException, ConfigException {

@@ -210,7 +210,8 @@ public final class Warmer {
      */
     public void requested(Request request, double time) {
         setTime(time);
-        if (request.role() != Request.Role.PAGE
+        boolean isPage = request.role() == Request.Role.PAGE;
+        if (!(isPage || request.role() == Request.Role.PRESSED_LINK)
                 || request.isCrawler()
                 || request.key().length() > Request.MAX_KEY_CHARS) {
             return;
@@ -225,7 +226,9 @@ public final class Warmer {
         KnownObject page = objects.get(request.key());
         PageFiles files = page == null ? null : page.files;
         if (files != null) {
-            fetchFiles(files, view);
+            if (isPage) {
+                fetchFiles(files, view);
+            }
             watch(view.page(), files);
             bytes -= files.bytes();
             if (!files.add(view)) {

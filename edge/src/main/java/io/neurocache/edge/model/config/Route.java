@@ -555,9 +555,17 @@ public final class Route {
         return extraPrefetch.contains(Prefetch.READ_AHEAD) && isOpenToPrefetch();
     }
 
-    /** Returns whether {@code prefetch: links} is in effect, which it never is in observe mode. */
+    /**
+     * Returns whether this route's pages ask browsers to prefetch their links. The pages themselves
+     * need not be cached.
+     */
     public boolean prefetchesLinks() {
-        return extraPrefetch.contains(Prefetch.LINKS) && !isObserved();
+        return extraPrefetch.contains(Prefetch.LINKS) && !isObserved() && !access.isRestricted();
+    }
+
+    /** Returns whether a browser may prefetch this route's pages when a link to one is pressed. */
+    public boolean servesPressedLinks() {
+        return (get(RouteKey.PREFETCH) || prefetchesLinks()) && isOpenToPrefetch();
     }
 
     private boolean isOpenToPrefetch() {
