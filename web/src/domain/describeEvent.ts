@@ -1,5 +1,5 @@
 import type { EventOf, WireEvent } from "../api/wire";
-import { bytes, count, millis, nodeName, percent, rate } from "./format";
+import { bytes, count, millis, nodeName, percent } from "./format";
 import { metric } from "./metrics";
 
 /**
@@ -141,5 +141,5 @@ const REASONS = {
 };
 
 export function prefetchReason({ reason, score }: EventOf<"prefetch">): string {
-    return `${REASONS[reason]}, ${rate(score)} visits expected`;
+    return `${REASONS[reason]}, ${percent(score, 0)} chance of a visit`;
 }

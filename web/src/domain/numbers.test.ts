@@ -75,8 +75,8 @@ test("prefetched objects are weighted by sampling", () => {
         event("prefetch", { key: "a", score: 0.5, reason: "expiry", sample: 1 }),
     ];
     expect(mostPrefetched(events, 2, 5)).toEqual([
-        { key: "a", times: 4, worth: 0.5 },
-        { key: "b", times: 1, worth: 1 },
+        { key: "a", times: 4, chance: 0.5 },
+        { key: "b", times: 1, chance: 1 },
     ]);
 });
 

@@ -48,7 +48,7 @@ export interface Prefetched {
     key: string;
     times: number;
     /** The number of visits that were predicted when the object was last prefetched. */
-    worth: number | null;
+    chance: number | null;
 }
 
 /**
@@ -64,7 +64,7 @@ export function mostPrefetched(
     for (const event of events.slice(0, end + 1)) {
         if (event.type !== "prefetch") continue;
         const times = (byKey.get(event.key)?.times ?? 0) + event.sample;
-        byKey.set(event.key, { key: event.key, times, worth: event.score });
+        byKey.set(event.key, { key: event.key, times, chance: event.score });
     }
     return [...byKey.values()].sort((a, b) => b.times - a.times).slice(0, limit);
 }

@@ -4,7 +4,7 @@ import { Link } from "../components/Link";
 import { MechanismTable } from "../components/MechanismTable";
 import { ForecastBars, Lines } from "../components/PredictionCharts";
 import { RangePicker } from "../components/RequestsChart";
-import { count, counted, nodeName, percent, rate, waitingTime } from "../domain/format";
+import { count, counted, nodeName, percent, waitingTime } from "../domain/format";
 import { columnsOf } from "../domain/history";
 import { counters, metric, metricText, total } from "../domain/metrics";
 import {
@@ -120,7 +120,7 @@ export function PredictScreen() {
                     >
                         <Budgets origins={warmingByOrigin(metrics)} budget={budget ?? 0} />
                     </Block>
-                    <Block title="Prefetched most often" note="expected visits">
+                    <Block title="Prefetched most often" note="chance of a visit">
                         <MostPrefetched />
                     </Block>
                 </div>
@@ -239,13 +239,13 @@ function MostPrefetched() {
     if (all.length === 0) return <p className="calm">No prefetches in the loaded events.</p>;
     return (
         <ul className="ahead">
-            {all.map(({ key, times, worth }) => (
+            {all.map(({ key, times, chance }) => (
                 <li key={key}>
                     <Link href={linkTo("/explain", explainQuery(key))}>
                         <code>{key}</code>
                     </Link>
                     <span className="soft">{times === 1 ? "once" : `${count(times)} times`}</span>
-                    <b>{rate(worth)}</b>
+                    <b>{percent(chance, 0)}</b>
                 </li>
             ))}
         </ul>

@@ -2,6 +2,7 @@ package io.neurocache.neurod.admin;
 
 import io.neurocache.edge.http.UrlText;
 import io.neurocache.predict.warm.Forecast;
+import io.neurocache.predict.warm.Warmer;
 import java.util.List;
 import java.util.Locale;
 
@@ -12,8 +13,7 @@ import java.util.Locale;
 record ExplainedForecast(
         long lifetimeS,
         double chance,
-        double worth,
-        double price,
+        double minChance,
         String decision,
         List<String> files,
         String text,
@@ -22,8 +22,7 @@ record ExplainedForecast(
         return new ExplainedForecast(
                 Math.round(forecast.lifetimeSeconds()),
                 forecast.chance(),
-                forecast.worth(),
-                forecast.price(),
+                Warmer.MIN_CHANCE,
                 Diagnosis.label(forecast.decision()),
                 forecast.files().stream().map(UrlText::of).toList(),
                 text(forecast),
@@ -38,21 +37,23 @@ record ExplainedForecast(
         long millis = seconds < 1 ? Math.round(seconds * 1_000) : Math.round(seconds) * 1_000;
         return String.format(
                 Locale.ROOT,
-                "The chance of a visit within the object's lifetime of %s is %.0f %%.",
+                "The chance of a visit within the object's lifetime of %s is %s.",
                 Diagnosis.duration(millis),
-                100 * forecast.chance());
+                percent(forecast.chance()));
     }
 
     private static String decisionText(Forecast forecast) {
-        String price =
-                String.format(
-                        Locale.ROOT,
-                        "%.2f visits are expected, and the threshold is %.2f.",
-                        forecast.worth(),
-                        forecast.price());
+        String minimum = "the minimum of " + percent(Warmer.MIN_CHANCE);
         return switch (forecast.decision()) {
-            case REFRESH -> "The object would be refreshed if it expired now: " + price;
-            case BELOW_PRICE -> "The object would not be refreshed if it expired now: " + price;
+            case REFRESH ->
+                    "The object would be refreshed if it expired now, because that chance reaches "
+                            + minimum
+                            + ".";
+            case UNLIKELY -> "Not refreshed: that chance is below " + minimum + ".";
+            case UNPROVEN ->
+                    "Not refreshed: that chance reaches "
+                            + minimum
+                            + ", but too few forecasts for this origin have come true so far.";
             case NO_BUDGET ->
                     "Not refreshed: the prefetch budget for the object's origin is used up.";
             case ONE_CLIENT -> "Not refreshed: only one client has requested the object.";
@@ -65,9 +66,15 @@ record ExplainedForecast(
             case FORBIDDEN ->
                     "Not refreshed: the route does not allow prefetching, the origin is failing, or"
                             + " the node is busy.";
-            case SERVED_STALE ->
-                    "Not refreshed: visitors will get the expired copy without waiting.";
+            case LEFT_TO_AUTO ->
+                    "Not refreshed: under stale-while-revalidate: auto, only objects that keep"
+                            + " changing are refreshed.";
             case OFF -> "Not refreshed: prefetching is off.";
         };
+    }
+
+    /** Rounds down, so that a chance just below the minimum does not appear to reach it. */
+    private static String percent(double chance) {
+        return (int) (100 * chance) + " %";
     }
 }

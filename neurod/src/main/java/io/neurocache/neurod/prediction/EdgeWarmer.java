@@ -307,7 +307,7 @@ final class EdgeWarmer implements WarmedCache {
         return switch (refresher.state(key, variant)) {
             case FRESH -> State.FRESH;
             case STALE -> State.STALE;
-            case SERVED_STALE -> State.SERVED_STALE;
+            case LEFT_TO_AUTO -> State.LEFT_TO_AUTO;
             case ABSENT -> State.ABSENT;
             case FORBIDDEN -> State.FORBIDDEN;
         };
@@ -319,12 +319,12 @@ final class EdgeWarmer implements WarmedCache {
     }
 
     @Override
-    public void fetch(String key, long variant, Reason reason, double worth) {
+    public void fetch(String key, long variant, Reason reason, double chance) {
         running++;
         if (reason == Reason.PAGE) {
             requests.allowWakeUp();
         }
-        listener.prefetchStarted(key, reason, worth);
+        listener.prefetchStarted(key, reason, chance);
         long start = requests.nanos();
         refresher.refresh(
                 key,

@@ -16,7 +16,7 @@ public interface PredictionListener {
     /**
      * Called when a prefetch starts.
      *
-     * @param worth the expected number of visits to the object before it expires again
+     * @param chance the probability that a client requests the object before it expires again
      */
-    void prefetchStarted(String key, Reason reason, double worth);
+    void prefetchStarted(String key, Reason reason, double chance);
 }

@@ -616,8 +616,7 @@ class ExplainTest {
         try (VirtualEdge rig = start(origins)) {
             RequestHead request = new RequestHead("GET", "http", "localhost", "/", Fields.EMPTY);
             Forecast forecast =
-                    new Forecast(
-                            600, .25, .3, .5, Forecast.Decision.BELOW_PRICE, List.of("/a.css"));
+                    new Forecast(600, .25, Forecast.Decision.UNLIKELY, List.of("/a.css"));
             Explanation explanation =
                     new Explanation(
                             rig.edge().explain("/", request),
@@ -632,14 +631,13 @@ class ExplainTest {
                     .contains(
                             """
                             The chance of a visit within the object's lifetime of 10 min is 25 %.
-                            The object would not be refreshed if it expired now: 0.30 visits are expected,
-                            and the threshold is 0.50.
+                            Not refreshed: that chance is below the minimum of 40 %.
                             Requesting this page also prefetches these files if they are stale:
                                 /a.css
                             """);
             String json = AdminJson.write(explanation.json());
             assertThat(json).contains("\"forecast\":{\"lifetime_s\":600,\"chance\":0.25,");
-            assertThat(json).contains("\"decision\":\"below-price\"");
+            assertThat(json).contains("\"decision\":\"unlikely\"");
         }
     }
 
@@ -647,7 +645,7 @@ class ExplainTest {
     void explainsThatALifetimeIsTooShortForPrefetching() {
         ExplainedForecast forecast =
                 ExplainedForecast.of(
-                        new Forecast(.2, .01, 0, .5, Forecast.Decision.NOT_CACHEABLE, List.of()));
+                        new Forecast(.2, .01, Forecast.Decision.NOT_CACHEABLE, List.of()));
 
         assertThat(forecast.text()).contains("lifetime of 200 ms");
         assertThat(forecast.decisionText()).contains("lifetime is too short");
@@ -656,7 +654,7 @@ class ExplainTest {
     @Test
     void redactsSecretsInTheFilesThatVisitorsRequestedAfterAPage() {
         List<String> files = List.of("https://a.example/scan.jpg?w=80&signature=abc");
-        Forecast forecast = new Forecast(600, .25, .3, .5, Forecast.Decision.BELOW_PRICE, files);
+        Forecast forecast = new Forecast(600, .25, Forecast.Decision.UNLIKELY, files);
         assertThat(ExplainedForecast.of(forecast).files())
                 .containsExactly("https://a.example/scan.jpg?w=80&signature=REDACTED");
     }
@@ -1049,7 +1047,7 @@ class ExplainTest {
         try (FakeOrigin origin = FakeOrigin.inMemory(FakeOrigin.each(ExplainTest::answer));
                 VirtualEdge rig = VirtualEdge.start(folder, observed(origin))) {
             var request = new RequestHead("GET", "http", "localhost", "/", Fields.EMPTY);
-            var forecast = new ExplainedForecast(0, 0, 0, 0, "", List.of(), "", "Not refreshed");
+            var forecast = new ExplainedForecast(0, 0, 0, "", List.of(), "", "Not refreshed");
             var explanation =
                     new Explanation(
                             rig.edge().explain("/page", request),
@@ -1272,6 +1270,23 @@ class ExplainTest {
                 VirtualEdge rig = start(origins(origin))) {
             rig.get("/live");
             assertThat(explain(rig, origins(origin), "/live")).contains(expected);
+        }
+    }
+
+    @Test
+    void aRefreshDecisionNamesTheMinimumChance() {
+        assertThat(
+                        ExplainedForecast.of(
+                                        new Forecast(
+                                                600, .399, Forecast.Decision.UNLIKELY, List.of()))
+                                .text())
+                .endsWith("is 39 %.");
+        for (Forecast.Decision decision :
+                List.of(Forecast.Decision.REFRESH, Forecast.Decision.UNPROVEN)) {
+            assertThat(
+                            ExplainedForecast.of(new Forecast(600, .5, decision, List.of()))
+                                    .decisionText())
+                    .contains("reaches the minimum of 40 %");
         }
     }
 }

@@ -47,6 +47,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -78,6 +79,7 @@ class EdgeWarmerTest implements PredictionListener {
     private volatile String fields = "Cache-Control: max-age=10";
     private volatile String body = "v1";
     private volatile boolean isOriginDown;
+    private volatile boolean isChanging;
     private volatile Function<Conversation.Request, @Nullable String> special = _ -> null;
     private volatile CountDownLatch held = new CountDownLatch(0);
     private volatile CountDownLatch heldBody = new CountDownLatch(0);
@@ -85,6 +87,7 @@ class EdgeWarmerTest implements PredictionListener {
     private VirtualEdge rig;
     private EdgeWarmer warmer;
     private int lastClient;
+    private float visitChance = .8f;
 
     @BeforeEach
     void start(@TempDir Path folder) throws IOException {
@@ -96,7 +99,13 @@ class EdgeWarmerTest implements PredictionListener {
                         requests::responseStarted,
                         Unobserved.RESPONSES);
         rig = VirtualEdge.startObserved(folder, routes(rule()), observers);
-        warmer = new EdgeWarmer(rig.edge(), requests, new RateForecaster(), this);
+        warmer = new EdgeWarmer(rig.edge(), requests, (batch, _) -> chances(batch.size()), this);
+    }
+
+    private float[] chances(int count) {
+        float[] chances = new float[count];
+        Arrays.fill(chances, visitChance);
+        return chances;
     }
 
     @AfterEach
@@ -117,7 +126,7 @@ class EdgeWarmerTest implements PredictionListener {
     /** The validator never changes, as at an origin that relies on purges. */
     private void respond(Conversation.Request request, Conversation with)
             throws IOException, InterruptedException {
-        String content = body;
+        String content = isChanging ? "v" + origin.requests().size() % 10 : body;
         with.await(held);
         String head = special.apply(request);
         if (isOriginDown) {
@@ -136,7 +145,7 @@ class EdgeWarmerTest implements PredictionListener {
                             "0",
                             "",
                             ""));
-        } else if (request.field("If-None-Match") == null) {
+        } else if (request.field("If-None-Match") == null || isChanging) {
             with.send(
                     FakeOrigin.lines(
                             "HTTP/1.1 200 OK",
@@ -162,8 +171,8 @@ class EdgeWarmerTest implements PredictionListener {
     }
 
     @Override
-    public void prefetchStarted(String key, Reason reason, double worth) {
-        assertTrue(worth > 0, key);
+    public void prefetchStarted(String key, Reason reason, double chance) {
+        assertTrue(chance > 0, key);
     }
 
     /** Advances the clock and runs the prediction thread's work. */
@@ -199,13 +208,38 @@ class EdgeWarmerTest implements PredictionListener {
         return EdgeRig.status(response).contains("; hit");
     }
 
+    /** Causes 20 misses, half of which confirm a forecast, for objects that are never refreshed. */
     private void earn() throws IOException {
+        Function<Conversation.Request, @Nullable String> original = special;
+        String prefix = "/early-" + lastClient + "-";
+        special = _ -> "200 OK\r\nCache-Control: max-age=2, must-revalidate";
         for (int i = 0; i < 20; i++) {
-            get("/once-" + lastClient);
+            get(prefix + i / 2);
+            runOnce();
+        }
+        pass(2.25);
+        special = _ -> "302 Found\r\nCache-Control: max-age=2";
+        for (int i = 0; i < 10; i++) {
+            get(prefix + i);
+            runOnce();
+        }
+        special = original;
+    }
+
+    /** Lets nine clients view a page with one file. The views are 11 minutes apart. */
+    private void viewRarely(String file, String destination) throws IOException {
+        visitChance = 0;
+        for (int client = 1_000; client < 1_009; client++) {
+            begin(client, "/page").get();
+            runOnce();
+            begin(client, file, "Referer", SITE + "/page", "Sec-Fetch-Dest", destination).get();
+            runOnce();
+            rig.pass(Duration.ofMinutes(11));
+            runOnce();
         }
     }
 
-    /** Builds up prefetch budget, and makes an object popular. */
+    /** Builds up prefetch budget and a good track record, and makes an object popular. */
     private void makePopular(String path, String... more) throws IOException {
         earn();
         for (int i = 0; i < 3; i++) {
@@ -240,6 +274,8 @@ class EdgeWarmerTest implements PredictionListener {
         assertTrue(stats.without().waits() >= 24, stats.toString());
         // The statistics may not yet include a refresh that has just started.
         assertTrue(origin.requests().size() - stats.with().originRequests() <= 1, stats.toString());
+        get("/");
+        runOnce();
         assertEquals(Decision.REFRESH, warmer.forecast(SITE + "/").orElseThrow().decision());
     }
 
@@ -304,17 +340,34 @@ class EdgeWarmerTest implements PredictionListener {
     }
 
     @Test
-    void stopsRefreshingWhatWillBeServedStale() throws IOException {
+    void underAutoAnUnchangingObjectIsNotRefreshed() throws IOException {
         rig.edge().activate(routes(rule().with(RouteKey.STALE_WHILE_REVALIDATE, StaleWindow.AUTO)));
         makePopular("/");
+        pass(11);
+        assertFalse(isHit(get("/")));
         visitForAMinute();
-        int whileLearning = prefetches().size();
-        visitForAMinute();
-        assertThat(prefetches()).isNotEmpty().hasSize(whileLearning);
-        assertCounted(Mechanism.REFRESH, whileLearning);
+        assertThat(prefetches()).isEmpty();
+        assertEquals(Decision.LEFT_TO_AUTO, warmer.forecast(SITE + "/").orElseThrow().decision());
         long revalidations = rig.originStats(origin.address()).requests(Purpose.AUTO_REVALIDATION);
         assertThat(waitsAvoided(Mechanism.AUTO)).isPositive().isEqualTo(revalidations);
         assertEquals(0, waitsAvoided(Mechanism.STALE));
+    }
+
+    @Test
+    void underAutoAnObjectIsRefreshedWhileItKeepsChanging() throws IOException {
+        rig.edge().activate(routes(rule().with(RouteKey.STALE_WHILE_REVALIDATE, StaleWindow.AUTO)));
+        isChanging = true;
+        makePopular("/");
+        for (int i = 0; i < 2; i++) {
+            pass(11);
+            assertFalse(isHit(get("/")));
+        }
+        visitForAMinute();
+        int whileChanging = prefetches().size();
+        assertCounted(Mechanism.REFRESH, whileChanging);
+        isChanging = false;
+        visitForAMinute();
+        assertThat(prefetches()).hasSize(whileChanging + 1);
     }
 
     private long waitsAvoided(Mechanism mechanism) {
@@ -329,7 +382,8 @@ class EdgeWarmerTest implements PredictionListener {
 
     @Test
     void forecastsAreCheckedWhetherOrNotAVisitFollows() throws IOException {
-        makePopular("/abandoned");
+        get("/abandoned");
+        get("/abandoned");
         pass(25);
         assertThat(warmer.calibration())
                 .anyMatch(bin -> bin.forecasts() > 0)
@@ -372,7 +426,7 @@ class EdgeWarmerTest implements PredictionListener {
         makePopular("/", "Cookie", "id=1");
         purge(new Purge(Purge.Target.KEYS, List.of(SITE + "/"), false));
         pass(2);
-        makePopular("/", "Cookie", "id=1");
+        get("/", "Cookie", "id=1");
         pass(11);
         assertEquals(List.of(), prefetches());
     }
@@ -541,7 +595,8 @@ class EdgeWarmerTest implements PredictionListener {
         assertEquals(List.of(), prefetches());
 
         rig.pass(Duration.ofHours(1));
-        // After an hour without visits, it takes more requests to raise the estimated rate.
+        earn();
+
         for (int i = 0; i < 40; i++) {
             get("/new");
             pass(1);
@@ -551,14 +606,9 @@ class EdgeWarmerTest implements PredictionListener {
 
     @Test
     void prefetchesSubresourcesWhileThePageLoads() throws IOException {
-        for (int client = 1_000; client < 1_002; client++) {
-            begin(client, "/page").get();
-            begin(client, "/a.css", "Referer", SITE + "/page").get();
-        }
-        pass(11);
-        makePopular("/other");
+        viewRarely("/a.css", "style");
         held = new CountDownLatch(1);
-        Call page = begin(1_002, "/page");
+        Call page = begin(2_000, "/page");
         runOnce();
         assertEquals(
                 List.of("/a.css"),
@@ -573,15 +623,15 @@ class EdgeWarmerTest implements PredictionListener {
     @ParameterizedTest
     @CsvSource({"'\"neurocache\"', 0", "'\"application\"', 1"})
     void aPressedLinkDoesNotPrefetchSubresources(String tags, int expected) throws IOException {
-        for (int client = 1_000; client < 1_002; client++) {
-            fields = "Content-Type: text/html\r\nCache-Control: max-age=600";
-            begin(client, "/page").get();
-            fields = "Cache-Control: max-age=10";
-            begin(client, "/a.css", "Referer", SITE + "/page").get();
-        }
-        pass(11);
-        makePopular("/other");
-        assertTrue(isHit(begin(1_002, "/page", "Sec-Speculation-Tags", tags).get()));
+        special =
+                request ->
+                        request.target().equals("/page")
+                                ? "200 OK\r\n"
+                                        + "Content-Type: text/html\r\n"
+                                        + "Cache-Control: max-age=86400"
+                                : null;
+        viewRarely("/a.css", "style");
+        assertTrue(isHit(begin(2_000, "/page", "Sec-Speculation-Tags", tags).get()));
         runOnce();
         assertEquals(expected, prefetches().size());
     }
@@ -647,15 +697,7 @@ class EdgeWarmerTest implements PredictionListener {
     void aGuessedPageThatFollowsAnotherIsPrefetchedOnlyIfAllowed(
             String preset, int expected, @TempDir Path folder) throws Exception {
         serveGuessedPages(folder, "preset: " + preset);
-        for (int client = 1_000; client < 1_003; client++) {
-            begin(client, "/page").get();
-            begin(client, "/frame", "Referer", SITE + "/page", "Sec-Fetch-Dest", "iframe").get();
-        }
-        // Without a budget, both pages expire.
-        warmer.runOnce(0);
-        rig.pass(Duration.ofMinutes(11));
-        warmer.runOnce(0);
-        makePopular("/other");
+        viewRarely("/frame", "iframe");
         assertThat(prefetches()).isEmpty();
 
         get("/page");
@@ -735,7 +777,7 @@ class EdgeWarmerTest implements PredictionListener {
                     }
 
                     @Override
-                    public void prefetchStarted(String key, Reason reason, double worth) {}
+                    public void prefetchStarted(String key, Reason reason, double chance) {}
                 };
         try (var service =
                 new PredictionService(

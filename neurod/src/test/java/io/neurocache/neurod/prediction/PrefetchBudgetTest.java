@@ -12,6 +12,7 @@ import io.neurocache.edge.model.coherence.Purge;
 import io.neurocache.edge.model.config.RouteKey;
 import io.neurocache.edge.model.config.Routes;
 import io.neurocache.edge.model.config.Rule;
+import io.neurocache.edge.model.config.StaleWindow;
 import io.neurocache.edge.testing.Call;
 import io.neurocache.edge.testing.Conversation;
 import io.neurocache.edge.testing.FakeOrigin;
@@ -19,7 +20,6 @@ import io.neurocache.edge.testing.Purges;
 import io.neurocache.edge.testing.Rules;
 import io.neurocache.edge.testing.Unobserved;
 import io.neurocache.edge.testing.VirtualEdge;
-import io.neurocache.predict.forecast.RateForecaster;
 import io.neurocache.predict.warm.WarmedCache.Reason;
 import io.neurocache.testing.TestSize;
 import java.io.IOException;
@@ -28,6 +28,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
@@ -163,6 +164,9 @@ class PrefetchBudgetTest {
             Rule rule =
                     Rules.of(Glob.of("**"), List.of(origin.address()))
                             .with(RouteKey.PREFETCH, true);
+            if (plan.oddity.fields.contains("Cache-Control")) {
+                rule = rule.with(RouteKey.STALE_WHILE_REVALIDATE, StaleWindow.OFF);
+            }
             rig =
                     VirtualEdge.startObserved(
                             folder,
@@ -175,7 +179,15 @@ class PrefetchBudgetTest {
                                     Unobserved.EVICTIONS,
                                     requests::responseStarted,
                                     Unobserved.RESPONSES));
-            warmer = new EdgeWarmer(rig.edge(), requests, new RateForecaster(), this);
+            warmer =
+                    new EdgeWarmer(rig.edge(), requests, (batch, _) -> certain(batch.size()), this);
+        }
+
+        /** Forecasts a visit to every object, which puts the most pressure on the budget. */
+        private static float[] certain(int count) {
+            float[] chances = new float[count];
+            Arrays.fill(chances, 1);
+            return chances;
         }
 
         private long nanos() {
@@ -187,9 +199,22 @@ class PrefetchBudgetTest {
         public void served(String key, boolean isHit) {}
 
         @Override
-        public void prefetchStarted(String key, Reason reason, double worth) {}
+        public void prefetchStarted(String key, Reason reason, double chance) {}
 
         private void respond(Conversation.Request request, Conversation with) throws IOException {
+            if (request.target().startsWith("/early-")) {
+                // The second response is a redirect, so that these objects are never refreshed.
+                String status = request.field("If-None-Match") == null ? "200 OK" : "302 Found";
+                with.send(
+                        FakeOrigin.lines(
+                                "HTTP/1.1 " + status,
+                                "Cache-Control: max-age=2",
+                                "ETag: \"1\"",
+                                "Content-Length: 0",
+                                "",
+                                ""));
+                return;
+            }
             boolean isShort =
                     plan.oddity == Oddity.SHORT_PREFETCHES && request.field("Sec-Purpose") != null;
             int maxAge = request.target().equals("/hot") ? 3_600 : isShort ? 1 : plan.maxAge;
@@ -231,10 +256,19 @@ class PrefetchBudgetTest {
                             + (plan.oddity == Oddity.SLOW_ORIGIN ? 5 : plan.stale);
         }
 
-        void run() throws IOException {
-            for (int i = 0; i < 12; i++) {
-                begin("GET", "/once-" + i, List.of());
+        /** Builds up some budget, and a track record of forecasts that came true. */
+        private void earn() {
+            for (int step = 0; step < 10; step++) {
+                for (int i = 0; i < 8 && (step < 2 || step == 9); i++) {
+                    begin("GET", "/early-" + i, List.of());
+                }
+                warmer.runOnce(budget);
+                rig.pass(STEP);
             }
+        }
+
+        void run() throws IOException {
+            earn();
             for (int step = 0; step < STEPS; step++) {
                 for (int i = 0;
                         plan.oddity == Oddity.FLOOD

@@ -72,11 +72,6 @@ public enum Fact {
         return (float) (visit >>> shift() & topLevel()) / topLevel();
     }
 
-    /** Extracts this feature from a packed visit, in the feature's original unit. */
-    public double value(long visit) {
-        return min + of(visit) * (max - min);
-    }
-
     /**
      * Clamps a value to this feature's bounds, quantizes it, and shifts it into position for a
      * packed visit.

@@ -9,33 +9,31 @@ import java.util.List;
  * @param lifetimeSeconds how long the object would stay fresh after a refresh, or 0 if it cannot be
  *     refreshed
  * @param chance the probability that the object is visited during that lifetime
- * @param worth the estimated value of a refresh, which is higher for objects that are slow to fetch
- * @param price the current threshold for this object, which {@code worth} must reach for a refresh
- *     to happen
  * @param files the keys of the assets that a request for this page would prefetch if they were
  *     stale
  */
 public record Forecast(
-        double lifetimeSeconds,
-        double chance,
-        double worth,
-        double price,
-        Decision decision,
-        List<String> files) {
+        double lifetimeSeconds, double chance, Decision decision, List<String> files) {
+
     /** Whether an object would be refreshed and, if not, the reason. */
     public enum Decision {
         /** The object would be refreshed. */
         REFRESH,
-        /** The estimated value of a refresh is below the origin's current threshold. */
-        BELOW_PRICE,
+        /** The chance of a visit is below {@link Warmer#MIN_CHANCE}. */
+        UNLIKELY,
+        /** Too few of the origin's similar forecasts have come true so far. */
+        UNPROVEN,
         /** The origin's prefetch budget is exhausted, or its prefetch queue is full. */
         NO_BUDGET,
         /** Only one client has requested the object. */
         ONE_CLIENT,
         /** The object has been refreshed too many times in a row without being requested. */
         UNUSED,
-        /** A refresh would save no waiting, because clients will get the expired copy. */
-        SERVED_STALE,
+        /**
+         * The object is not refreshed, because {@code stale-while-revalidate: auto} applies to it
+         * and it does not keep changing.
+         */
+        LEFT_TO_AUTO,
         /**
          * The response cannot be refreshed, its lifetime is too short, or its last refresh failed.
          */

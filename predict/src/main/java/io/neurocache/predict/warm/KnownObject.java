@@ -27,21 +27,9 @@ final class KnownObject {
      * The estimated heap size of an instance, including its entries in the warmer's object table
      * and timer set.
      */
-    private static final int BYTES = 320;
+    private static final int BYTES = 352;
 
     private static final double SMOOTHING = .25;
-
-    /**
-     * The maximum factor by which an object may be considered slower or faster than its origin's
-     * average.
-     */
-    private static final double MAX_SLOWNESS = 4;
-
-    /**
-     * A constant that is added to both latencies before they are compared, so that tiny differences
-     * are ignored.
-     */
-    private static final double JITTER_SECONDS = .01;
 
     final String key;
     final long hash;
@@ -159,8 +147,14 @@ final class KnownObject {
      */
     private boolean isServedStale;
 
+    /** The forecast that was made when the object last expired or was purged. */
+    private TrackRecord.@Nullable Entry ownForecast;
+
+    /** The forecast that was made when a page that uses the object was requested. */
+    private TrackRecord.@Nullable Entry pageForecast;
+
     /** A queued or running prefetch for which credit has been set aside. */
-    record Fetch(Reason reason, double worth, double start, long expectedBytes) {}
+    record Fetch(Reason reason, double chance, double start, long expectedBytes) {}
 
     KnownObject(Request first, OriginBudget origin, long hash, long number, boolean isShared) {
         this.isShared = isShared;
@@ -189,12 +183,6 @@ final class KnownObject {
     /** Returns the estimated latency of a miss for this object, in seconds. */
     double waitSeconds() {
         return wait > 0 ? wait : origin.meanWait();
-    }
-
-    /** Returns the ratio of this object's miss latency to its origin's average latency. */
-    double slowness() {
-        double ratio = (waitSeconds() + JITTER_SECONDS) / (origin.meanWait() + JITTER_SECONDS);
-        return Math.clamp(ratio, 1 / MAX_SLOWNESS, MAX_SLOWNESS);
     }
 
     /**
@@ -258,11 +246,6 @@ final class KnownObject {
         return wasRevalidated ? 0 : Math.max(0, bodyBytes);
     }
 
-    /** Returns the minimum number of expected visits that justifies prefetching this object. */
-    double price() {
-        return origin.price(cost, expectedBytes());
-    }
-
     /** Updates the budget and the expiration times after a response has been sent to a client. */
     void served(long client, Response response, double budget, double now) {
         isShared |= client != firstClient;
@@ -295,10 +278,14 @@ final class KnownObject {
                 && arrival < coldExpires) {
             // This request would have been a hit without prefetching, so its wait does not count
             // toward the baseline.
+            postponedWait();
             measure(response.waitedSeconds());
         } else {
             isWarmed = false;
             coldLifetime = lifetime - stale;
+            if (response.source() != Source.CACHE) {
+                needed(response.source(), arrival);
+            }
             waitedAnyway(response);
             if (response.source() == Source.ORIGIN) {
                 measure(response.waitedSeconds());
@@ -376,6 +363,8 @@ final class KnownObject {
 
     private void compare(Response response, double arrival, double budget, double now) {
         if (arrival >= coldExpires + stale && !isServedStale) {
+
+            needed(response.source(), arrival);
             origin.wouldHaveWaited(Math.max(response.waitedSeconds(), waitSeconds()));
         } else {
             waitedAnyway(response);
@@ -401,6 +390,41 @@ final class KnownObject {
         }
     }
 
+    /** Returns the origin's track record for forecasts like the given one. */
+    TrackRecord trackRecord(Reason reason, double chance) {
+        return origin.trackRecord(TrackRecord.Group.of(reason, chance, unusedFetches));
+    }
+
+    /** Enters the forecast of a request into the origin's track record. */
+    void expectRequest(Reason reason, double chance, double now) {
+        if (reason != Reason.PAGE) {
+            ownForecast = trackRecord(reason, chance).enter(now, lifetime);
+        } else if (pageForecast == null || !pageForecast.isOpen(now)) {
+            // One prefetch would serve all page views during a lifetime, so only the first counts.
+            pageForecast = trackRecord(reason, chance).enter(now, lifetime);
+        }
+    }
+
+    /** Records a request for which a cache without prefetching had no fresh response. */
+    private void needed(Source source, double arrival) {
+        if (source == Source.STALE || source == Source.UNCACHEABLE) {
+            return;
+        }
+        if (ownForecast != null) {
+            ownForecast.needed(arrival);
+        }
+        if (pageForecast != null) {
+            pageForecast.needed(arrival);
+        }
+    }
+
+    private void postponedWait() {
+        TrackRecord.Entry cause = lastReason == Reason.PAGE ? pageForecast : ownForecast;
+        if (cause != null) {
+            cause.postponedWait();
+        }
+    }
+
     private void measure(double waited) {
         wait = waitSeconds() + (waited - waitSeconds()) * SMOOTHING;
     }
@@ -418,10 +442,10 @@ final class KnownObject {
     }
 
     /** Records the start of a prefetch and sets aside the credit for it. */
-    void startFetch(Reason reason, double worth, double now) {
+    void startFetch(Reason reason, double chance, double now) {
         wasWarmed = isWarmed;
         warm();
-        fetch = new Fetch(reason, worth, now, expectedBytes());
+        fetch = new Fetch(reason, chance, now, expectedBytes());
         unusedFetches++;
         lastReason = reason;
         isServedStale = false;

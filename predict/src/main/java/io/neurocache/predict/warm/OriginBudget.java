@@ -6,11 +6,13 @@ import io.neurocache.predict.warm.OriginStats.Load;
 import io.neurocache.predict.warm.WarmedCache.Reason;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.HashSet;
+import java.util.Map;
 import java.util.Set;
 
 /**
- * Tracks the prefetch budget, queue and statistics for one origin.
+ * Tracks the prefetch budget, queue, track records and statistics for one origin.
  *
  * <p>The budget works like an account whose balance is measured in requests. Every request that the
  * origin would have received without prefetching adds 1 plus the budget fraction, for example 1.25
@@ -21,33 +23,8 @@ import java.util.Set;
  * combined {@link FetchCost} of both balances non-negative, so that small misses cannot pay for
  * large refreshes. Unspent requests can therefore pay for bytes, but never the reverse, because a
  * single large download would otherwise buy thousands of extra requests.
- *
- * <p>The balance also determines the price, which is the minimum number of expected visits that
- * justifies a prefetch. The price falls exponentially as the balance grows, so the balance settles
- * at the level where spending matches income. This is a form of dual descent. The curve is scaled
- * to roughly one day's budget, so that the controller behaves the same on small and large sites and
- * leaves less than a tenth of the budget unspent.
  */
 final class OriginBudget {
-    /**
-     * The price when the balance is 0. An object with three expected visits has a 95% chance of
-     * being requested.
-     */
-    private static final double MAX_PRICE = 3;
-
-    /**
-     * The lowest possible price. Less valuable refreshes would hardly ever be used, so they are
-     * skipped even if there is budget left.
-     */
-    private static final double MIN_PRICE = .01;
-
-    /**
-     * The increase in the balance that lowers the price by a factor of e, as a fraction of the
-     * recently earned budget.
-     */
-    private static final double SCALE = .02;
-
-    private static final double MIN_SCALE = 1;
     private static final double RECENT_SECONDS = 86_400;
 
     /**
@@ -78,6 +55,7 @@ final class OriginBudget {
     double requestedAt;
 
     private final Set<String> failedPaths = new HashSet<>(0);
+    private final Map<TrackRecord.Group, TrackRecord> records = new HashMap<>(0);
     private double lastBudget;
     private double balance;
     private double recentBudget;
@@ -94,25 +72,8 @@ final class OriginBudget {
         this.name = name;
     }
 
-    /** Returns the price of a prefetch based on the request balance alone, ignoring bytes. */
-    double price() {
-        return priceAt(balance);
-    }
-
-    /** Returns the price of a prefetch that is expected to transfer the given number of bytes. */
-    double price(FetchCost cost, long bytes) {
-        double meanCost = cost.of(1, Math.max(1, meanBytes()));
-        double meanPrice = priceAt(cost.of(balance, byteBalance) / meanCost);
-        // Only an unused prefetch costs anything extra. With v expected visits, the odds that a
-        // prefetch is used are e^v - 1, and the required odds grow in proportion to its cost.
-        double odds = Math.expm1(meanPrice) * cost.of(1, (double) bytes) / meanCost;
-        return Math.max(price(), Math.log1p(odds));
-    }
-
-    /** Returns the price for a balance that would pay for the given number of average fetches. */
-    private double priceAt(double averageFetches) {
-        double scale = Math.max(MIN_SCALE, SCALE * recentBudget);
-        return Math.clamp(MAX_PRICE * Math.exp(-averageFetches / scale), MIN_PRICE, MAX_PRICE);
+    TrackRecord trackRecord(TrackRecord.Group group) {
+        return records.computeIfAbsent(group, TrackRecord::new);
     }
 
     private double meanBytes() {
@@ -216,6 +177,6 @@ final class OriginBudget {
         long refreshes = fetches.of(Reason.EXPIRY);
         long pages = fetches.of(Reason.PAGE);
         long purges = fetches.of(Reason.PURGE);
-        return new OriginStats(name, with, without, refreshes, pages, purges, usedFetches, price());
+        return new OriginStats(name, with, without, refreshes, pages, purges, usedFetches);
     }
 }

@@ -4,7 +4,7 @@ import java.util.List;
 
 /**
  * The costs and benefits of prefetching for one origin. Only cacheable responses are counted. All
- * values except the price are cumulative since startup.
+ * values are cumulative since startup.
  *
  * @param with the load that was actually observed
  * @param without the load that the same client requests would have caused without prefetching
@@ -12,8 +12,6 @@ import java.util.List;
  * @param pageFetches the number of prefetches for a requested page's assets
  * @param purgeFetches the number of prefetches that followed a purge or a configuration change
  * @param usedFetches the number of prefetched responses that were later served to a client
- * @param price the minimum number of visits that an object must be expected to get during its next
- *     lifetime in order to be refreshed
  */
 public record OriginStats(
         String origin,
@@ -22,8 +20,7 @@ public record OriginStats(
         long refreshes,
         long pageFetches,
         long purgeFetches,
-        long usedFetches,
-        double price) {
+        long usedFetches) {
     /**
      * How much clients had to wait and how many requests the origin received.
      *
@@ -43,15 +40,10 @@ public record OriginStats(
         }
     }
 
-    /**
-     * Adds up the statistics of several origins. The result has an empty name and the highest of
-     * their prices.
-     */
+    /** Adds up the statistics of several origins. The result has an empty name . */
     public static OriginStats sum(List<OriginStats> origins) {
         return origins.stream()
-                .reduce(
-                        new OriginStats("", Load.NONE, Load.NONE, 0, 0, 0, 0, 0),
-                        OriginStats::plus);
+                .reduce(new OriginStats("", Load.NONE, Load.NONE, 0, 0, 0, 0), OriginStats::plus);
     }
 
     private OriginStats plus(OriginStats other) {
@@ -62,7 +54,6 @@ public record OriginStats(
                 refreshes + other.refreshes,
                 pageFetches + other.pageFetches,
                 purgeFetches + other.purgeFetches,
-                usedFetches + other.usedFetches,
-                Math.max(price, other.price));
+                usedFetches + other.usedFetches);
     }
 }

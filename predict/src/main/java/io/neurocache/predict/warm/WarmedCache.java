@@ -12,10 +12,10 @@ public interface WarmedCache {
         /** The object is stored but must be revalidated. */
         STALE,
         /**
-         * The object needs no refresh, because clients will get the expired copy without waiting
-         * while it is revalidated.
+         * The object is not refreshed, because {@code stale-while-revalidate: auto} applies to it
+         * and it does not keep changing.
          */
-        SERVED_STALE,
+        LEFT_TO_AUTO,
         /**
          * The object is unavailable because it was evicted, purged or stored under a different
          * configuration.
@@ -51,9 +51,9 @@ public interface WarmedCache {
      * Starts fetching or revalidating an object in the background. The cache must later call {@link
      * Warmer#fetched} exactly once, even if the fetch fails.
      *
-     * @param worth the expected number of visits during the object's next lifetime
+     * @param chance the probability that a client requests the object before it expires again
      */
-    void fetch(String key, long variant, Reason reason, double worth);
+    void fetch(String key, long variant, Reason reason, double chance);
 
     /**
      * Asks the cache to report requests for a page immediately, starting at the given time, because

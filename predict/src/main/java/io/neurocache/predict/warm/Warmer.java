@@ -33,12 +33,11 @@ import org.jspecify.annotations.Nullable;
  *
  * On a typical site, most misses are caused by expiration. The warmer therefore sets a timer for
  * shortly before each object expires. When the timer fires, the {@link Forecaster} estimates the
- * object's <i>value</i>, which is the number of visits expected during its next lifetime. The
- * object is refreshed if its value reaches the origin's current threshold, called the <i>price</i>.
- * If the value is below the price, the object expires and is not considered again until its next
- * request. A purged object is treated as if it had just expired. In addition, a request for a page
- * prefetches the page's stale {@linkplain PageFiles assets} if the probability that they will be
- * requested justifies the price.
+ * chance of a visit during the object's next lifetime. The object is refreshed if that chance
+ * reaches {@link #MIN_CHANCE}, and if the origin's {@link TrackRecord} shows that such forecasts
+ * come true. Otherwise, the object expires and is not considered again until its next request. A
+ * purged object is treated as if it had just expired. In addition, a request for a page prefetches
+ * the page's stale {@linkplain PageFiles assets} by the same rule.
  *
  * <p>Because a GET request can have side effects on a poorly built site, an object is prefetched
  * only if its response was cacheable and at least two different clients have requested it.
@@ -48,7 +47,8 @@ import org.jspecify.annotations.Nullable;
  * A refresh that a client later uses merely replaces a miss, so it does not count as an extra
  * request. {@link OriginBudget} compares the requests and bytes that the origin actually handles
  * with those that it provably would have handled without prefetching, as determined by each {@link
- * KnownObject}. The difference between the two sets the price and enforces a hard limit.
+ * KnownObject}. The budget is a hard limit on the difference. Unspent budget never makes a prefetch
+ * more likely.
  *
  * <p>Nodes do not need to coordinate. Each node earns credit for the origin requests that its own
  * clients would have caused and pays for the requests that it actually causes, so the cluster as a
@@ -70,6 +70,12 @@ public final class Warmer {
      * be late.
      */
     public static final double MAX_DELAY_SECONDS = .25;
+
+    /**
+     * The lowest chance of a request that justifies a prefetch. If visits are random, refreshing at
+     * this chance costs two extra origin requests for each wait that it avoids.
+     */
+    public static final double MIN_CHANCE = .4;
 
     /**
      * The memory limit for tracked objects, which is enough for about 20,000 objects with typical
@@ -121,7 +127,6 @@ public final class Warmer {
     private static final double RETURN_SECONDS = 1_800;
 
     private static final int VIEW_SLOTS = 1 << 12;
-    private static final double MIN_FILE_CHANCE = .2;
 
     /**
      * The delay between a purge and the search for objects to refetch. Waiting lets one search
@@ -250,18 +255,16 @@ public final class Warmer {
     private void fetchFiles(PageFiles files, View view) {
         for (PageFiles.File file : files.all) {
             double chance = files.chance(file, view);
-            KnownObject object = chance < MIN_FILE_CHANCE ? null : objects.get(file.key);
+            KnownObject object = chance < MIN_CHANCE ? null : objects.get(file.key);
             if (object != null && object.expires <= now && object.fetch == null) {
-                // Convert the probability to an expected number of visits, assuming Poisson
-                // arrivals, so that it can be compared with the price.
-                consider(object, Reason.PAGE, -Math.log1p(-chance) * object.slowness());
+                consider(object, Reason.PAGE, chance);
             }
         }
     }
 
     private void watch(String page, PageFiles files) {
         double from = NEVER;
-        for (String key : files.likely(MIN_FILE_CHANCE)) {
+        for (String key : files.likely(MIN_CHANCE)) {
             KnownObject object = objects.get(key);
             // Skip files that were refreshed the last time they expired, because they will probably
             // be refreshed again.
@@ -455,7 +458,7 @@ public final class Warmer {
      * Finds or creates the budget for an origin. Returns null if the origin is new and no room can
      * be made for it.
      */
-    private @Nullable OriginBudget origin(String name) {
+    @Nullable OriginBudget origin(String name) {
         if (origins.size() >= MAX_ORIGINS && !origins.containsKey(name) && !dropIdleOrigin()) {
             return null;
         }
@@ -567,7 +570,7 @@ public final class Warmer {
 
     /**
      * Processes all timers that are due. The objects are evaluated in a single batch, and the most
-     * valuable objects are prefetched first.
+     * popular objects are prefetched first.
      */
     public void advance(double time) {
         setTime(time);
@@ -592,17 +595,16 @@ public final class Warmer {
         if (batch.isEmpty()) {
             return;
         }
-        float[] worth = forecaster.chances(batch, now);
-        for (int i = 0; i < worth.length; i++) {
-            worth[i] = (float) (-Math.log1p(-.999 * worth[i]) * due.get(i).slowness());
-        }
-        IntStream.range(0, worth.length)
+        float[] chances = forecaster.chances(batch, now);
+
+        // With a long lifetime, many chances round to 1, so the visit rate breaks ties.
+        IntStream.range(0, chances.length)
                 .boxed()
                 .sorted(
-                        Comparator.<Integer>comparingDouble(i -> -worth[i])
+                        Comparator.<Integer>comparingDouble(i -> -chances[i])
                                 .thenComparingDouble(
                                         i -> -RateForecaster.visits(batch.get(i), now)))
-                .forEach(i -> consider(due.get(i), reasons.get(i), worth[i]));
+                .forEach(i -> consider(due.get(i), reasons.get(i), chances[i]));
     }
 
     private boolean mayFetch(KnownObject object) {
@@ -610,8 +612,8 @@ public final class Warmer {
     }
 
     /**
-     * Returns the reason why the object must not be prefetched regardless of its estimated value,
-     * or null if it is eligible.
+     * Returns the reason why the object must not be prefetched regardless of its forecast, or null
+     * if it is eligible.
      */
     private @Nullable Decision obstacle(KnownObject object) {
         if (object.lifetime < MIN_LIFETIME_SECONDS) {
@@ -623,13 +625,16 @@ public final class Warmer {
         return object.unusedFetches >= MAX_UNUSED_FETCHES ? Decision.UNUSED : null;
     }
 
-    private Decision decide(KnownObject object, double worth) {
+    private Decision decide(KnownObject object, Reason reason, double chance) {
         Decision obstacle = budget == 0 ? Decision.OFF : obstacle(object);
         if (obstacle != null) {
             return obstacle;
         }
-        if (worth < object.price()) {
-            return Decision.BELOW_PRICE;
+        if (chance < MIN_CHANCE) {
+            return Decision.UNLIKELY;
+        }
+        if (!object.trackRecord(reason, chance).isGood(now)) {
+            return Decision.UNPROVEN;
         }
         if (!object.isAffordable() || object.origin.queue.size() >= MAX_QUEUED) {
             return Decision.NO_BUDGET;
@@ -637,26 +642,26 @@ public final class Warmer {
         return object.origin.isFailing() ? Decision.FORBIDDEN : Decision.REFRESH;
     }
 
-    private void consider(KnownObject object, Reason reason, double worth) {
-        if (!mayFetch(object) || decide(object, worth) != Decision.REFRESH) {
+    private void consider(KnownObject object, Reason reason, double chance) {
+        if (!mayFetch(object) || budget == 0 || chance < MIN_CHANCE) {
             return;
         }
         State state = cache.state(object.key, object.variant);
         // Do not refresh an object that has been evicted, because it would only displace a more
         // valuable object.
         if (state == State.FORBIDDEN
-                || state == State.SERVED_STALE
+                || state == State.LEFT_TO_AUTO
                 || (state == State.ABSENT && reason == Reason.EXPIRY)) {
             return;
         }
         if (state == State.ABSENT) {
             object.lost(now);
-            // Decide again, because the whole body has to be fetched now.
-            if (decide(object, worth) != Decision.REFRESH) {
-                return;
-            }
         }
-        object.startFetch(reason, worth, now);
+        object.expectRequest(reason, chance, now);
+        if (decide(object, reason, chance) != Decision.REFRESH) {
+            return;
+        }
+        object.startFetch(reason, chance, now);
         setTimer(object, object.reserveEnd(), null);
         queued++;
         if (reason == Reason.PAGE) {
@@ -682,7 +687,7 @@ public final class Warmer {
             } else {
                 running.put(object.key, object);
                 origin.started(fetch.reason());
-                cache.fetch(object.key, object.variant, fetch.reason(), fetch.worth());
+                cache.fetch(object.key, object.variant, fetch.reason(), fetch.chance());
             }
         }
     }
@@ -778,19 +783,17 @@ public final class Warmer {
         }
         History history = histories.find(object.hash);
         double chance = 0;
-        double worth = 0;
+
         if (history != null && object.lifetime > 0) {
             chance = forecaster.chance(history, now, object.lifetime);
-            worth = -Math.log1p(-.999 * chance) * object.slowness();
         }
         Decision decision =
                 switch (cache.state(key, object.variant)) {
                     case FORBIDDEN -> Decision.FORBIDDEN;
-                    case SERVED_STALE -> Decision.SERVED_STALE;
-                    case FRESH, STALE, ABSENT -> decide(object, worth);
+                    case LEFT_TO_AUTO -> Decision.LEFT_TO_AUTO;
+                    case FRESH, STALE, ABSENT -> decide(object, Reason.EXPIRY, chance);
                 };
-        List<String> files =
-                object.files == null ? List.of() : object.files.likely(MIN_FILE_CHANCE);
-        return new Forecast(object.lifetime, chance, worth, object.price(), decision, files);
+        List<String> files = object.files == null ? List.of() : object.files.likely(MIN_CHANCE);
+        return new Forecast(object.lifetime, chance, decision, files);
     }
 }

@@ -6,11 +6,13 @@ import io.neurocache.predict.forecast.Histories;
 import io.neurocache.predict.forecast.RateForecaster;
 import io.neurocache.predict.warm.Request.Role;
 import io.neurocache.predict.warm.Response.Source;
+import io.neurocache.predict.warm.WarmedCache.Reason;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.PriorityQueue;
 import java.util.function.ToLongFunction;
 import java.util.stream.IntStream;
@@ -57,6 +59,18 @@ final class SimulatedCluster {
     SimulatedCluster(int size, double lifetime, double budget) {
         this.lifetime = lifetime;
         nodes = IntStream.range(0, size).mapToObj(_ -> new Node(budget)).toList();
+    }
+
+    /** Gives an origin the track records that a hundred correct forecasts of each kind leave. */
+    void proveForecasts(String name) {
+        for (Node node : nodes) {
+            OriginBudget origin = Objects.requireNonNull(node.warmer.origin(name));
+            for (TrackRecord.Group group : TrackRecord.Group.values()) {
+                for (int i = 0; i < 100; i++) {
+                    origin.trackRecord(group).enter(now - 1, lifetime).needed(now - 1);
+                }
+            }
+        }
     }
 
     double originCost() {
@@ -244,7 +258,7 @@ final class SimulatedCluster {
         }
 
         @Override
-        public void fetch(String name, long variant, Reason reason, double worth) {
+        public void fetch(String name, long variant, Reason reason, double chance) {
             String key = stored(name, variant);
             double seconds = lifetime(variant);
             fetched.add(key);

@@ -95,6 +95,28 @@ class WarmerProperties {
         assertThat(warm.waits).isLessThanOrEqualTo(cold.waits);
     }
 
+    /** Visits come in periodic bursts, whose rate says little about the next lifetime. */
+    @Property(tries = 40)
+    void anAvoidedWaitCostsAtMostFourExtraRequestsWhateverTheBudget(@ForAll long seed) {
+        SplittableRandom random = new SplittableRandom(seed);
+        SimulatedCluster warm = new SimulatedCluster(1, 600, 100);
+        SimulatedCluster cold = new SimulatedCluster(1, 600, 0);
+        int period = random.nextInt(5, 100);
+        int burst = random.nextInt(1, 15);
+        for (SimulatedCluster cluster : List.of(warm, cold)) {
+            for (int step = 0; step < 2_000; step++) {
+                for (int key = 0; key < 5; key++) {
+                    if ((step + 7 * key) % period < burst) {
+                        cluster.get("/" + key, step);
+                    }
+                }
+                cluster.pass(61);
+            }
+        }
+        assertThat(warm.originRequests - cold.originRequests)
+                .isLessThanOrEqualTo(4 * (cold.waits - warm.waits));
+    }
+
     @Property(tries = 1)
     void clusterStaysWithinTheBudget(@ForAll long seed) {
         for (int nodes = 1; nodes <= 3; nodes++) {
@@ -113,10 +135,7 @@ class WarmerProperties {
             request(random, lifetime / 50, warm, cold);
         }
         double extra = (double) warm.originRequests / cold.originRequests - 1;
-        // Hits on other nodes earn nothing, so a cluster leaves some of the budget unspent.
-        assertTrue(
-                extra <= (nodes == 1 ? .275 : .25) && extra >= (nodes == 1 ? .225 : .1),
-                "" + extra);
+        assertThat(extra).isLessThanOrEqualTo(.25);
         assertThat(warm.waits).isLessThan(cold.waits * 9 / 10);
     }
 

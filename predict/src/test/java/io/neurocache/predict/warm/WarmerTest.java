@@ -24,8 +24,9 @@ class WarmerTest {
     private SimulatedCluster site = new SimulatedCluster(1, LIFETIME, .25);
     private long lastClient = 100;
 
-    /** Builds up prefetch budget with misses for objects that are never refreshed. */
+    /** Builds up good track records, and prefetch budget from misses that are never refreshed. */
     private void earn(int misses) {
+        site.proveForecasts("origin");
         for (int i = 0; i < misses; i++) {
             site.get("/once-" + ++lastClient, lastClient);
         }
@@ -63,14 +64,15 @@ class WarmerTest {
     }
 
     /**
-     * Polls a 2 MB export ten times among many small misses, and returns how often it was
+     * Polls a 2 MB export in ten bursts among many small misses, and returns how often it was
      * prefetched.
      */
     private int pollExport() {
         site.sizes = key -> key.equals("/export") ? 2_000_000 : 2_000;
         for (int i = 0; i < 10; i++) {
             earn(60);
-            visit("/export", 1, 4 * LIFETIME);
+            visit("/export", 5, 11);
+            site.pass(4 * LIFETIME);
         }
         return site.fetched.size();
     }
@@ -180,6 +182,7 @@ class WarmerTest {
 
     @Test
     void collapsedRequestsEarnNoBudget() {
+        site.proveForecasts("origin");
         site.latency = 1;
         visit("/", 1_000, 0);
         site.pass(86_400);
@@ -238,6 +241,7 @@ class WarmerTest {
 
     @Test
     void originsHaveTheirOwnBudgets() {
+        site.proveForecasts("other");
         earn(400);
         for (int i = 0; i < 20; i++) {
             site.get(new Request("/", "other", ++lastClient, Role.PAGE, false, FetchCost.DEFAULT));
@@ -250,13 +254,97 @@ class WarmerTest {
     }
 
     @Test
-    void slowObjectIsWorthMore() {
-        site.latency = .1;
-        earn(100);
-        visit("/fast", 1, 1);
-        site.latency = 2;
-        visit("/slow", 1, 3);
-        assertTrue(forecast("/slow").worth() > 2 * forecast("/fast").worth());
+    void spareBudgetIsNotSpentOnUnlikelyVisits() {
+        earn(2_000);
+        site.pass(86_400);
+        visit("/", 100, 3 * LIFETIME);
+        assertThat(site.fetched).isEmpty();
+        assertThat(forecast("/").chance()).isBetween(.2, Warmer.MIN_CHANCE);
+        assertEquals(Decision.UNLIKELY, forecast("/").decision());
+    }
+
+    @Test
+    void unlikelyObjectsAreNotFetchedAfterAPurge() {
+        earn(400);
+        site.pass(86_400);
+        visit("/", 2, 11);
+        site.purge();
+        site.pass(2);
+        assertThat(site.fetched).isEmpty();
+    }
+
+    @Test
+    void filesThatFewViewsNeedAreNotFetchedWithTheirPage() {
+        earn(400);
+        site.pass(86_400);
+        for (int client = 0; client < 60; client++) {
+            view(client, "/page", "/always.css");
+            if (client % 3 == 0) {
+                view(client, "/sometimes.png");
+            }
+            if (client == 20) {
+                site.fetched.clear();
+            }
+            site.pass(10 * LIFETIME);
+        }
+        assertThat(site.fetched).containsOnly("/always.css");
+    }
+
+    /** Makes new pages look popular, although no client returns to them once they have expired. */
+    private void visitInBursts(int pages) {
+        for (int page = 0; page < pages; page++) {
+            visit("/burst-" + lastClient, 50, 11);
+        }
+    }
+
+    @Test
+    void forecastsThatNeverComeTrueCostNothing() {
+        visitInBursts(50);
+        visit("/", 50, 11);
+        assertThat(site.fetched).isEmpty();
+        assertEquals(Decision.UNPROVEN, forecast("/").decision());
+    }
+
+    @Test
+    void refreshesStopWhenForecastsFailAndResumeWhenTheyComeTrue() {
+        site.warmer().setBudget(100);
+        visit("/", 200, LIFETIME / 2 + 1);
+        assertThat(site.fetched).isNotEmpty();
+        visitInBursts(100);
+        site.fetched.clear();
+        visitInBursts(20);
+        assertThat(site.fetched).isEmpty();
+        visit("/", 400, LIFETIME / 2 + 1);
+        assertThat(visit("/", 20, LIFETIME / 2 + 1)).isZero();
+    }
+
+    @Test
+    void wrongForecastsForOtherPagesDoNotStopRefreshesOfTheMostPopular() {
+        site.get("/", 1);
+        site.pass(86_400);
+        visit("/", 1_000, 30);
+        int waits = 0;
+        for (int i = 0; i < 1_000; i++) {
+            for (int page = 0; page < 20; page++) {
+                site.get("/burst-" + i / 50 + "-" + page, ++lastClient);
+            }
+            waits += visit("/", 1, 11);
+        }
+        assertThat(waits).isZero();
+        assertThat(site.fetched).containsOnly("/");
+    }
+
+    @Test
+    void refillsStopIfPurgesComeFasterThanVisits() {
+        site = new SimulatedCluster(1, 86_400, 100);
+        for (int i = 0; i < 60; i++) {
+            visit("/" + i % 30, 1, 1);
+        }
+        for (int purge = 0; purge < 10; purge++) {
+            site.purge();
+            site.pass(10);
+        }
+        assertThat(site.fetched).hasSize(30);
     }
 
     @Test
@@ -270,7 +358,7 @@ class WarmerTest {
         assertEquals(3, site.fetched.size());
 
         site.isOriginDown = false;
-        visit("/9", 1, LIFETIME);
+        visit("/9", 10, LIFETIME / 10);
         assertEquals(4, site.fetched.size());
         assertEquals("/9", site.fetched.getLast());
     }
@@ -372,6 +460,7 @@ class WarmerTest {
     void singleClientCannotChangeAPagesSubresources() {
         view(1, "/page", "/a.css");
         view(2, "/page", "/a.css");
+        view(4, "/page", "/a.css");
         view(3, "/other", "/large.png");
         for (int i = 0; i < 500; i++) {
             view(7, "/page", "/large.png", "/junk-" + i + ".png");

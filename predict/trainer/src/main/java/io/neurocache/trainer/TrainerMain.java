@@ -38,7 +38,7 @@ import picocli.CommandLine.Parameters;
             "Trains GPT-2 on a site's access logs, in any format that neurod" + " replay reads.",
             "The most recent fifth of the requests is held out for testing. The new models are"
                     + " saved only if",
-            "they prevent more misses than both the bundled models and the \"rate\" heuristic.",
+            "they choose refreshes better than both the bundled models and the \"rate\" heuristic.",
             "",
             "Example:",
             "  neurod train /var/log/nginx/access.log* --out site.model",
@@ -51,7 +51,6 @@ public final class TrainerMain {
     static final int NOT_BETTER = 3;
 
     private static final double TRAINING_SHARE = .8;
-    private static final double DEFAULT_BUDGET = .25;
 
     /**
      * The improvement that new models must achieve to be saved, as a fraction of all misses.
@@ -210,53 +209,40 @@ public final class TrainerMain {
     private boolean isBetter(Weights trained, Weights start, List<Holdout> holdouts)
             throws ModelException {
         progress.accept("");
-        out.printf(
-                Locale.ROOT,
-                "Fraction of misses prevented by refreshing, with a lifetime of %d s:%n",
-                lifetime);
-        out.printf("  %-28s %6s %6s %6s%n", "extra origin requests", "10%", "25%", "100%");
-        List<Frontier> byRate = report("rate", new RateForecaster(), holdouts);
-        double toBeat = mean(byRate, DEFAULT_BUDGET);
+        out.printf(Locale.ROOT, "Effect of refreshing, with a lifetime of %d s:%n", lifetime);
+        out.printf("  %-14s %14s %14s %9s%n", "", "waits avoided", "extra requests", "net gain");
+        double toBeat = report("rate", new RateForecaster(), holdouts).netGain();
         if (!isFromScratch) {
-            List<Frontier> shipped = report("bundled GPT-2", start, holdouts);
-            toBeat = Math.max(toBeat, mean(shipped, DEFAULT_BUDGET));
+            toBeat = Math.max(toBeat, report("bundled GPT-2", start, holdouts).netGain());
         }
-
-        double gain = mean(report("trained GPT-2", trained, holdouts), DEFAULT_BUDGET) - toBeat;
-        long misses = byRate.stream().mapToLong(Frontier::misses).sum();
-        return gain >= MIN_GAIN && gain * misses >= MIN_GAINED_MISSES;
+        Evaluation.Result result = report("trained GPT-2", trained, holdouts);
+        return result.netGain() - toBeat
+                >= Math.max(MIN_GAINED_MISSES, MIN_GAIN * result.baseline());
     }
 
-    private List<Frontier> report(String name, Weights weights, List<Holdout> holdouts)
+    private Evaluation.Result report(String name, Weights weights, List<Holdout> holdouts)
             throws ModelException {
         try (GptForecaster forecaster = GptForecaster.load(new ModelFile("", weights.all()))) {
             return report(name, forecaster, holdouts);
         }
     }
 
-    /**
-     * Evaluates a forecaster on each holdout and prints one table row with the averaged results.
-     */
-    private List<Frontier> report(String name, Forecaster forecaster, List<Holdout> holdouts) {
+    /** Evaluates a forecaster on each holdout and prints one table row with the summed results. */
+    private Evaluation.Result report(String name, Forecaster forecaster, List<Holdout> holdouts) {
         progress.accept("replaying with " + name);
-        List<Frontier> frontiers =
+        Evaluation.Result total =
                 holdouts.stream()
-                        .map(holdout ->
-                                new Frontier(forecaster, holdout.log(), holdout.from(), lifetime))
-                        .toList();
+                        .map(each -> Evaluation.of(forecaster, each.log(), each.from(), lifetime))
+                        .reduce(Evaluation.Result::plus)
+                        .orElseThrow();
         progress.accept("");
-
         out.printf(
                 Locale.ROOT,
-                "  %-28s %6.3f %6.3f %6.3f%n",
+                "  %-14s %,14d %,14d %,9.0f%n",
                 name,
-                mean(frontiers, .1),
-                mean(frontiers, DEFAULT_BUDGET),
-                mean(frontiers, 1));
-        return frontiers;
-    }
-
-    private static double mean(List<Frontier> frontiers, double budget) {
-        return frontiers.stream().mapToDouble(each -> each.removed(budget)).average().orElseThrow();
+                total.avoidedWaits(),
+                total.extraRequests(),
+                total.netGain());
+        return total;
     }
 }

@@ -23,6 +23,15 @@ public record ChangeHistory(long bits) {
         return bits & MAX_MILLIS;
     }
 
+    /**
+     * Returns whether each of the last two refetches found a change. Under {@code auto}, only such
+     * objects are refreshed. Refreshing the others would mostly replace stale responses, and would
+     * deprive the {@link StaleRule} of the evidence that expired copies are still current.
+     */
+    public boolean keepsChanging() {
+        return ((bits >>> DURATION_BITS) & 0b11) == 0b11;
+    }
+
     /** Returns how many of the last 16 refetches found a change. */
     int recentChanges() {
         return Long.bitCount(bits >>> DURATION_BITS);

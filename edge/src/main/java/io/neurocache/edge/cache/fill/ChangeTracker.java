@@ -80,15 +80,16 @@ public final class ChangeTracker {
         return isServed;
     }
 
-    /**
-     * Returns whether clients would get the response without waiting even if it were not refreshed.
-     * For a response that is still fresh, this must hold throughout the additional lifetime that a
-     * refresh would provide.
-     */
-    public boolean makesRefreshUseless(Route route, String key, ObjectRef object) {
-        long lifetime = object.head().freshness().freshnessLifetimeMillis();
-        long age = ageMillis(object);
-        return decide(route, key, object, age < lifetime ? 2 * lifetime : age, StaleRule.NEW_CLIENT)
+    /** Returns whether {@code auto} applies to a response that does not keep changing. */
+    public boolean isLeftToAuto(Route route, String key, ObjectRef object) {
+        return route.usesAutoStale(object.head().freshness().source())
+                && isEligible(key, object.head())
+                && !object.history().keepsChanging();
+    }
+
+    /** Returns whether a new client would get an expired response without waiting. */
+    public boolean wouldServe(Route route, String key, ObjectRef object) {
+        return decide(route, key, object, ageMillis(object), StaleRule.NEW_CLIENT)
                 == Decision.SERVE;
     }
 

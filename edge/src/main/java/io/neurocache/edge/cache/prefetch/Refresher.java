@@ -188,18 +188,16 @@ public final class Refresher implements CacheRefresher {
     @Override
     public State state(String key, long variant) {
         CacheRequest request = request(key, variant);
-        return request == null || isLimited(request) ? State.FORBIDDEN : state(request);
-    }
-
-    private State state(CacheRequest request) {
-        String key = request.key();
+        if (request == null || isLimited(request)) {
+            return State.FORBIDDEN;
+        }
         try (ObjectRef object = stored.acquire(request)) {
             if (object == null) {
                 return State.ABSENT;
             }
             Route route = Objects.requireNonNull(request.route());
-            return changes.makesRefreshUseless(route, key, object)
-                    ? State.SERVED_STALE
+            return changes.isLeftToAuto(route, key, object)
+                    ? State.LEFT_TO_AUTO
                     : state(key, object.head());
         }
     }
@@ -332,12 +330,16 @@ public final class Refresher implements CacheRefresher {
     @Override
     public boolean wantsCopy(String key) {
         CacheRequest request = request(key, SelectedVariant.NONE.id());
-        return request != null
-                && switch (state(request)) {
-                    case STALE -> true;
-                    case ABSENT -> stored.whyAbsent(key) != MissReason.EVICTED;
-                    case FRESH, SERVED_STALE, FORBIDDEN -> false;
-                };
+        if (request == null) {
+            return false;
+        }
+        try (ObjectRef object = stored.acquire(request)) {
+            if (object == null) {
+                return stored.whyAbsent(key) != MissReason.EVICTED;
+            }
+            return state(key, object.head()) == State.STALE
+                    && !changes.wouldServe(Objects.requireNonNull(request.route()), key, object);
+        }
     }
 
     @Override

@@ -25,10 +25,10 @@ public interface CacheRefresher {
         /** The object is stored, but must be revalidated before it is served. */
         STALE,
         /**
-         * The object needs no refresh, because clients will get the expired copy without waiting
-         * while it is revalidated.
+         * The object is not refreshed, because {@code stale-while-revalidate: auto} applies to it
+         * and it does not keep changing.
          */
-        SERVED_STALE,
+        LEFT_TO_AUTO,
         /** The object is not stored for the current routes, or has been purged. */
         ABSENT,
         /**

@@ -33,7 +33,7 @@ final class Site {
      */
     static final String ARCHIVE = "/archive.zip";
 
-    private static final String SHOP_CACHE_CONTROL = "public, max-age=4";
+    private static final String SHOP_CACHE_CONTROL = "public, max-age=2";
     private static final Duration SHOP_DELAY = Duration.ofMillis(100);
 
     private static final int MAX_SLOW_MILLIS = 30_000;

@@ -93,11 +93,11 @@ public final class ObjectEvents implements CacheObserver, EvictionListener, Pred
     }
 
     @Override
-    public void prefetchStarted(String key, Reason reason, double worth) {
+    public void prefetchStarted(String key, Reason reason, double chance) {
         int represented = prefetches.sample(nanoClock.getAsLong());
         if (represented > 0) {
             String why = reason.name().toLowerCase(Locale.ROOT);
-            publisher.accept(new EventBody.PrefetchStarted(shown(key), worth, why, represented));
+            publisher.accept(new EventBody.PrefetchStarted(shown(key), chance, why, represented));
         }
     }
 

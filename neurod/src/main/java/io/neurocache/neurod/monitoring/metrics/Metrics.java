@@ -377,11 +377,7 @@ final class Metrics {
         for (Warming each : WARMING) {
             predict.counter(each.name(), each.help(), s -> each.read().apply(s.warming));
         }
-        predict.json(
-                "origins",
-                "The six metrics above for each origin, along with the origin's price: the number"
-                        + " of expected visits that an object needs in order to be refreshed.",
-                Sample::warmingByOrigin);
+        predict.json("origins", "The six metrics above for each origin.", Sample::warmingByOrigin);
         predict.json(
                 "prefetches",
                 "Prefetches of any kind that reached an origin.",

@@ -180,7 +180,6 @@ final class Sample {
                 .forEach(each -> {
                     Map<String, Number> row = new LinkedHashMap<>();
                     Metrics.WARMING.forEach(it -> row.put(it.name(), it.read().apply(each)));
-                    row.put("price", each.price());
                     rows.put(each.origin(), row);
                 });
         return rows;

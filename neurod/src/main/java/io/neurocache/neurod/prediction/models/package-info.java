@@ -1,4 +1,4 @@
-/** Selects and runs the models that score objects for prefetching and eviction. */
+/** Selects and runs the models that forecast visits. */
 @NullMarked
 package io.neurocache.neurod.prediction.models;
 

@@ -40,6 +40,10 @@ final class CachedCopies {
         return outdated[key];
     }
 
+    boolean keepsChanging(int key) {
+        return new ChangeHistory(histories[key]).keepsChanging();
+    }
+
     double expiresAt(int key) {
         return fetchedAt[key] + lifetime.seconds();
     }

@@ -108,9 +108,8 @@ final class ReplayOptions {
             names = "--model",
             paramLabel = "MODEL",
             description =
-                    "Model to use for prefetching and the ppo policy: shipped (the bundled model),"
-                        + " rate (a simple heuristic), or a file written by neurod train. Default:"
-                        + " shipped.")
+                    "Model to use for prefetching: shipped (the bundled model), rate (a simple"
+                            + " heuristic), or a file written by neurod train. Default: shipped.")
     String model = SHIPPED;
 
     @Option(

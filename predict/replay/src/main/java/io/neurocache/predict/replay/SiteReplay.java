@@ -1,7 +1,6 @@
 package io.neurocache.predict.replay;
 
 import io.neurocache.base.FetchCost;
-import io.neurocache.base.staleness.StaleRule;
 import io.neurocache.predict.eviction.Policy;
 import io.neurocache.predict.eviction.PolicyConfig;
 import io.neurocache.predict.eviction.PolicyKind;
@@ -263,10 +262,10 @@ final class SiteReplay implements WarmedCache {
         Outcome outcome = serve(i);
         Source source = outcome.source();
         if (source != Source.CACHE) {
-            warmer.forwarded(request.key(), request.origin(), source == Source.ORIGIN, now);
+            warmer.forwarded(request.key(), request.origin(), source != Source.UNCACHEABLE, now);
         }
         warmer.served(request, response(trace.key(i), source), now);
-        if (source == Source.ORIGIN && outcome.bytes() > 0) {
+        if (source != Source.UNCACHEABLE && outcome.bytes() > 0) {
             warmer.transferred(request.key(), request.origin(), outcome.bytes());
         }
     }
@@ -315,8 +314,10 @@ final class SiteReplay implements WarmedCache {
             return Outcome.HIT;
         }
         long client = client(request);
+        Source source = miss == Miss.TOO_LARGE ? Source.UNCACHEABLE : Source.ORIGIN;
         long bytes;
         if (miss == Miss.EXPIRED && copies.allowsStale(key, client, now)) {
+            source = Source.STALE;
             staleResponses++;
             outdatedStale += copies.isOutdated(key) ? 1 : 0;
             bytes = copies.revalidate(key, now, 1, List.of(client));
@@ -329,7 +330,7 @@ final class SiteReplay implements WarmedCache {
                             : copies.fetch(key, now);
         }
         originBytes += bytes;
-        return new Outcome(miss == Miss.TOO_LARGE ? Source.UNCACHEABLE : Source.ORIGIN, bytes);
+        return new Outcome(source, bytes);
     }
 
     /**
@@ -359,14 +360,10 @@ final class SiteReplay implements WarmedCache {
         if (!cache.holds(key)) {
             return State.ABSENT;
         }
-        boolean isFresh = now < copies.expiresAt(key);
-        // Refreshing a fresh copy is useless if it can be served stale for another lifetime.
-        double neededAt = isFresh ? copies.expiresAt(key) + lifetime.seconds() : now;
-        if (lifetime.staleness() instanceof Staleness.Auto
-                && copies.allowsStale(key, StaleRule.NEW_CLIENT, neededAt)) {
-            return State.SERVED_STALE;
+        if (lifetime.staleness() instanceof Staleness.Auto && !copies.keepsChanging(key)) {
+            return State.LEFT_TO_AUTO;
         }
-        return isFresh ? State.FRESH : State.STALE;
+        return now < copies.expiresAt(key) ? State.FRESH : State.STALE;
     }
 
     @Override
@@ -375,7 +372,7 @@ final class SiteReplay implements WarmedCache {
     }
 
     @Override
-    public void fetch(String name, long variant, Reason reason, double worth) {
+    public void fetch(String name, long variant, Reason reason, double chance) {
         wanted.add(name);
     }
 

@@ -3,7 +3,6 @@ package io.neurocache.predict.replay;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.ByteArrayOutputStream;
@@ -145,24 +144,9 @@ class ReplayMainTest {
     }
 
     @Test
-    @Tag("long")
-    void agentAffectsEviction() throws IOException {
-        StringBuilder csv = new StringBuilder("key\n");
-        SplittableRandom random = new SplittableRandom(1);
-        for (int i = 0; i < 1_000; i++) {
-            csv.append(random.nextInt(1 + random.nextInt(200))).append('\n');
-        }
-        Files.writeString(trace, csv);
-        assertEquals(
-                0,
-                run(trace.toString(), "--sizes=20", "--policies=ppo,unguarded", "-o=csv"),
-                err::toString);
-        assertNotEquals(misses(1, 1_000), misses(2, 1_000));
-    }
-
-    @Test
-    void reportsAnInvalidModel() {
-        assertEquals(1, run(trace.toString(), "--model", trace.toString()));
+    void reportsAnInvalidModel() throws IOException {
+        Files.writeString(trace, "time,key\n1700000000,/a\n1700000001,/a\n");
+        assertEquals(1, run(trace.toString(), "--ttl=10m", "--model", trace.toString()));
         assertThat(err.toString(UTF_8)).contains("replay: invalid model file: ");
     }
 
