@@ -127,7 +127,7 @@ prediction() {
   run "./playground.sh shoppers"
   # Keep the result among the dashboard's events.
   local comparison=${output//$'\n'/ }
-  curl -o /dev/null -d "{\"text\":\"Two shops: $comparison\"}" "$edge/admin/annotations"
+  as_admin -d "{\"text\":\"Two shops: $comparison\"}" "$edge/admin/annotations" || failed "cannot record the result"
   # On a busy machine, the models may still be loading.
   within "$start_deadline_seconds" responds "$edge/metrics.json" '"prefetches":[1-9]' || true
   output=$(curl "$edge/metrics.json" 2>&1) || true
@@ -292,6 +292,9 @@ launch() {
 
 url_of() { say "http://127.0.0.1:$((port + ${1#node} - 1))"; }
 
+# as_admin ARGUMENT...: runs curl with the first node's token, which stays out of the process list.
+as_admin() { say "Authorization: Bearer $(cat "$state/data-1/token")" | curl -f -o /dev/null -H @- "$@"; }
+
 # responds URL REGEX: succeeds if the response matches the regular expression.
 responds() { [[ $(curl -f "$1" 2>/dev/null) =~ $2 ]]; }
 
@@ -336,14 +339,14 @@ visit_forever() {
 }
 
 # Requests more files than the caches can hold, so that the eviction agent has something to learn. Half of the
-# requests favor popular files, and the rest are for files that nobody requests again.
+# requests are for popular files, and the rest are for files that nobody requests again.
 download_forever() {
   local node ids
   while [ -f "$state/ports" ]; do
     for node in "${nodes[@]}"; do
       ids=0
       for _ in {1..15}; do
-        ids=$ids,$((RANDOM % (1 + RANDOM % 400))),$((RANDOM * 30000 + RANDOM))
+        ids=$ids,$((RANDOM % 150)),$((RANDOM * 30000 + RANDOM))
       done
       curl -H 'Host: files.example' -H "X-Forwarded-For: 203.0.113.$((RANDOM % 250 + 1))" \
         -A 'Mozilla/5.0 Firefox/140.0' "$(url_of "$node")/archive.zip?id={$ids}" || true
@@ -443,8 +446,7 @@ play() {
   start origin "${nodes[@]}"
   # The sites go into the cluster's shared configuration, so that the dashboard can change them. This request
   # does the same as "neuroctl config apply", without the time that it takes to start a JVM.
-  say "Authorization: Bearer $(cat "$state/data-1/token")" \
-    | curl -f -o /dev/null -H @- -H 'If-Match: "0"' -T "$state/origins.yaml" "$edge/admin/config" \
+  as_admin -H 'If-Match: "0"' -T "$state/origins.yaml" "$edge/admin/config" \
     || die "cannot configure the sites; see $state/node1.log"
   story
   errors=$(.ci/check-logs "$state"/node?.log) || failed "the nodes have logged errors: $errors"
