@@ -223,9 +223,4 @@ public final class History {
     public long visit(int back) {
         return visits[(int) ((visitCount - 1 - back) % MAX_VISITS)];
     }
-
-    /** Returns the relative traffic level across all objects, as defined by {@link Fact#LOAD}. */
-    public double load(double now) {
-        return table.load(now);
-    }
 }

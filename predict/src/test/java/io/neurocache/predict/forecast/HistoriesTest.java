@@ -100,8 +100,8 @@ class HistoriesTest {
             history.request(second, second, false);
         }
 
-        assertEquals(0, history.load(day), .01);
-        assertEquals(Math.log(.5), history.load(day + 3_600), .1);
+        assertEquals(0, histories.load(day), .01);
+        assertEquals(Math.log(.5), histories.load(day + 3_600), .1);
     }
 
     @Test

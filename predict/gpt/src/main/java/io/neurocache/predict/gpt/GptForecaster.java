@@ -3,7 +3,6 @@ package io.neurocache.predict.gpt;
 import io.neurocache.base.Check;
 import io.neurocache.predict.forecast.Forecaster;
 import io.neurocache.predict.forecast.History;
-import io.neurocache.predict.forecast.RateForecaster;
 import io.neurocache.predict.model.ModelException;
 import io.neurocache.predict.model.ModelFile;
 import java.io.IOException;
@@ -76,11 +75,6 @@ public final class GptForecaster implements Forecaster, AutoCloseable {
         return new GptForecaster(new OnnxGpt(Weights.of(file.weights())));
     }
 
-    /**
-     * Combines two estimates of each object's visits by their geometric mean: GPT-2's forecast, and
-     * the recent visit rate scaled by the current load. On sites that the model was not trained on,
-     * the mean performs better than either estimate alone.
-     */
     @Override
     public float[] chances(List<Expiry> batch, double now) {
         forecast(batch.stream().map(Expiry::history).filter(this::needsForecast).toList());
@@ -97,11 +91,8 @@ public final class GptForecaster implements Forecaster, AutoCloseable {
     private double expectedVisits(Expiry expiry, double now) {
         History history = expiry.history();
         Forecast forecast = Objects.requireNonNull(forecasts.get(key(history))).forecast();
-        double byModel =
-                forecast.visits(
-                        history.idle(now) * history.speed(), expiry.lifetime() * history.speed());
-        double byRate = RateForecaster.visits(expiry, now) * Math.exp(history.load(now));
-        return Math.sqrt(byModel * byRate);
+        return forecast.visits(
+                history.idle(now) * history.speed(), expiry.lifetime() * history.speed());
     }
 
     private void forecast(List<History> missing) {

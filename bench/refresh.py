@@ -1,0 +1,47 @@
+#!/usr/bin/env python3
+"""Measures the waits that prefetching avoids and the extra origin requests that it causes.
+
+Each log is replayed with and without prefetching, in a cache that holds every object. The script
+fails if an avoided wait costs more than four extra requests. Build the project first.
+"""
+
+import argparse
+import csv
+import pathlib
+import subprocess
+import sys
+
+MAX_REQUESTS_PER_WAIT = 4
+
+
+def replay(args, log, *options):
+    """Returns the share of waits, the share of stale responses, and the origin's requests."""
+    command = [args.neurod, "replay", log, "--ttl", args.ttl, "--model", args.model,
+               "--sizes", "100%", "--policies", "lru", "-o", "csv", *options]
+    row = next(csv.DictReader(subprocess.check_output(command, text=True).splitlines()))
+    return 1 - float(row["object_hit"]), float(row["stale"]), int(row["origin_requests"])
+
+
+def main():
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("logs", nargs="+", help="access logs or CSV traces")
+    parser.add_argument("--ttl", default="10m", help="the lifetime of every response")
+    parser.add_argument("--model", default="shipped", help="shipped, rate or a model file")
+    parser.add_argument("--neurod", default=pathlib.Path(__file__).resolve().parents[1] / "bin/neurod")
+    args = parser.parse_args()
+    is_wasteful = False
+    for log in args.logs:
+        for name, options in (("without auto", []), ("with auto", ["--stale-while-revalidate", "auto"])):
+            waits, stale, fetches = replay(args, log, *options, "--prefetch-budget", "0")
+            waits_left, _, all_fetches = replay(args, log, *options)
+            # Without prefetching, each wait and each stale response causes one fetch.
+            requests = fetches / (waits + stale)
+            avoided = round((waits - waits_left) * requests)
+            extra = all_fetches - fetches
+            print(f"{log}, {name}: {extra} extra requests avoid {avoided} of {waits * requests:.0f} waits")
+            is_wasteful |= extra > MAX_REQUESTS_PER_WAIT * avoided
+    return int(is_wasteful)
+
+
+if __name__ == "__main__":
+    sys.exit(main())
