@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Runs the shipped models. */
+/** Runs the shipped model. */
 class GptForecasterTest {
     private static final double DAY = 86_400;
 
