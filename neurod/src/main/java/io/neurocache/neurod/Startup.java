@@ -116,7 +116,9 @@ final class Startup {
         cluster.setRoutes(settings.origins().routes());
         var eviction =
                 new EvictionManager(
-                        settings.eviction(), settings.slabBytes(), data.path().resolve("values"));
+                        settings.eviction(),
+                        settings.slabBytes(),
+                        data.path().resolve("eviction.model"));
 
         return new Foundation(raftConfig, raft, cluster, eviction, wasConfigured);
     }

@@ -23,7 +23,7 @@ class ArchitectureTest {
                     .dependOnClassesThat()
                     .resideOutsideOfPackages(
                             "io.neurocache.predict.eviction",
-                            "io.neurocache.predict.forecast",
+                            "io.neurocache.predict.agent",
                             "io.neurocache.base",
                             "io.neurocache.slab",
                             "java.lang..",

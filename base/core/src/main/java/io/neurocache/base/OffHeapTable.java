@@ -98,6 +98,22 @@ public final class OffHeapTable {
         writable(record).put(within(record) + offset, value);
     }
 
+    /** Fills an array with the floats that {@link #putFloats} has written to a record. */
+    public void getFloats(int record, float[] values) {
+        ByteBuffer block = writable(record);
+        for (int i = 0; i < values.length; i++) {
+            values[i] = block.getFloat(within(record) + i * Float.BYTES);
+        }
+    }
+
+    /** Writes floats to the start of a record, growing the table if necessary. */
+    public void putFloats(int record, float[] values) {
+        ByteBuffer block = writable(record);
+        for (int i = 0; i < values.length; i++) {
+            block.putFloat(within(record) + i * Float.BYTES, values[i]);
+        }
+    }
+
     private int within(int record) {
         return (record & (BLOCK_RECORDS - 1)) * recordBytes;
     }

@@ -93,7 +93,7 @@ class FullSlabSlowIT {
     private static long fill(Path data) throws IOException {
         EdgeCounters counters = new EdgeCounters();
         EvictionManager eviction =
-                new EvictionManager(Eviction.PPO, SLAB_BYTES, data.resolve("values"));
+                new EvictionManager(Eviction.PPO, SLAB_BYTES, data.resolve("eviction.model"));
         SlabConfig config = SlabConfig.of(data.resolve("slab/slab.dat"), SLAB_BYTES);
         try (ResponseStore store =
                 ResponseStore.open(config, eviction::open, Unobserved.EVICTIONS, counters)) {

@@ -1,11 +1,14 @@
 package io.neurocache.neurod.process;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.neurocache.edge.testing.Conversation;
 import io.neurocache.edge.testing.FakeOrigin;
+import io.neurocache.predict.agent.AgentWeights;
+import io.neurocache.predict.model.ModelFile;
 import io.neurocache.testing.Subprocess;
 import java.io.File;
 import java.io.IOException;
@@ -44,20 +47,12 @@ class ReplayAgreementSlowIT {
                         .toArray();
         long allBytes = IntStream.of(keys).mapToLong(ReplayAgreementSlowIT::size).sum();
         try (FakeOrigin origin = FakeOrigin.start(FakeOrigin.each(ReplayAgreementSlowIT::respond));
-                NeurodProcess node =
-                        NeurodProcess.start(
-                                folder.resolve("data"),
-                                "--slab-size",
-                                "8m",
-                                "--eviction",
-                                "lru",
-                                "--origins",
-                                NeurodProcess.origins(folder, origin.address()).toString())) {
+                NeurodProcess node = start(origin, "lru")) {
             for (int key : keys) {
                 assertEquals(size(key), node.get("/" + key).body().length);
             }
             double hits = 1 - (double) origin.requests().size() / REQUESTS;
-            List<Double> replayed = replay(keys);
+            List<Double> replayed = replay(keys, "lru");
             assertEquals(hits, replayed.getFirst(), .01);
             assertTrue(
                     replayed.getLast() > hits + .02, "the slab's waste must matter: " + replayed);
@@ -66,6 +61,41 @@ class ReplayAgreementSlowIT {
             node.awaitMetric("bytes_from_origin", fetchedBytes);
             node.awaitMetric("bytes_from_cache", allBytes - fetchedBytes);
         }
+    }
+
+    /** The agent's decisions depend on random samples, so this comparison needs more requests. */
+    @Test
+    void replayPredictsTheHitsOfANodeThatLearns() throws Exception {
+        int[] keys =
+                new SplittableRandom(1)
+                        .doubles(12_000)
+                        .mapToInt(share -> TOO_LARGE + (int) Math.pow(5_000, share))
+                        .toArray();
+        try (FakeOrigin origin = FakeOrigin.start(FakeOrigin.each(ReplayAgreementSlowIT::respond));
+                NeurodProcess node = start(origin, "ppo")) {
+            for (int key : keys) {
+                assertEquals(size(key), node.get("/" + key).body().length);
+            }
+            double hits = 1 - (double) origin.requests().size() / keys.length;
+
+            assertEquals(replay(keys, "ppo").getFirst(), hits, .01);
+            assertThat(hits).isGreaterThan(replay(keys, "lru").getFirst() + .05);
+            node.stop();
+        }
+        ModelFile saved = ModelFile.read(folder.resolve("data/eviction.model"));
+        assertThat(AgentWeights.of(saved).updates()).isGreaterThan(10);
+    }
+
+    private NeurodProcess start(FakeOrigin origin, String policy) throws Exception {
+        String origins = NeurodProcess.origins(folder, origin.address()).toString();
+        return NeurodProcess.start(
+                folder.resolve("data"),
+                "--slab-size",
+                "8m",
+                "--eviction",
+                policy,
+                "--origins",
+                origins);
     }
 
     private static void respond(Conversation.Request request, Conversation with)
@@ -90,7 +120,8 @@ class ReplayAgreementSlowIT {
      * Returns the replayed hit ratios for an 8 MiB slab, and for an ideal cache that is one byte
      * smaller and wastes no space.
      */
-    private List<Double> replay(int[] keys) throws IOException, InterruptedException {
+    private List<Double> replay(int[] keys, String policy)
+            throws IOException, InterruptedException {
         Path trace = folder.resolve("trace.csv");
         Files.write(
                 trace,
@@ -111,7 +142,7 @@ class ReplayAgreementSlowIT {
                                         "io.neurocache.predict.replay.ReplayMain",
                                         trace.toString(),
                                         "--sizes=8m,8388607",
-                                        "--policies=lru",
+                                        "--policies=" + policy,
                                         "-o=csv"))
                         .redirectOutput(report.toFile())
                         .start();

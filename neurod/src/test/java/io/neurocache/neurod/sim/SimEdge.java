@@ -47,6 +47,7 @@ import io.neurocache.neurod.monitoring.health.Probe;
 import io.neurocache.neurod.monitoring.health.SimulatedWatchdog;
 import io.neurocache.neurod.prediction.PopularObjects;
 import io.neurocache.neurod.prediction.eviction.PolicyEviction;
+import io.neurocache.predict.eviction.PolicyConfig;
 import io.neurocache.raft.sim.SimRandom;
 import io.neurocache.slab.SlabConfig;
 import java.io.IOException;
@@ -182,7 +183,13 @@ final class SimEdge implements EdgeEnvironment, EdgeClock {
                                                         words,
                                                         SlabConfig.MIN_SIZE_BYTES,
                                                         1,
-                                                        Eviction.DEFAULT.kind()::create))),
+                                                        capacity ->
+                                                                Eviction.DEFAULT
+                                                                        .kind()
+                                                                        .create(
+                                                                                new PolicyConfig(
+                                                                                        capacity,
+                                                                                        1))))),
                         new EdgeCore.Outside(this, loops.getFirst(), upstreams, upstreams),
                         cluster,
                         new RaftCatalog(server, id),

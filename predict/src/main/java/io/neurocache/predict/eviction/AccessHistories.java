@@ -1,10 +1,12 @@
 package io.neurocache.predict.eviction;
 
+import io.neurocache.base.FetchCost;
 import io.neurocache.base.OffHeapTable;
+import io.neurocache.predict.agent.Observation;
 
 /**
  * Stores a compact access history for every object that the learned policy tracks, whether or not
- * the object is cached. An object's {@link Features} are computed from its history. Objects are
+ * the object is cached. An object's {@link Observation} is computed from its history. Objects are
  * identified by their node number in the {@link ObjectTable}, and each history occupies 12 bytes
  * off-heap. A separate table holds each object's last price factor.
  *
@@ -15,6 +17,13 @@ import io.neurocache.base.OffHeapTable;
 final class AccessHistories {
     /** The value at which {@link #limitAge} caps an object's age, in requests. */
     static final int MAX_AGE = 1 << 30;
+
+    static final int PATTERNS = 13;
+    private static final float MAX_INPUT = 3;
+
+    /** The amount of traffic that costs as much as one request at the default prices. */
+    private static final float REQUEST_BYTES =
+            (float) (FetchCost.DEFAULT.of(1, 0) / FetchCost.DEFAULT.of(0, 1));
 
     /** The fixed-point scale for request rates, whose logarithms are stored in units of 1/256. */
     private static final float RATE_SCALE = 256;
@@ -31,7 +40,7 @@ final class AccessHistories {
      */
     private static final float SHORT_HALF_LIFE = 1;
 
-    private static final float LONG_HALF_LIFE = 32;
+    private static final float LONG_HALF_LIFE = 16;
 
     // Each record holds the time of the last request, followed by a 64-bit word of packed fields.
     private static final int LAST = 0;
@@ -96,7 +105,8 @@ final class AccessHistories {
         }
     }
 
-    void request(int node, int now, float perEvictionAge) {
+    void request(int node, int now, float evictionAge) {
+        float perEvictionAge = 1 / evictionAge;
         long word = word(node);
         int count = field(word, COUNT, MAX_COUNT);
         int gap = field(word, GAP, NO_GAP);
@@ -109,7 +119,7 @@ final class AccessHistories {
             if (gap != NO_GAP) {
                 gaps = gaps == NO_GAP ? gap : mean(gap, gaps);
             }
-            gap = (int) (Features.log(age) * GAP_SCALE);
+            gap = (int) (FastLog.log2(age + 1f) * GAP_SCALE);
             shortRate = counted(decayed(shortRate, age, perEvictionAge / SHORT_HALF_LIFE));
             longRate = counted(decayed(longRate, age, perEvictionAge / LONG_HALF_LIFE));
             life += age;
@@ -138,7 +148,7 @@ final class AccessHistories {
      * Returns log2 of an object's price factor. Falls back to the mean if the factor is unknown, as
      * it is for objects that were recovered after a restart.
      */
-    float priceFactorLog(int node) {
+    private float priceFactorLog(int node) {
         byte stored = priceFactors.getByte(node, 0);
         return stored == 0 ? meanFactorLog : (stored < 0 ? stored : stored - 1) / FACTOR_SCALE;
     }
@@ -163,7 +173,7 @@ final class AccessHistories {
     }
 
     /** Returns the time at which the object was last requested. */
-    int last(int node) {
+    private int last(int node) {
         return nodes.getInt(node, LAST);
     }
 
@@ -171,57 +181,58 @@ final class AccessHistories {
         return nodes.getLong(node, WORD);
     }
 
-    /** Returns how many times the object has been requested, capped at 127. */
-    int count(int node) {
-        return field(word(node), COUNT, MAX_COUNT);
-    }
-
     /**
-     * Returns log2(gap + 1), where gap is the time between the object's last two requests. The
-     * result is negative if there have been fewer than two requests.
-     */
-    float gap(int node) {
-        return gapLog(field(word(node), GAP, NO_GAP));
-    }
-
-    /**
-     * Returns log2 of the object's long-term request count, which decays with a half-life of 32
-     * eviction ages.
+     * Classifies an object by its number of requests and the gap between the last two. Among
+     * objects with the same pattern and size, the score depends mostly on the age.
      *
-     * @param age the time since the object's last request
-     * @param perEvictionAge the reciprocal of the eviction age
+     * @return a number below {@link #PATTERNS}
      */
-    float longRate(int node, int age, float perEvictionAge) {
-        return decayed(
-                field(word(node), LONG_RATE, MAX_RATE), age, perEvictionAge / LONG_HALF_LIFE);
-    }
-
-    /**
-     * Returns the object's packed {@link Features} at the given time. The size and cached fields
-     * are left for the caller to fill in.
-     */
-    long features(int node, int now, float perEvictionAge, float evictionAgeLog) {
-        int age = age(node, now);
+    int pattern(int node, float evictionAge) {
         long word = word(node);
         int count = field(word, COUNT, MAX_COUNT);
-        float gap = gapLog(field(word, GAP, NO_GAP));
-        float gaps = gapLog(field(word, GAPS, NO_GAP));
-        float shortRate =
-                decayed(field(word, SHORT_RATE, MAX_RATE), age, perEvictionAge / SHORT_HALF_LIFE);
-        float longRate =
-                decayed(field(word, LONG_RATE, MAX_RATE), age, perEvictionAge / LONG_HALF_LIFE);
-        int sinceFirst = (int) Math.min(Integer.MAX_VALUE, life(word) + age);
-        return Features.age(age, evictionAgeLog)
-                | (long) Features.count(count) << Features.COUNT
-                | (long) Features.gap(gap, evictionAgeLog) << Features.GAP
-                | (long) Features.gap(gaps, evictionAgeLog) << Features.GAPS
-                | (long) Features.shortRate(shortRate) << Features.SHORT_RATE
-                | (long) Features.longRate(longRate) << Features.LONG_RATE
-                | (long) Features.life(count, sinceFirst, evictionAgeLog) << Features.LIFE;
+        if (count <= 1) {
+            return 0;
+        }
+        float gap = gapLog(word, GAP, FastLog.log2(evictionAge));
+        int gapClass = gap < -5 ? 0 : gap < -2 ? 1 : gap < 0 ? 2 : 3;
+        return (count == 2 ? 1 : count <= 6 ? 5 : 9) + gapClass;
     }
 
-    private static float gapLog(int gap) {
-        return gap == NO_GAP ? -1 : gap / GAP_SCALE;
+    /** Writes the {@link Observation} of an object that has been requested at least once. */
+    void observe(int node, int now, float evictionAge, float bytes, float meanBytes, float[] to) {
+        long word = word(node);
+        int count = field(word, COUNT, MAX_COUNT);
+        float perEvictionAge = 1 / evictionAge;
+        float evictionAgeLog = FastLog.log2(evictionAge);
+        float age = age(node, now) * perEvictionAge;
+        float life = (float) life(word) * perEvictionAge + age;
+        float longRate = field(word, LONG_RATE, MAX_RATE) / RATE_SCALE;
+        // The divisors give all inputs a similar spread.
+        to[Observation.BIAS] = 1;
+        to[Observation.AGE] = input(age);
+        to[Observation.LOG_AGE] = input(FastLog.log2(age + perEvictionAge) / 4);
+        to[Observation.LONG_RATE] = input(longRate / 2);
+        to[Observation.SHORT_RATE] = input(field(word, SHORT_RATE, MAX_RATE) / RATE_SCALE / 2);
+        to[Observation.MEAN_RATE] = input(FastLog.log2(count / (life + 1)) / 3);
+        to[Observation.LAST_GAP] = input(gapLog(word, GAP, evictionAgeLog) / 4);
+        to[Observation.EARLIER_GAPS] = input(gapLog(word, GAPS, evictionAgeLog) / 4);
+        to[Observation.COUNT] = FastLog.log2(count) / 3;
+        to[Observation.ONCE] = count == 1 ? 1 : 0;
+        to[Observation.TWICE] = count == 2 ? 1 : 0;
+        to[Observation.SIZE] = input(FastLog.log2(bytes / meanBytes) / 4);
+        float cost = (1 + REQUEST_BYTES / bytes) * priceFactor(node);
+        to[Observation.COST] = cost;
+        to[Observation.RULE] = longRate - age / LONG_HALF_LIFE + FastLog.log2(cost);
+    }
+
+    private static float input(float value) {
+        return Math.abs(value) > MAX_INPUT ? Math.copySign(MAX_INPUT, value) : value;
+    }
+
+    /** Returns log2 of a gap in eviction ages, or 0 if the object has had no such gap. */
+    private static float gapLog(long word, int shift, float evictionAgeLog) {
+        int gap = field(word, shift, NO_GAP);
+        return gap == NO_GAP ? 0 : gap / GAP_SCALE - evictionAgeLog;
     }
 
     private static float decayed(int rate, int age, float halfLives) {

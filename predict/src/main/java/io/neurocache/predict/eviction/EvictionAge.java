@@ -39,9 +39,9 @@ final class EvictionAge {
         if (!known) {
             requests = Math.max(INITIAL_AGE, (double) now);
         }
-        sampled = (hash & mask()) == 0;
+        sampled = (hash & mask()) == 0 && bytes <= sampledCapacity();
         hit = false;
-        if (!sampled || bytes > sampledCapacity()) {
+        if (!sampled) {
             return;
         }
         int node = shadow.find(hash);
@@ -74,7 +74,10 @@ final class EvictionAge {
         }
     }
 
-    /** Returns whether the last requested object is in the sample. */
+    /**
+     * Returns whether the last requested object is in the sample. An object that is too large for
+     * the shadow cache is not, because a real LRU cache might have held it.
+     */
     boolean wasSampled() {
         return sampled;
     }

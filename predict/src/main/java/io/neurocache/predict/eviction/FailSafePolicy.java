@@ -95,11 +95,6 @@ public final class FailSafePolicy implements Policy {
     }
 
     @Override
-    public Optional<LearnedPolicy> learned() {
-        return policy.learned();
-    }
-
-    @Override
     public Optional<GuardStats> guardStats() {
         return policy.guardStats();
     }

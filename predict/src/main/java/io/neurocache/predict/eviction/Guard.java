@@ -49,11 +49,8 @@ final class Guard {
     private static final int FIRST_WAIT = 16;
     private static final int MAX_WAIT = 1 << 16;
 
-    /** The cap on a single request's weight, as a multiple of the mean weight. */
-    private static final double MAX_WEIGHT = 16;
-
     /** The number of recent requests that the moving average of weights covers. */
-    private static final double AVERAGED_REQUESTS = 4 * WINDOW;
+    private static final double AVERAGED_REQUESTS = 16 * WINDOW;
 
     private static final double SMOOTHING = 1.0 / 16;
 
@@ -65,6 +62,7 @@ final class Guard {
     private double requiredLead;
     private double liveHits;
     private double liveRatio;
+    private double recentWeights;
     private double weights;
     private double meanWeight;
     private double meanSquare;
@@ -86,24 +84,20 @@ final class Guard {
      * positive.
      */
     void request(double weight, boolean liveHit) {
-        meanWeight =
-                allRequests == 0 ? weight : meanWeight + (weight - meanWeight) / AVERAGED_REQUESTS;
-        double counted = Math.min(weight, MAX_WEIGHT * meanWeight);
-        meanSquare +=
-                (counted * counted - meanSquare)
-                        / Math.min(AVERAGED_REQUESTS, (double) (allRequests + 1));
-        allRequests++;
+        double averaged = Math.min(AVERAGED_REQUESTS, (double) ++allRequests);
+        meanWeight += (weight - meanWeight) / averaged;
+        meanSquare += (weight * weight - meanSquare) / averaged;
         requestedCost += weight;
         savedCost += liveHit ? weight : 0;
         requests++;
-        weights += counted;
-        liveHits += liveHit ? counted : 0;
+        weights += weight;
+        liveHits += liveHit ? weight : 0;
     }
 
     /** Records that the most recent request would have been a hit under the given expert. */
     void hit(Expert expert, double weight) {
         lruSavedCost += expert == Expert.LRU ? weight : 0;
-        hits[expert.ordinal()] += Math.min(weight, MAX_WEIGHT * meanWeight);
+        hits[expert.ordinal()] += weight;
     }
 
     /**
@@ -144,14 +138,13 @@ final class Guard {
         Arrays.fill(strikes, 0);
     }
 
-    GuardStats stats(long modelResets, long updates) {
+    GuardStats stats(long updates) {
         return new GuardStats(
                 live,
                 liveRatio,
                 ratio[Expert.S3FIFO.ordinal()],
                 ratio[Expert.LRU.ordinal()],
                 fallbacks,
-                modelResets,
                 allRequests,
                 requestedCost,
                 savedCost,
@@ -189,15 +182,12 @@ final class Guard {
         restart();
     }
 
+    /** Updates the hit ratios, in which each window counts in proportion to its cost. */
     private void smooth() {
-        liveRatio = smoothed(liveRatio, liveHits);
+        recentWeights = (1 - SMOOTHING) * recentWeights + weights;
+        liveRatio += (liveHits - liveRatio * weights) / recentWeights;
         for (int i = 0; i < EXPERTS; i++) {
-            ratio[i] = smoothed(ratio[i], hits[i]);
+            ratio[i] += (hits[i] - ratio[i] * weights) / recentWeights;
         }
-    }
-
-    private double smoothed(double before, double sum) {
-        double now = weights == 0 ? 0 : sum / weights;
-        return allRequests <= WINDOW ? now : before + SMOOTHING * (now - before);
     }
 }

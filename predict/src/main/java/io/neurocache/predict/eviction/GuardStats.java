@@ -13,12 +13,12 @@ package io.neurocache.predict.eviction;
  * @param s3fifoHitRatio the hit ratio of a simulated S3-FIFO cache
  * @param lruHitRatio the hit ratio of a simulated LRU cache
  * @param fallbacks the number of times the learned model lost control
- * @param modelResets the number of times the model was reset because its weights became invalid
  * @param sampledRequests the total number of requests that the guard has compared
  * @param requestedCost the total cost of the sampled requests if all of them had been misses
  * @param savedCost the part of that cost that the real cache has saved
  * @param lruSavedCost the part of that cost that a simulated LRU cache has saved
- * @param updates the number of training steps that the policy has taken
+ * @param updates the number of updates that the agent has made to its weights, including before
+ *     restarts
  */
 public record GuardStats(
         Expert live,
@@ -26,7 +26,6 @@ public record GuardStats(
         double s3fifoHitRatio,
         double lruHitRatio,
         long fallbacks,
-        long modelResets,
         long sampledRequests,
         double requestedCost,
         double savedCost,

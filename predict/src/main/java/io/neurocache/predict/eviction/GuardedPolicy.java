@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Switching is cheap because the new policy inherits the cached objects (see {@link
  * TakeoverPolicy}). Initially every key is sampled, and the sampling rate is halved each time the
  * shadow LRU cache exceeds 2,048 objects. The S3-FIFO and LRU shadow caches use 0.1 MB each, and
- * the learned policy's shadow cache uses 6 MB.
+ * the learned policy's shadow cache uses 4 MB.
  */
 final class GuardedPolicy implements Policy {
     private final PolicyConfig config;
@@ -49,7 +49,7 @@ final class GuardedPolicy implements Policy {
             admitted = learned.admit(hash, bytes, priceFactor);
             compare(hash, bytes, priceFactor, false);
         } else {
-            learned.observe(hash, bytes, priceFactor);
+            learned.miss(hash, bytes, priceFactor);
             // Update the shadow caches first, because a ShadowMirror copies its shadow cache's
             // decision.
             compare(hash, bytes, priceFactor, false);
@@ -129,13 +129,7 @@ final class GuardedPolicy implements Policy {
 
     @Override
     public Optional<GuardStats> guardStats() {
-        return Optional.of(
-                guard.stats(learned.trainer.model.resets(), learned.trainer.model.updates));
-    }
-
-    @Override
-    public Optional<LearnedPolicy> learned() {
-        return Optional.of(learned);
+        return Optional.of(guard.stats(config.agent().weights().updates()));
     }
 
     /**
@@ -146,12 +140,10 @@ final class GuardedPolicy implements Policy {
         ObjectTable objects = learned.objects;
         int found = NONE;
         int age = -1;
-        // Iterate backward, because oldest() removes an empty class by moving the last class into
-        // its position.
-        for (int index = objects.activeClasses() - 1; index >= 0; index--) {
+        for (int index = 0; index < ObjectTable.CLASSES; index++) {
             int node = objects.oldest(index);
             if (node != NONE && eligible.test(objects.idOf(node))) {
-                int candidateAge = learned.trainer.age(node);
+                int candidateAge = objects.age(node);
                 if (candidateAge > age) {
                     age = candidateAge;
                     found = objects.idOf(node);
@@ -162,7 +154,7 @@ final class GuardedPolicy implements Policy {
     }
 
     private void compare(long hash, long bytes, float priceFactor, boolean hit) {
-        EvictionAge lru = learned.trainer.shadow();
+        EvictionAge lru = learned.objects.evictionAge;
         if (!lru.wasSampled()) {
             return;
         }
@@ -182,7 +174,7 @@ final class GuardedPolicy implements Policy {
     }
 
     private void decide() {
-        EvictionAge lru = learned.trainer.shadow();
+        EvictionAge lru = learned.objects.evictionAge;
         if (lru.sampledBits() != sampledBits) {
             resample();
             guard.restart();
@@ -210,10 +202,8 @@ final class GuardedPolicy implements Policy {
             learnedShadow = null;
         } else if (learnedShadow == null) {
             long share = Math.max(1, capacity >> sampledBits);
-            PolicyConfig small = new PolicyConfig(share, config.seed());
-            LearnedPolicy shadow = new LearnedPolicy(small);
-            shadow.trainer.model.copy(learned.trainer.model);
-            learnedShadow = new ShadowCache(shadow, share);
+            var small = new PolicyConfig(share, config.seed(), config.agent());
+            learnedShadow = new ShadowCache(new LearnedPolicy(small), share);
         }
     }
 
@@ -221,7 +211,7 @@ final class GuardedPolicy implements Policy {
      * Adjusts the other shadow caches to match the shadow LRU cache's sampling rate and capacity.
      */
     private void resample() {
-        sampledBits = learned.trainer.shadow().sampledBits();
+        sampledBits = learned.objects.evictionAge.sampledBits();
         long mask = (1L << sampledBits) - 1;
         s3fifo.thin(mask, capacity >> sampledBits);
         if (learnedShadow != null) {
@@ -321,7 +311,7 @@ final class GuardedPolicy implements Policy {
 
         private void queueUnshadowed() {
             count = 0;
-            for (int index = objects.activeClasses() - 1; index >= 0; index--) {
+            for (int index = 0; index < ObjectTable.CLASSES; index++) {
                 for (int node = objects.oldest(index);
                         node != Policy.NONE;
                         node = objects.newer(node)) {

@@ -24,8 +24,18 @@ final class ObjectTable {
 
     private static final int MIN_GHOSTS = 65_536;
 
+    /** The number of size groups, each of which covers one power of two. */
+    private static final int SIZES = 32;
+
+    static final int CLASSES = SIZES * AccessHistories.PATTERNS;
+
     /** The index of the ghost list, which comes after the per-class lists. */
-    private static final int GHOSTS = Features.CLASSES;
+    private static final int GHOSTS = CLASSES;
+
+    /**
+     * The number of ages that are capped at once, and the number of requests between such steps.
+     */
+    private static final int AGES_PER_STEP = 1 << 10;
 
     /**
      * The number of random IDs to try before falling back to the oldest object in a random class.
@@ -33,15 +43,16 @@ final class ObjectTable {
     private static final int ATTEMPTS = 24;
 
     private final SplittableRandom random;
-    private final Lists lists = new Lists(Features.CLASSES + 1);
+    private final Lists lists = new Lists(CLASSES + 1);
     private final HashIndex index = new HashIndex();
     final AccessHistories histories = new AccessHistories();
+    final EvictionAge evictionAge;
 
-    /** The classes that may contain cached objects. Empty classes are removed lazily. */
-    private final int[] active = new int[Features.CLASSES];
+    /** The total size of the cached objects in each size group. */
+    private final long[] bytesBySize = new long[SIZES];
 
-    private final boolean[] isActive = new boolean[Features.CLASSES];
-    private int activeCount;
+    /** The logical clock, which is the number of requests so far. */
+    private long now;
 
     /** One more than the highest object ID that has been used. */
     private int ids;
@@ -50,8 +61,51 @@ final class ObjectTable {
     private long cachedBytes;
     private int nextLimited;
 
-    ObjectTable(SplittableRandom random) {
+    ObjectTable(long capacity, SplittableRandom random) {
         this.random = random;
+        evictionAge = new EvictionAge(capacity);
+    }
+
+    long now() {
+        return now;
+    }
+
+    /** Returns how many requests ago an object was last requested, up to about one billion. */
+    int age(int node) {
+        return histories.age(node, (int) now);
+    }
+
+    /** Advances the clock and records a request for an object. */
+    void request(int node) {
+        if (++now % AGES_PER_STEP == 0) {
+            limitAges();
+        }
+        evictionAge.request(hash(node), bytes(node), now);
+        histories.request(node, (int) now, evictionAge.requests());
+        if (isCached(node)) {
+            lists.move(classOf(node, sizeGroup(node)), node);
+        }
+    }
+
+    /** Writes an object's current {@link Observation} to the array. The cache must not be empty. */
+    void observe(int node, float[] observation) {
+        float meanBytes = (float) cachedBytes / cached;
+        histories.observe(
+                node,
+                (int) now,
+                evictionAge.requests(),
+                (float) bytes(node),
+                meanBytes,
+                observation);
+    }
+
+    private int classOf(int node, int sizeGroup) {
+        return sizeGroup * AccessHistories.PATTERNS
+                + histories.pattern(node, evictionAge.requests());
+    }
+
+    private int sizeGroup(int cachedNode) {
+        return lists.listOf(cachedNode) / AccessHistories.PATTERNS;
     }
 
     /**
@@ -96,6 +150,7 @@ final class ObjectTable {
         int node = takeGhost();
         index.put(hash, node);
         lists.add(GHOSTS, node, bytes);
+        histories.begin(node, (int) now);
         return node;
     }
 
@@ -105,12 +160,13 @@ final class ObjectTable {
         lists.add(GHOSTS, ghost, bytes);
     }
 
-    /** Converts a ghost into a cached object with the given ID and class. */
-    void cache(int ghost, int id, int objectClass) {
+    /** Converts a ghost into a cached object with the given ID and size. */
+    void cache(int ghost, int id, long bytes) {
         int node = MAX_GHOSTS + id;
         ids = Math.max(ids, id + 1);
-        lists.add(objectClass, node, lists.bytesOf(ghost));
-        activate(objectClass);
+        int sizeGroup = Math.clamp(Long.SIZE - 1 - Long.numberOfLeadingZeros(bytes), 0, SIZES - 1);
+        lists.add(classOf(ghost, sizeGroup), node, bytes);
+        bytesBySize[sizeGroup] += lists.bytesOf(node);
         histories.copy(ghost, node);
         index.move(ghost, node);
         lists.remove(ghost);
@@ -119,14 +175,9 @@ final class ObjectTable {
         cachedBytes += lists.bytesOf(node);
     }
 
-    /** Moves a cached object to the newest end of the given class's list. */
-    void move(int node, int objectClass) {
-        lists.move(objectClass, node);
-        activate(objectClass);
-    }
-
     /** Converts a cached object into a ghost and returns its new node. */
     int uncache(int node) {
+        bytesBySize[sizeGroup(node)] -= lists.bytesOf(node);
         int ghost = takeGhost();
         lists.add(GHOSTS, ghost, lists.bytesOf(node));
         histories.copy(node, ghost);
@@ -156,8 +207,8 @@ final class ObjectTable {
      * Applies {@link AccessHistories#limitAge} to the next batch of nodes. Repeated calls cycle
      * through the whole table.
      */
-    void limitAges(int nodes, int now) {
-        for (int i = 0; i < nodes; i++) {
+    private void limitAges() {
+        for (int i = 0; i < AGES_PER_STEP; i++) {
             if (nextLimited >= index.allocated() && nextLimited < MAX_GHOSTS) {
                 nextLimited = MAX_GHOSTS;
             }
@@ -165,32 +216,33 @@ final class ObjectTable {
                 nextLimited = 0;
             }
             if (lists.contains(nextLimited)) {
-                histories.limitAge(nextLimited, now);
+                histories.limitAge(nextLimited, (int) now);
             }
             nextLimited++;
         }
     }
 
-    /** Returns the number of classes that may have cached objects. */
-    int activeClasses() {
-        return activeCount;
+    /** Returns the oldest object in a class, or {@link #NONE} if the class is empty. */
+    int oldest(int objectClass) {
+        return lists.oldest(objectClass);
     }
 
     /**
-     * Returns the oldest object in the active class at the given position. If the class is empty,
-     * this method removes it from the active classes and returns {@link #NONE}.
+     * Returns the oldest object in a class that is chosen in proportion to its bytes. A uniform
+     * sample would rarely contain the few large objects that take up most of the space. The cache
+     * must not be empty.
      */
-    int oldest(int position) {
-        int node = lists.oldest(active[position]);
-        if (node == NONE) {
-            isActive[active[position]] = false;
-            active[position] = active[--activeCount];
+    int oldestOfRandomClass() {
+        long offset = Math.unsignedMultiplyHigh(random.nextLong(), cachedBytes);
+        int sizeGroup = 0;
+        while (offset >= bytesBySize[sizeGroup]) {
+            offset -= bytesBySize[sizeGroup++];
         }
-        return node;
-    }
-
-    int activeClass(int position) {
-        return active[position];
+        int objectClass = sizeGroup * AccessHistories.PATTERNS;
+        while (offset >= lists.bytes(objectClass)) {
+            offset -= lists.bytes(objectClass++);
+        }
+        return lists.oldest(objectClass);
     }
 
     /**
@@ -201,33 +253,15 @@ final class ObjectTable {
         return lists.newer(node);
     }
 
-    /**
-     * Returns a random cached object, or {@link #NONE} if the cache is empty. The choice is uniform
-     * as long as IDs are densely allocated.
-     */
+    /** Returns a random cached object. The cache must not be empty. */
     int randomCached() {
-        for (int i = 0; i < ATTEMPTS && cached > 0; i++) {
+        for (int i = 0; i < ATTEMPTS; i++) {
             int node = MAX_GHOSTS + randomBelow(ids);
             if (lists.contains(node)) {
                 return node;
             }
         }
-        int found = NONE;
-        while (found == NONE && activeCount > 0) {
-            found = oldest(randomBelow(activeCount));
-        }
-        return found;
-    }
-
-    /** Returns a random ghost, or {@link #NONE} if no ghost is found within a few attempts. */
-    int randomGhost() {
-        for (int i = 0; i < ATTEMPTS / 3 && index.allocated() > 0; i++) {
-            int node = randomBelow(index.allocated());
-            if (lists.listOf(node) == GHOSTS) {
-                return node;
-            }
-        }
-        return NONE;
+        return oldestOfRandomClass();
     }
 
     /**
@@ -236,12 +270,5 @@ final class ObjectTable {
      */
     private int randomBelow(int bound) {
         return (int) (((random.nextInt() & 0xFFFF_FFFFL) * bound) >>> 32);
-    }
-
-    private void activate(int objectClass) {
-        if (!isActive[objectClass]) {
-            isActive[objectClass] = true;
-            active[activeCount++] = objectClass;
-        }
     }
 }

@@ -69,14 +69,6 @@ public interface Policy {
     default void setCapacity(long bytes) {}
 
     /**
-     * Returns the underlying {@link LearnedPolicy}, or an empty optional if this policy does not
-     * use a model.
-     */
-    default Optional<LearnedPolicy> learned() {
-        return Optional.empty();
-    }
-
-    /**
      * Returns statistics from the policy's {@link Guard}, or an empty optional if the policy is not
      * guarded.
      */

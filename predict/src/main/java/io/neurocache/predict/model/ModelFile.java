@@ -14,7 +14,7 @@ import java.util.Arrays;
 
 /**
  * A file that contains model weights, metadata and a checksum. The format is used both for the
- * forecasting networks and for a {@link ValueTablesFile}.
+ * forecaster and for the eviction agent.
  *
  * <pre>
  * offset  size  content

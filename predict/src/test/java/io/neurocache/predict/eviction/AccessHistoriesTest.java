@@ -1,57 +1,65 @@
 package io.neurocache.predict.eviction;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.neurocache.predict.agent.Observation;
 import org.junit.jupiter.api.Test;
 
 class AccessHistoriesTest {
-    private static final float PER_EVICTION_AGE = 1 / 100f;
+    private static final float EVICTION_AGE = 128;
+    private final AccessHistories histories = new AccessHistories();
 
-    private final AccessHistories accessHistories = new AccessHistories();
-
-    @Test
-    void gapsCountsAndTimesAreRecorded() {
-        accessHistories.begin(5, 1_000);
-        accessHistories.request(5, 1_000, PER_EVICTION_AGE);
-        assertEquals(1, accessHistories.count(5));
-        assertTrue(accessHistories.gap(5) < 0, "no gap yet");
-        accessHistories.request(5, 1_063, PER_EVICTION_AGE);
-        assertEquals(6, accessHistories.gap(5), 0.2);
-        assertEquals(1_063, accessHistories.last(5));
-        assertEquals(2, accessHistories.count(5));
-        for (int i = 0; i < 200; i++) {
-            accessHistories.request(5, 1_100 + i, PER_EVICTION_AGE);
-        }
-        assertEquals(127, accessHistories.count(5));
-        assertEquals(1, accessHistories.gap(5), 0.2);
+    private float[] observe(int node, int now) {
+        float[] observation = new float[Observation.LENGTH];
+        histories.observe(node, now, EVICTION_AGE, 25_000, 25_000, observation);
+        return observation;
     }
 
     @Test
-    void ratesDecay() {
-        accessHistories.begin(0, 0);
-        for (int now = 0; now < 300; now++) {
-            accessHistories.request(0, now, PER_EVICTION_AGE);
+    void gapsCountsAndTimesAreRecorded() {
+        histories.begin(5, 1_000);
+        histories.request(5, 1_000, EVICTION_AGE);
+        assertEquals(1, observe(5, 1_000)[Observation.ONCE]);
+        assertEquals(0, observe(5, 1_000)[Observation.LAST_GAP], "no gap yet");
+
+        histories.request(5, 1_007, EVICTION_AGE);
+        assertEquals(-1, observe(5, 1_071)[Observation.LAST_GAP], 0.05);
+        assertEquals(.5, observe(5, 1_071)[Observation.AGE]);
+        assertEquals(1, observe(5, 1_071)[Observation.TWICE]);
+
+        for (int i = 0; i < 200; i++) {
+            histories.request(5, 1_100 + i, EVICTION_AGE);
         }
-        // The decay is slow but continues.
-        float rate = accessHistories.longRate(0, 0, PER_EVICTION_AGE);
-        assertEquals(Math.log(300) / Math.log(2), rate, 0.5);
-        assertEquals(rate - 2, accessHistories.longRate(0, 6_400, PER_EVICTION_AGE), 0.01);
-        accessHistories.request(0, 300 + 32_000_000, PER_EVICTION_AGE);
-        assertEquals(0, accessHistories.longRate(0, 0, PER_EVICTION_AGE), 0.01);
+        assertEquals(7 / 3.0, observe(5, 1_300)[Observation.COUNT], 0.01, "capped at 127");
+        assertEquals(-1.5, observe(5, 1_300)[Observation.EARLIER_GAPS], 0.05);
+    }
+
+    @Test
+    void theStartingRuleIsTheDecayedCountTimesTheCostPerByte() {
+        histories.begin(0, 0);
+        for (int now = 1; now <= 32; now++) {
+            histories.request(0, now, EVICTION_AGE);
+        }
+        assertEquals(2, observe(0, 32)[Observation.COST], 0.01);
+        assertEquals(6, observe(0, 32)[Observation.RULE], 0.1);
+        assertEquals(4, observe(0, 32 + 32 * 128)[Observation.RULE], 0.1);
+
+        histories.request(0, 32_000_000, EVICTION_AGE);
+        assertEquals(1, observe(0, 32_000_000)[Observation.RULE], 0.01);
     }
 
     @Test
     void timesMayWrapWithoutAffectingOtherNodes() {
-        accessHistories.begin(1, Integer.MAX_VALUE);
-        accessHistories.begin(2, 7);
-        accessHistories.request(1, Integer.MAX_VALUE, PER_EVICTION_AGE);
-        accessHistories.request(1, Integer.MIN_VALUE + 9, PER_EVICTION_AGE);
-        assertEquals(Integer.MIN_VALUE + 9, accessHistories.last(1));
-        assertEquals(Math.log(11) / Math.log(2), accessHistories.gap(1), 0.2);
-        assertEquals(7, accessHistories.last(2));
-        assertEquals(0, accessHistories.count(2));
-        accessHistories.begin(1, 8);
-        assertEquals(0, accessHistories.count(1));
+        histories.begin(1, Integer.MAX_VALUE);
+        histories.begin(2, 7);
+        histories.request(1, Integer.MAX_VALUE, EVICTION_AGE);
+        histories.request(1, Integer.MIN_VALUE + 6, EVICTION_AGE);
+        assertEquals(3, histories.age(1, Integer.MIN_VALUE + 9));
+        assertEquals(-1, observe(1, Integer.MIN_VALUE + 9)[Observation.LAST_GAP], 0.05);
+        assertEquals(0, histories.age(2, 7));
+
+        histories.begin(1, 8);
+        histories.request(1, 8, EVICTION_AGE);
+        assertEquals(1, observe(1, 8)[Observation.ONCE]);
     }
 }

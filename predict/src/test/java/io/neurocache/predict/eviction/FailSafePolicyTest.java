@@ -24,7 +24,7 @@ class FailSafePolicyTest {
         var policy = new FailSafePolicy(breakable(), failures::add);
         var cache = new PolicyDriver(policy, CAPACITY, 1, true);
         run(cache);
-        assertThat(policy.learned()).isPresent();
+        assertThat(policy.guardStats()).isPresent();
 
         brokenMethod = method;
         run(cache);
@@ -33,7 +33,7 @@ class FailSafePolicyTest {
         assertThat(failures).hasSize(1);
         assertThat(cache.cached).isEmpty();
         assertThat(policy.victim()).isEqualTo(Policy.NONE);
-        assertThat(policy.learned()).isEmpty();
+        assertThat(policy.guardStats()).isEmpty();
     }
 
     @Test

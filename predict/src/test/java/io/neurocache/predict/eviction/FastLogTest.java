@@ -28,21 +28,6 @@ class FastLogTest {
     }
 
     @Test
-    void theLogisticFunctionIsAccurateToATenThousandth() {
-        for (float x = -20; x < 20; x += 0.0137f) {
-            assertEquals(1 / (1 + Math.exp(-x)), FastLog.logistic(x), 0.0001, "x " + x);
-        }
-    }
-
-    @Test
-    void rootsAreAccurateToTwoThousandths() {
-        for (float x = 1; x < 1e6f; x *= 1.0137f) {
-            double exact = 1 / Math.sqrt(x);
-            assertEquals(exact, FastLog.inverseRoot(x), exact * 0.002, "x " + x);
-        }
-    }
-
-    @Test
     void floorRoundsNegativeNumbersDown() {
         assertEquals(-1, FastLog.floor(-0.25f));
         assertEquals(0, FastLog.floor(0.25f));

@@ -98,6 +98,22 @@ class GuardTest {
         assertEquals(Expert.LRU, guard.live());
     }
 
+    /** One request in a hundred is a download, and the downloads make up most of the cost. */
+    @Test
+    void rareDownloadsCountAtTheirFullCost() {
+        for (int i = 0; i < 200 * Guard.WINDOW; i++) {
+            boolean isDownload = i % 100 == 0;
+            guard.request(isDownload ? 200 : 1, isDownload);
+            if (!isDownload) {
+                guard.hit(Expert.S3FIFO, 1);
+            }
+            guard.decide(EVICTION_AGE);
+        }
+
+        assertEquals(0, stats().fallbacks());
+        assertEquals(200 / 299.0, stats().liveHitRatio(), 0.01);
+    }
+
     @Test
     void statsReportTheHitRatios() {
         windows(200, 0.6, 0.5, 0.4, 0);
@@ -110,7 +126,7 @@ class GuardTest {
     }
 
     private GuardStats stats() {
-        return guard.stats(0, 0);
+        return guard.stats(0);
     }
 
     private void windows(int count, double live, double s3fifo, double lru, double learned) {

@@ -76,7 +76,7 @@ class GuardedPolicyProperties {
         GuardStats stats = policy.guardStats().orElseThrow();
         assertEquals(Expert.LEARNED, stats.live());
         assertEquals(2_000, stats.sampledRequests());
-        assertEquals(0, stats.fallbacks() + stats.modelResets());
+        assertEquals(0, stats.fallbacks());
         assertEquals((double) driver.hits / 2_000, stats.liveHitRatio(), 0.1);
     }
 }

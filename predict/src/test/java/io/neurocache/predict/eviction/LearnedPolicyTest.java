@@ -128,10 +128,10 @@ class LearnedPolicyTest {
         for (int i = 0; i < 20_000; i++) {
             cache.request(i % 2 == 0 ? random.nextInt(150) : 1_000 + i, 1);
         }
-        Field now = ValueModelTrainer.class.getDeclaredField("now");
+        Field now = ObjectTable.class.getDeclaredField("now");
         now.setAccessible(true);
         for (int i = 0; i < 10; i++) {
-            now.setLong(policy.trainer, policy.trainer.now() + (1 << 28));
+            now.setLong(policy.objects, policy.objects.now() + (1 << 28));
             for (int hit = 0; hit < 10_000; hit++) {
                 cache.request(0, 1);
             }

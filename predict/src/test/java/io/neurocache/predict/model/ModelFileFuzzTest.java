@@ -5,18 +5,14 @@ import static org.junit.jupiter.api.Named.named;
 
 import com.code_intelligence.jazzer.junit.FuzzTest;
 import io.neurocache.base.Sha256;
-import io.neurocache.predict.eviction.ValueTables;
+import io.neurocache.predict.agent.AgentWeights;
 import io.neurocache.testing.ParserLimits;
-import io.neurocache.testing.ScratchFiles;
-import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Named;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
@@ -30,17 +26,14 @@ final class ModelFileFuzzTest {
     private static final ParserLimits LIMITS = new ParserLimits(64 << 10, 10);
     private static final int DIGEST_BYTES = 32;
 
-    @TempDir static Path directory;
-
     static Stream<Named<byte[]>> seeds() {
-        String tables = "{\"layout\":" + ValueTables.LAYOUT + ",\"requests\":1000000000000000000}";
         return Stream.of(
                 named("an empty model", new ModelFile("", new float[0]).toByteArray()),
                 named(
                         "a model",
                         new ModelFile("{\"näme\":1}", new float[] {.5f, -1e9f, Float.NaN})
                                 .toByteArray()),
-                named("value tables", new ModelFile(tables, new float[] {-2, 3}).toByteArray()));
+                named("eviction weights", AgentWeights.untrained(1).toFile().toByteArray()));
     }
 
     @MethodSource("seeds")
@@ -51,7 +44,7 @@ final class ModelFileFuzzTest {
         checkRoundTrip(signed);
         ModelFile model = parse(signed);
         if (model != null && model.weights().length >= 2) {
-            checkValueTables(model);
+            checkAgentWeights(model);
         }
     }
 
@@ -73,26 +66,16 @@ final class ModelFileFuzzTest {
         }
     }
 
-    /** Value tables are larger than any input, so the input supplies only the end of each table. */
-    private static void checkValueTables(ModelFile model) throws IOException {
-        float weight = model.weights()[0];
-        float squares = model.weights()[1];
-        float[] numbers = new float[2 * ValueTables.LENGTH];
-        Arrays.fill(numbers, 1);
-        numbers[ValueTables.LENGTH - 1] = weight;
-        numbers[numbers.length - 1] = squares;
-        Path file =
-                ScratchFiles.replace(
-                        directory.resolve("values"),
-                        new ModelFile(model.metadata(), numbers).toByteArray());
+    /** Few inputs have the right number of weights, so the rest are filled with zeros. */
+    private static void checkAgentWeights(ModelFile model) {
+        float[] values = Arrays.copyOf(model.weights(), AgentWeights.COUNT);
         try {
-            ValueTables tables = ValueTablesFile.read(file);
-            assertThat(tables.numbers()).isEqualTo(numbers);
-            assertThat(tables.requests()).isNotNegative();
-            assertThat(weight).isBetween(-1_000f, 1_000f);
-            assertThat(squares).isBetween(1f, 1_000f);
+            AgentWeights weights = AgentWeights.of(new ModelFile(model.metadata(), values));
+            assertThat(weights.values()).isEqualTo(values);
+            assertThat(weights.updates()).isNotNegative();
+            assertThat(values[0]).isBetween(-100f, 100f);
         } catch (ModelException e) {
-            assertThat(e).hasMessageStartingWith("invalid value tables: ");
+            assertThat(e).hasMessageStartingWith("invalid eviction model: ");
         }
     }
 

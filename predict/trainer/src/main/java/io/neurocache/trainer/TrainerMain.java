@@ -1,6 +1,7 @@
 package io.neurocache.trainer;
 
 import io.neurocache.base.Check;
+import io.neurocache.predict.agent.AgentWeights;
 import io.neurocache.predict.forecast.Forecaster;
 import io.neurocache.predict.forecast.RateForecaster;
 import io.neurocache.predict.gpt.GptForecaster;
@@ -11,6 +12,7 @@ import io.neurocache.predict.replay.Program;
 import io.neurocache.predict.replay.ProgressLine;
 import io.neurocache.predict.trace.Trace;
 import io.neurocache.predict.trace.TraceReader;
+import io.neurocache.trainer.AgentTraining.Part;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Files;
@@ -63,6 +65,9 @@ public final class TrainerMain {
      * improvement could be due to chance.
      */
     private static final int MIN_GAINED_MISSES = 25;
+
+    /** The fraction of the origin cost by which new eviction weights must beat the old ones. */
+    private static final double MIN_SAVINGS_GAIN = .002;
 
     private static final int MAX_STEPS = 1_000_000;
 
@@ -120,6 +125,13 @@ public final class TrainerMain {
     boolean isFromScratch;
 
     @Option(
+            names = "--eviction",
+            description =
+                    "Train the starting weights of the eviction agent instead of GPT-2. The logs"
+                            + " need no timestamps.")
+    boolean isEviction;
+
+    @Option(
             names = {"-h", "--help"},
             usageHelp = true,
             description = "Print this help.")
@@ -164,6 +176,49 @@ public final class TrainerMain {
 
     private int train() throws IOException {
         checkOptions();
+        return isEviction ? trainAgent() : trainForecaster();
+    }
+
+    private int trainAgent() throws IOException {
+        List<Part> parts = new ArrayList<>();
+        List<Part> holdouts = new ArrayList<>();
+        for (Trace trace : TraceReader.readAll(files, logFormat, progress)) {
+            int count =
+                    judged == null ? (int) (trace.requests() * TRAINING_SHARE) : trace.requests();
+            parts.add(new Part(trace, 0, count));
+            if (count < trace.requests()) {
+                holdouts.add(new Part(trace, count, trace.requests()));
+            }
+        }
+        if (judged != null) {
+            Trace trace = TraceReader.readAll(List.of(judged), logFormat, progress).getFirst();
+            holdouts.add(new Part(trace, 0, trace.requests()));
+        }
+        var training = new AgentTraining(seed);
+        AgentWeights start = isFromScratch ? AgentWeights.untrained(seed) : AgentWeights.shipped();
+        AgentWeights trained = training.run(start, parts, steps, Training.bar("PPO", progress));
+        double before = training.saved(start, holdouts);
+        double after = training.saved(trained, holdouts);
+        progress.accept("");
+        out.printf(
+                Locale.ROOT,
+                "Fraction of the origin cost saved: %.3f before training, %.3f after.%n",
+                before,
+                after);
+        if (after - before < MIN_SAVINGS_GAIN) {
+            out.println("That is not significantly better, so " + file + " was not written.");
+            return NOT_BETTER;
+        }
+        trained.toFile().write(file);
+        out.println(
+                "Wrote "
+                        + file
+                        + ". To use it, copy it to eviction.model in the data directory of a"
+                        + " stopped node.");
+        return Program.OK;
+    }
+
+    private int trainForecaster() throws IOException {
         List<Requests> logs = new ArrayList<>();
         List<Holdout> holdouts = new ArrayList<>();
         for (Requests log : read(files)) {

@@ -54,12 +54,15 @@ final class Training {
             for (Requests log : logs) {
                 VARIATIONS.forEach(variation -> varied.add(new Visits(log, variation)));
             }
-            float[] gpt = new Gpt(manager, start.all()).train(varied, steps, random, bar("GPT-2"));
+            float[] gpt =
+                    new Gpt(manager, start.all())
+                            .train(varied, steps, random, bar("GPT-2", progress));
             return Weights.of(gpt);
         }
     }
 
-    private DoubleConsumer bar(String model) {
+    /** Returns a callback that shows the completed fraction of the work as a progress bar. */
+    static DoubleConsumer bar(String model, Consumer<String> progress) {
         return share -> {
             String done = "#".repeat((int) (share * BAR_WIDTH));
             String bar = done + " ".repeat(BAR_WIDTH - done.length());

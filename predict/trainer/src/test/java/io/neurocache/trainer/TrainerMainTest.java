@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.neurocache.predict.agent.AgentWeights;
 import io.neurocache.predict.forecast.Histories;
 import io.neurocache.predict.forecast.History;
 import io.neurocache.predict.gpt.GptForecaster;
@@ -65,6 +66,27 @@ class TrainerMainTest {
             assertTrue(afterFirst > .6, "after the first of a pair: " + afterFirst);
             assertTrue(afterSecond < .3, "after the second: " + afterSecond);
         }
+    }
+
+    /** Each key is requested three times in quick succession, so a high count is a bad sign. */
+    @Test
+    void trainsTheEvictionAgent() throws IOException {
+        assumeTrue(Torch.isAvailable(), Torch.absence());
+        String[] args = {
+            log.toString(), "--eviction", "--from-scratch", "--steps=100", "--out=" + model
+        };
+        Files.writeString(log, "time,key\n" + ",/a\n".repeat(100));
+        assertExit(Program.FAILED, "too few evictions", run(args));
+        var csv = new StringBuilder("time,key\n");
+        for (int i = 0; i < 9_000; i++) {
+            csv.append(",/").append(i / 3 + i % 3 * 5).append('\n');
+        }
+        Files.writeString(log, csv);
+
+        assertExit(Program.OK, "copy it to eviction.model", run(args));
+
+        assertThat(AgentWeights.of(ModelFile.read(model)).values())
+                .isNotEqualTo(AgentWeights.untrained(1).values());
     }
 
     @Test

@@ -436,10 +436,7 @@ final class Metrics {
                 "policy_fallbacks",
                 "Number of times eviction fell back from the learned policy to S3-FIFO or LRU.",
                 s -> s.guard(GuardStats::fallbacks));
-        predict.counter(
-                "policy_resets",
-                "Number of times the learned eviction model was reset.",
-                s -> s.guard(GuardStats::modelResets));
+
         predict.counter(
                 "policy_updates",
                 "Training steps that the eviction agent has taken.",

@@ -3,17 +3,24 @@ package io.neurocache.neurod.prediction.eviction;
 import io.neurocache.edge.model.insight.EvictionPolicy;
 import io.neurocache.edge.model.insight.ObjectWords;
 import io.neurocache.neurod.common.config.Eviction;
+import io.neurocache.predict.agent.Agent;
+import io.neurocache.predict.agent.AgentWeights;
+import io.neurocache.predict.agent.OnlineAgent;
 import io.neurocache.predict.eviction.GuardStats;
 import io.neurocache.predict.eviction.Policy;
 import io.neurocache.predict.eviction.PolicyConfig;
-import io.neurocache.predict.eviction.ValueTables;
-import io.neurocache.predict.model.ValueTablesFile;
+import io.neurocache.predict.model.ModelFile;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.function.Function;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongFunction;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -40,13 +47,13 @@ public final class EvictionManager {
 
     private long savedNanos = System.nanoTime();
     private volatile Optional<PolicyEviction> running = Optional.empty();
+    private volatile Optional<Agent> agent = Optional.empty();
 
     /**
      * Creates a manager. The policy itself is created by {@link #open}.
      *
      * @param slabBytes the size of the cache
-     * @param file the file for the learned state, which is created by the first save and takes 36
-     *     KB
+     * @param file the file for the agent's weights, which is created by the first save
      */
     public EvictionManager(Eviction eviction, long slabBytes, Path file) {
         this.eviction = eviction;
@@ -62,41 +69,49 @@ public final class EvictionManager {
      * @param words the per-object storage that the edge provides for the policy's bookkeeping
      */
     public EvictionPolicy open(ObjectWords words) {
-        Optional<ValueTables> saved = eviction == Eviction.PPO ? load() : Optional.empty();
+        Agent learner = new OnlineAgent(load(), trainingThread());
+        agent = Optional.of(learner);
+        LongFunction<Policy> policies =
+                bytes -> eviction.kind().create(new PolicyConfig(bytes, /* seed= */ 1, learner));
         int shards =
                 PolicyEviction.shardsFor(Runtime.getRuntime().availableProcessors(), slabBytes);
-        Function<PolicyConfig, Policy> policies =
-                config -> {
-                    Policy policy = eviction.kind().create(config);
-                    policy.learned().ifPresent(learned -> saved.ifPresent(learned::restore));
-                    return policy;
-                };
         PolicyEviction adapter = new PolicyEviction(words, slabBytes, shards, policies);
         running = Optional.of(adapter);
         return adapter;
     }
 
-    private Optional<ValueTables> load() {
+    private AgentWeights load() {
         try {
-            ValueTables tables = ValueTablesFile.read(file);
-
-            LOG.info("loaded the eviction model, trained on {} requests", tables.requests());
-            return Optional.of(tables);
+            AgentWeights weights = AgentWeights.of(ModelFile.read(file));
+            LOG.info("loaded the eviction model, which has had {} updates", weights.updates());
+            return weights;
         } catch (NoSuchFileException _) {
-            LOG.debug("no saved eviction model, starting untrained");
+            LOG.debug("no saved eviction model, starting with the bundled one");
         } catch (IOException e) {
-            LOG.warn(
-                    "cannot load the eviction model {}, starting untrained: {}",
-                    file,
-                    e.getMessage());
+            LOG.warn("cannot load {}, starting with the bundled model: {}", file, e.getMessage());
         }
-        return Optional.empty();
+        return AgentWeights.shipped();
     }
 
     /**
-     * Saves the learned state if {@link #SAVE_PERIOD} has passed since the last save. Saving takes
-     * a few milliseconds, but it blocks requests only while the state is being copied.
+     * Returns an executor that keeps training away from the event loops and the policy's locks. It
+     * need not be closed, because its thread ends when it is idle.
      */
+    private static Executor trainingThread() {
+        ThreadFactory threads =
+                Thread.ofPlatform()
+                        .daemon()
+                        .name("eviction-agent")
+                        .uncaughtExceptionHandler((_, e) ->
+                                LOG.error(
+                                        "internal error: the eviction agent has stopped learning",
+                                        e))
+                        .factory();
+        return new ThreadPoolExecutor(
+                0, 1, 1, TimeUnit.MINUTES, new ArrayBlockingQueue<>(1), threads);
+    }
+
+    /** Saves the learned state if {@link #SAVE_PERIOD} has passed since the last save. */
     public void saveIfDue() {
         if (System.nanoTime() - savedNanos >= SAVE_PERIOD.toNanos()) {
             save();
@@ -109,10 +124,9 @@ public final class EvictionManager {
      */
     public void save() {
         savedNanos = System.nanoTime();
-        Optional<ValueTables> tables = running.flatMap(PolicyEviction::tables);
-        if (tables.isPresent()) {
+        if (eviction == Eviction.PPO && agent.isPresent()) {
             try {
-                ValueTablesFile.write(file, tables.get());
+                agent.get().weights().toFile().write(file);
                 saveFailure = "";
             } catch (IOException e) {
                 saveFailure = e.toString();

@@ -7,20 +7,17 @@ import io.neurocache.edge.model.insight.ObjectWords;
 import io.neurocache.edge.model.insight.ReadBuffer;
 import io.neurocache.predict.eviction.FailSafePolicy;
 import io.neurocache.predict.eviction.GuardStats;
-import io.neurocache.predict.eviction.LearnedPolicy;
 import io.neurocache.predict.eviction.Policy;
-import io.neurocache.predict.eviction.PolicyConfig;
 import io.neurocache.predict.eviction.SlabPolicy;
-import io.neurocache.predict.eviction.ValueTables;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.locks.ReentrantLock;
-import java.util.function.Function;
 import java.util.function.IntConsumer;
 import java.util.function.IntSupplier;
+import java.util.function.LongFunction;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -91,13 +88,10 @@ public final class PolicyEviction implements EvictionPolicy {
     /**
      * Divides the slab's capacity evenly among {@code shardCount} shards.
      *
-     * @param policies creates an empty policy for each shard
+     * @param policies creates an empty policy for each shard, given its capacity in bytes
      */
     public PolicyEviction(
-            ObjectWords words,
-            long slabBytes,
-            int shardCount,
-            Function<PolicyConfig, Policy> policies) {
+            ObjectWords words, long slabBytes, int shardCount, LongFunction<Policy> policies) {
         this.words = words;
 
         this.shards = new Shard[shardCount];
@@ -203,14 +197,6 @@ public final class PolicyEviction implements EvictionPolicy {
                 .max(Comparator.comparingLong(GuardStats::fallbacks));
     }
 
-    /**
-     * Returns the first shard's learned state, which is representative of all shards. The result is
-     * empty if the policy does not learn or its state is invalid.
-     */
-    Optional<ValueTables> tables() {
-        return shards[0].locked(() -> shards[0].policy.learned().flatMap(LearnedPolicy::tables));
-    }
-
     /** Returns whether LRU has replaced the policy of any shard because of an internal error. */
     boolean hasFailed() {
         return hasFailed;
@@ -243,11 +229,8 @@ public final class PolicyEviction implements EvictionPolicy {
 
         private int firstFree = 1;
 
-        Shard(int index, long bytes, Function<PolicyConfig, Policy> policies) {
-            policy =
-                    new FailSafePolicy(
-                            policies.apply(new PolicyConfig(bytes, 1)),
-                            PolicyEviction.this::failed);
+        Shard(int index, long bytes, LongFunction<Policy> policies) {
+            policy = new FailSafePolicy(policies.apply(bytes), PolicyEviction.this::failed);
             inSlab = new SlabPolicy(policy, bytes);
             firstPlace = (long) index << Integer.SIZE;
         }

@@ -32,7 +32,8 @@ class CacheEventsTest {
     @BeforeEach
     void open() throws IOException {
         EvictionManager eviction =
-                new EvictionManager(Eviction.PPO, TestEdge.SLAB_BYTES, folder.resolve("values"));
+                new EvictionManager(
+                        Eviction.PPO, TestEdge.SLAB_BYTES, folder.resolve("eviction.model"));
         edge = TestEdge.open(folder, eviction);
         events =
                 new CacheEvents(

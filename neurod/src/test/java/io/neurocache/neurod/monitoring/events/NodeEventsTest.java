@@ -86,7 +86,8 @@ class NodeEventsTest {
         List<String> lines = List.of();
         EventLoop loop = new DefaultEventLoop();
         EvictionManager eviction =
-                new EvictionManager(Eviction.PPO, TestEdge.SLAB_BYTES, folder.resolve("values"));
+                new EvictionManager(
+                        Eviction.PPO, TestEdge.SLAB_BYTES, folder.resolve("eviction.model"));
         Path journal = folder.resolve("events");
         try (Edge edge = TestEdge.open(folder, eviction);
                 NodeEvents events =

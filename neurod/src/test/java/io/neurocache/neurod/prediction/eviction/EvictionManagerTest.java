@@ -2,20 +2,20 @@ package io.neurocache.neurod.prediction.eviction;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
-import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.neurocache.base.FetchCost;
 import io.neurocache.edge.model.insight.EvictionPolicy;
 import io.neurocache.neurod.common.config.Eviction;
-import io.neurocache.predict.eviction.ValueTables;
-import io.neurocache.predict.model.ValueTablesFile;
+import io.neurocache.predict.agent.AgentWeights;
+import io.neurocache.predict.model.ModelFile;
 import io.neurocache.testing.TestSize;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.BitSet;
 import java.util.SplittableRandom;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -26,12 +26,19 @@ class EvictionManagerTest {
     @TempDir Path folder = Path.of("");
 
     private EvictionManager manager(Eviction eviction) {
-        return new EvictionManager(eviction, SLAB_BYTES, folder.resolve("values"));
+        return new EvictionManager(eviction, SLAB_BYTES, folder.resolve("eviction.model"));
     }
 
-    private static void load(EvictionPolicy policy, int requests) {
-        for (int i = 0; i < requests; i++) {
-            policy.admit(hash(i % 50), 100, FetchCost.DEFAULT);
+    /** Overflows the cache until the agent's thread has made more than {@code updates} updates. */
+    private static void train(EvictionManager manager, EvictionPolicy policy, long updates) {
+        for (int key = 1; key <= 100; key++) {
+            policy.added(key, hash(key), 100);
+        }
+        var random = new SplittableRandom(1);
+        long deadline = System.nanoTime() + TimeUnit.MINUTES.toNanos(1);
+        while (manager.guardStats().orElseThrow().updates() <= updates) {
+            assertThat(deadline - System.nanoTime()).as("time left for training").isPositive();
+            policy.admit(hash(random.nextInt(101, 400)), 100, FetchCost.DEFAULT);
         }
     }
 
@@ -39,33 +46,34 @@ class EvictionManagerTest {
         return key * 0x9E3779B97F4A7C15L;
     }
 
-    private ValueTables saved() throws IOException {
-        return ValueTablesFile.read(folder.resolve("values"));
+    private AgentWeights saved() throws IOException {
+        return AgentWeights.of(ModelFile.read(folder.resolve("eviction.model")));
     }
 
     @Test
     void continuesWithTheSavedStateAfterARestart() throws IOException {
         EvictionManager first = manager(Eviction.PPO);
-        load(first.open(new MapWords()), 3_000);
+        train(first, first.open(new MapWords()), 3);
         first.save();
-        ValueTables learned = saved();
-        assertEquals(3_000, learned.requests());
+        AgentWeights learned = saved();
+        assertThat(learned.values()).isNotEqualTo(AgentWeights.shipped().values());
         EvictionManager second = manager(Eviction.PPO);
         EvictionPolicy policy = second.open(new MapWords());
         second.save();
-        assertArrayEquals(learned.numbers(), saved().numbers());
-        load(policy, 10);
+        assertArrayEquals(learned.values(), saved().values());
+        train(second, policy, learned.updates());
         second.save();
-        assertEquals(3_010, saved().requests());
+        assertThat(saved().updates()).isGreaterThan(learned.updates());
     }
 
     @Test
-    void startsUntrainedIfTheFileIsCorrupt() throws IOException {
-        Files.writeString(folder.resolve("values"), "NEUROMDL, or what is left of it by now");
+    void startsWithTheBundledWeightsIfTheFileIsCorrupt() throws IOException {
+        Files.writeString(
+                folder.resolve("eviction.model"), "NEUROMDL, or what is left of it by now");
         EvictionManager manager = manager(Eviction.PPO);
-        load(manager.open(new MapWords()), 100);
+        manager.open(new MapWords());
         manager.save();
-        assertEquals(100, saved().requests());
+        assertArrayEquals(AgentWeights.shipped().values(), saved().values());
     }
 
     /**
@@ -111,7 +119,7 @@ class EvictionManagerTest {
             manager.open(new MapWords());
             manager.save();
         }
-        assertFalse(Files.exists(folder.resolve("values")));
+        assertFalse(Files.exists(folder.resolve("eviction.model")));
     }
 
     @Test
@@ -120,6 +128,7 @@ class EvictionManagerTest {
                 new EvictionManager(Eviction.PPO, SLAB_BYTES, folder.resolve("none/values"));
         EvictionPolicy policy = manager.open(new MapWords());
         manager.save();
-        load(policy, 100);
+        assertThat(manager.saveFailure()).isNotEmpty();
+        train(manager, policy, 0);
     }
 }

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.neurocache.edge.model.insight.EvictionPolicy;
 import io.neurocache.edge.model.insight.ObjectWords;
 import io.neurocache.neurod.common.config.Eviction;
+import io.neurocache.predict.eviction.PolicyConfig;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -32,7 +33,12 @@ class LostObjectsTest implements ObjectWords {
     @ParameterizedTest
     @CsvSource({"LRU, 1", "S3FIFO, 1", "PPO, 1", "LRU, 3", "PPO, 3"})
     void evictsAllObjectsExceptLostOnes(Eviction eviction, int shards) {
-        EvictionPolicy policy = new PolicyEviction(this, 8 << 20, shards, eviction.kind()::create);
+        EvictionPolicy policy =
+                new PolicyEviction(
+                        this,
+                        8 << 20,
+                        shards,
+                        capacity -> eviction.kind().create(new PolicyConfig(capacity, 1)));
         for (int id = 1; id <= 100; id++) {
             policy.added(id, id, 1000);
         }

@@ -34,7 +34,8 @@ class OverflowTest {
     @ParameterizedTest
     @EnumSource
     void emptyResponsesDoNotStopAFullCache(Eviction eviction) throws IOException {
-        var manager = new EvictionManager(eviction, EdgeRig.SLAB_BYTES, folder.resolve("values"));
+        var manager =
+                new EvictionManager(eviction, EdgeRig.SLAB_BYTES, folder.resolve("eviction.model"));
 
         assertKeepsStoring(manager::open);
     }

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.neurocache.base.FetchCost;
 import io.neurocache.edge.model.insight.EvictionPolicy;
+import io.neurocache.predict.eviction.PolicyConfig;
 import io.neurocache.predict.eviction.PolicyKind;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -20,7 +21,11 @@ import org.junit.jupiter.api.Test;
 /** Tests every policy behind its lock, with ids like those of a slab: sparse and reused. */
 class PolicyEvictionProperties {
     private static PolicyEviction eviction(PolicyKind kind, long bytes, int shards) {
-        return new PolicyEviction(new MapWords(), bytes, shards, kind::create);
+        return new PolicyEviction(
+                new MapWords(),
+                bytes,
+                shards,
+                capacity -> kind.create(new PolicyConfig(capacity, 1)));
     }
 
     @Property(tries = 200)

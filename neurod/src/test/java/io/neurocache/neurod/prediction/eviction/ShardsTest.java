@@ -7,6 +7,7 @@ import io.neurocache.base.FetchCost;
 import io.neurocache.base.Hashes;
 import io.neurocache.edge.model.insight.EvictionPolicy;
 import io.neurocache.predict.eviction.Policy;
+import io.neurocache.predict.eviction.PolicyConfig;
 import io.neurocache.predict.eviction.PolicyKind;
 import java.lang.reflect.Proxy;
 import java.util.BitSet;
@@ -44,8 +45,8 @@ class ShardsTest {
                         new MapWords(),
                         1 << 20,
                         2,
-                        config -> {
-                            Policy lru = PolicyKind.LRU.create(config);
+                        capacity -> {
+                            Policy lru = PolicyKind.LRU.create(new PolicyConfig(capacity, 1));
                             return created.getAndIncrement() == 0
                                     ? stuck(lru, entered, leave)
                                     : lru;
@@ -98,7 +99,12 @@ class ShardsTest {
     void keepsAnObjectLargerThanAShardIfThereIsRoom(PolicyKind kind, int part) {
         long slabBytes = 16L << 30;
         long bytes = slabBytes / part;
-        EvictionPolicy policy = new PolicyEviction(new MapWords(), slabBytes, 16, kind::create);
+        EvictionPolicy policy =
+                new PolicyEviction(
+                        new MapWords(),
+                        slabBytes,
+                        16,
+                        capacity -> kind.create(new PolicyConfig(capacity, 1)));
         for (int id = 1; id <= 200; id++) {
             long hash = Hashes.mix(id);
             long size = id == 100 ? bytes : OBJECT_BYTES;
@@ -111,7 +117,11 @@ class ShardsTest {
     /** Popularity follows Zipf's law. An object's id is its key. */
     private static double hitRatio(PolicyKind kind, int shards) {
         EvictionPolicy policy =
-                new PolicyEviction(new MapWords(), 5_000L * OBJECT_BYTES, shards, kind::create);
+                new PolicyEviction(
+                        new MapWords(),
+                        5_000L * OBJECT_BYTES,
+                        shards,
+                        capacity -> kind.create(new PolicyConfig(capacity, 1)));
         SplittableRandom random = new SplittableRandom(1);
         BitSet cached = new BitSet();
         int hits = 0;

@@ -3,6 +3,9 @@ package io.neurocache.predict.replay;
 import io.neurocache.base.Check;
 import io.neurocache.base.staleness.StaleRule;
 import io.neurocache.predict.accesslog.LogFormat;
+import io.neurocache.predict.agent.AgentWeights;
+import io.neurocache.predict.model.ModelFile;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Iterator;
@@ -111,6 +114,14 @@ final class ReplayOptions {
                     "Model to use for prefetching: shipped (the bundled model), rate (a simple"
                             + " heuristic), or a file written by neurod train. Default: shipped.")
     String model = SHIPPED;
+
+    @Option(
+            names = "--eviction-model",
+            paramLabel = "FILE",
+            description =
+                    "The weights that the ppo policy starts with, from neurod train --eviction or"
+                            + " from a node's data directory. Default: the bundled weights.")
+    @Nullable Path evictionModel;
 
     @Option(
             names = "--price",
@@ -246,5 +257,11 @@ final class ReplayOptions {
 
     Prices prices() {
         return Prices.parse(prices);
+    }
+
+    AgentWeights evictionWeights() throws IOException {
+        return evictionModel == null
+                ? AgentWeights.shipped()
+                : AgentWeights.of(ModelFile.read(evictionModel));
     }
 }

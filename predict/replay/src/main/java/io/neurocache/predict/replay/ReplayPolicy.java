@@ -15,11 +15,17 @@ enum ReplayPolicy {
     GDSF,
     PPO,
 
-    /**
-     * Like {@link #PPO}, but without the agent and without the guard that falls back to a
-     * conventional policy when the model performs poorly.
-     */
+    /** Like {@link #PPO}, but without the guard that can fall back to a conventional policy. */
     UNGUARDED,
+
+    /** Like {@link #UNGUARDED}, but the agent keeps its starting weights instead of learning. */
+    FROZEN,
+
+    /**
+     * The agent's starting rule, which ranks objects by decayed request count times cost per byte.
+     */
+    UNTRAINED,
+
     RATE,
     CAFFEINE,
     /** The better of the two {@link Belady} variants, both of which know all future requests. */

@@ -1,6 +1,9 @@
 package io.neurocache.predict.replay;
 
 import io.neurocache.base.FetchCost;
+import io.neurocache.predict.agent.Agent;
+import io.neurocache.predict.agent.AgentWeights;
+import io.neurocache.predict.agent.OnlineAgent;
 import io.neurocache.predict.eviction.Policy;
 import io.neurocache.predict.eviction.PolicyConfig;
 import io.neurocache.predict.eviction.PolicyKind;
@@ -172,10 +175,11 @@ final class SiteReplay implements WarmedCache {
     }
 
     private Simulation simulation(boolean isBySize) throws IOException {
-        PolicyConfig config = new PolicyConfig(sampled(), options.seed);
+        PolicyConfig config = new PolicyConfig(sampled(), options.seed, agent());
         return switch (policy) {
             case LRU, S3FIFO, GDSF, UNGUARDED ->
                     cache(PolicyKind.valueOf(policy.name()).create(config));
+            case FROZEN, UNTRAINED -> cache(PolicyKind.UNGUARDED.create(config));
             case PPO -> cache(PolicyKind.LEARNED.create(config));
             case RATE -> cache(new RatePolicy(config, () -> now));
             case CAFFEINE -> new CaffeineSimulation(trace, sampled());
@@ -184,6 +188,15 @@ final class SiteReplay implements WarmedCache {
                             ? new Belady.BySize(trace, sampled(), options.seed)
                             : new Belady.ByTime(trace, sampled());
         };
+    }
+
+    private Agent agent() throws IOException {
+        AgentWeights weights =
+                policy == ReplayPolicy.UNTRAINED
+                        ? AgentWeights.untrained(options.seed)
+                        : options.evictionWeights();
+        boolean learns = policy != ReplayPolicy.FROZEN && policy != ReplayPolicy.UNTRAINED;
+        return learns ? new OnlineAgent(weights, Runnable::run) : () -> weights;
     }
 
     private Simulation cache(Policy eviction) throws IOException {

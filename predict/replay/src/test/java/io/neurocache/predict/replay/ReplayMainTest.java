@@ -3,8 +3,10 @@ package io.neurocache.predict.replay;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.neurocache.predict.agent.AgentWeights;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -141,6 +143,29 @@ class ReplayMainTest {
         long warm = Long.parseLong(lines.get(3).split(",", -1)[13]);
         assertTrue(warm > cold && warm <= 1.25 * cold, warm + " origin requests for " + cold);
         assertTrue(misses(3, 3_000).get(1) < .8 * misses(1, 3_000).get(1), lines::toString);
+    }
+
+    @Test
+    void startsTheAgentWithTheGivenWeights() throws IOException {
+        Path model = folder.resolve("eviction.model");
+        AgentWeights.untrained(1).toFile().write(model);
+        var csv = new StringBuilder("time,key\n");
+        new SplittableRandom(1).ints(3_000, 0, 300).forEach(key -> csv.append(",/" + key + "\n"));
+        Files.writeString(trace, csv);
+
+        assertEquals(
+                0,
+                run(
+                        trace.toString(),
+                        "--sizes=10%",
+                        "--policies=untrained,frozen,unguarded",
+                        "--eviction-model=" + model,
+                        "-o=csv"));
+
+        assertEquals(misses(1, 3_000), misses(2, 3_000));
+        assertNotEquals(misses(1, 3_000), misses(3, 3_000), "only the last policy learns");
+        assertEquals(1, run(trace.toString(), "--eviction-model", trace.toString()));
+        assertThat(err.toString(UTF_8)).contains("invalid model file: ");
     }
 
     @Test

@@ -1,38 +1,36 @@
 package io.neurocache.predict.replay;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.neurocache.base.FetchCost;
+import io.neurocache.predict.agent.Agent;
+import io.neurocache.predict.agent.AgentWeights;
+import io.neurocache.predict.agent.OnlineAgent;
 import io.neurocache.predict.eviction.Policy;
 import io.neurocache.predict.eviction.PolicyConfig;
 import io.neurocache.predict.eviction.PolicyKind;
 import io.neurocache.predict.eviction.ShadowCache;
-import io.neurocache.predict.eviction.ValueTables;
-import io.neurocache.predict.model.ValueTablesFile;
+import io.neurocache.predict.model.ModelFile;
 import io.neurocache.predict.trace.Trace;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.BitSet;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
-/** Tests a policy that starts with saved tables. */
+/** Tests what the agent gains by learning, and by keeping its weights across a restart. */
 @Tag("long")
 class WarmRestartTest {
     private static final int CAPACITY = 300;
     private static final int REQUESTS = 20_000;
 
-    @TempDir Path folder = Path.of("");
-
-    private static Policy policy() {
-        PolicyConfig config = new PolicyConfig(CAPACITY, 1);
-        return PolicyKind.LEARNED.create(config);
+    private static Agent learning(AgentWeights weights) {
+        return new OnlineAgent(weights, Runnable::run);
     }
 
-    private static BitSet hits(Policy policy, Trace trace) {
+    private static BitSet hits(Agent agent, Trace trace) {
+        Policy policy = PolicyKind.UNGUARDED.create(new PolicyConfig(CAPACITY, 1, agent));
         Simulation cache =
                 new PolicySimulation(
                         trace, new ShadowCache(policy, CAPACITY), FetchCost.DEFAULT, 0);
@@ -43,38 +41,36 @@ class WarmRestartTest {
         return hits;
     }
 
-    private static ValueTables learned(SyntheticLoad load) {
-        Policy policy = policy();
-        hits(policy, load.trace(100_000, 1));
-        return policy.learned().orElseThrow().tables().orElseThrow();
+    private static AgentWeights learned(SyntheticLoad load) {
+        Agent agent = learning(AgentWeights.shipped());
+        hits(agent, load.trace(100_000, 1));
+        return agent.weights();
     }
 
     @Test
-    void tablesFromAFileGiveTheSameHits() throws IOException {
-        ValueTables tables = learned(SyntheticLoad.DRIFT);
-        Path file = folder.resolve("values");
-        ValueTablesFile.write(file, tables);
-        Policy before = policy();
-        before.learned().orElseThrow().restore(tables);
-        Policy after = policy();
-        after.learned().orElseThrow().restore(ValueTablesFile.read(file));
+    void weightsFromAFileGiveTheSameHits() throws IOException {
+        AgentWeights weights = learned(SyntheticLoad.DRIFT);
+        AgentWeights read = AgentWeights.of(ModelFile.parse(weights.toFile().toByteArray()));
         Trace trace = SyntheticLoad.BROKEN_PROMISES.trace(REQUESTS, 2);
-        BitSet hits = hits(after, trace);
-        assertEquals(hits(before, trace), hits);
-        assertNotEquals(hits(policy(), trace), hits, "the tables have an effect");
-        assertEquals(
-                100_000 + REQUESTS,
-                after.learned().orElseThrow().tables().orElseThrow().requests());
+
+        BitSet hits = hits(learning(read), trace);
+
+        assertEquals(hits(learning(weights), trace), hits);
+        assertNotEquals(
+                hits(learning(AgentWeights.shipped()), trace), hits, "the weights have an effect");
     }
 
     @Test
-    void aWarmStartHitsMoreThanAColdOne() {
-        // The keys are new, but of the same two kinds. Out of 20,000 requests, a warm start had
-        // 19,070 hits and a cold start 18,274.
+    void learningGainsHitsAndAWarmStartGainsMore() {
         Trace trace = SyntheticLoad.DECOYS.trace(REQUESTS, 2);
-        Policy warm = policy();
-        warm.learned().orElseThrow().restore(learned(SyntheticLoad.DECOYS));
-        int gained = hits(warm, trace).cardinality() - hits(policy(), trace).cardinality();
-        assertTrue(gained >= 600, "gained " + gained);
+        AgentWeights shipped = AgentWeights.shipped();
+
+        int frozen = hits(() -> shipped, trace).cardinality();
+        int cold = hits(learning(shipped), trace).cardinality();
+        int warm = hits(learning(learned(SyntheticLoad.DECOYS)), trace).cardinality();
+
+        assertThat(cold - frozen).isGreaterThanOrEqualTo(600);
+        // A cold start costs little, because the bundled weights adapt quickly.
+        assertThat(warm).isGreaterThan(cold).isGreaterThan(18_900);
     }
 }
