@@ -1,7 +1,8 @@
 #!/usr/bin/env python3
 """Times curl and ffmpeg on numbered URLs, through a cold nginx and through `prefetch: read-ahead`.
 
-The origin takes 100 ms for each request and counts them all. The results are printed as a Markdown table.
+The origin takes 100 ms for each request and counts them, except those for the live playlist, whose number
+depends on how a cache rounds its lifetime of one second. The results are printed as a Markdown table.
 Build the project first, and use an idle machine.
 
 On Debian: apt install nginx curl ffmpeg
@@ -138,7 +139,7 @@ def measure(origin, command, port, prefix):
         run(command.replace("@", f"http://127.0.0.1:{port}/{prefix}"))
         seconds = time.monotonic() - began
     time.sleep(5 * ORIGIN_SECONDS)
-    return seconds, sum(path.startswith(f"/{prefix}/") for path in origin.paths)
+    return seconds, sum(path.startswith(f"/{prefix}/") and "live.m3u8" not in path for path in origin.paths)
 
 
 def main():
