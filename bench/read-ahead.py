@@ -35,6 +35,7 @@ CLIENTS = {
     "curl, 200 files, four at a time": f"{CURL} -Z --parallel-immediate --parallel-max 4 --no-progress-meter @/files/[1-200].bin",
     "ffmpeg, 40 images": f"{FFMPEG} -i @/few-%04d.png {COPY}",
     "ffmpeg, 100 images": f"{FFMPEG} -i @/frame-%04d.png {COPY}",
+    "ffmpeg, 200 images": f"{FFMPEG} -i @/many-%04d.png {COPY}",
     "ffmpeg, 30 HLS segments": f"{FFMPEG} -i @/short.m3u8 {COPY}",
     "ffmpeg, 60 HLS segments": f"{FFMPEG} -i @/medium.m3u8 {COPY}",
     "ffmpeg, 100 HLS segments": f"{FFMPEG} -i @/film.m3u8 {COPY}",
@@ -78,6 +79,7 @@ def make_media(media):
     source = f"{FFMPEG} -f lavfi -i testsrc=size=160x90:rate=5"
     run(f"{source} -frames:v 40 few-%04d.png", cwd=media)
     run(f"{source} -frames:v 100 frame-%04d.png", cwd=media)
+    run(f"{source} -frames:v 200 many-%04d.png", cwd=media)
     run(f"{source} -f lavfi -i sine=r=8000 -t 100 -g 5 -preset ultrafast film.mp4", cwd=media)
     for name, seconds in ("short", 30), ("medium", 60), ("film", 100):
         run(f"{FFMPEG} -i film.mp4 -t {seconds} -c copy -hls_time 1 -hls_list_size 0 {name}.m3u8", cwd=media)

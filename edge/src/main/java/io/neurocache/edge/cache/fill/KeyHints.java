@@ -21,6 +21,7 @@ import java.util.EnumSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -52,6 +53,7 @@ public final class KeyHints {
     private static final Duration OF_REFUSALS = Duration.ofDays(1);
 
     private static final int MAX_VARIED_CHARS = 256;
+    private static final Pattern NUMBER = Pattern.compile("\\d+");
 
     /** The reasons for not storing a response that will probably apply to the next response too. */
     private static final Set<Reason> LASTING =
@@ -69,8 +71,10 @@ public final class KeyHints {
     public enum Hint {
         /** A response looked cacheable. The hint's value is the {@link Outlook}. */
         CACHEABLE,
-        /** The key is being read ahead. The hint's value is the {@link Outlook} of its sequence. */
-        READING_AHEAD,
+        /**
+         * One URL of a numbered sequence looked cacheable. The hint's value is the {@link Outlook}.
+         */
+        SEQUENCE,
         /** The last response was not stored, so requests should not wait for each other. */
         NOT_STORED,
         /**
@@ -126,19 +130,22 @@ public final class KeyHints {
         return get(key, Hint.CACHEABLE) instanceof Outlook outlook ? outlook : null;
     }
 
-    /** Records that a key is being read ahead, until {@link #readAheadEnded} is called. */
-    public void readAheadStarted(String key, Outlook outlook) {
-        put(key, Hint.READING_AHEAD, outlook, BRIEF);
+    /**
+     * Returns what the last cacheable response suggests about the URLs that differ from its own
+     * only in their numbers. Returns null if none is remembered, or if the route does not read
+     * ahead.
+     */
+    public @Nullable Outlook sequenceOutlook(String key, @Nullable Route route) {
+        return route != null
+                        && route.readsAhead()
+                        && get(sequence(key, route), Hint.SEQUENCE) instanceof Outlook outlook
+                ? outlook
+                : null;
     }
 
-    /** Undoes {@link #readAheadStarted}. */
-    public void readAheadEnded(String key) {
-        table.remove(hash(key, Hint.READING_AHEAD));
-    }
-
-    /** Returns what a running read-ahead of the key expects, or null if there is none. */
-    public @Nullable Outlook readAheadOutlook(String key) {
-        return get(key, Hint.READING_AHEAD) instanceof Outlook outlook ? outlook : null;
+    private static String sequence(String key, Route route) {
+        String host = CacheKey.isPage(key) ? CacheKey.authority(key) : "";
+        return route.identity() + " " + host + " " + NUMBER.matcher(key).replaceAll("0");
     }
 
     /** Returns whether the node should not send its own request with these headers for now. */
@@ -182,6 +189,7 @@ public final class KeyHints {
         }
         Outlook outlook = Outlook.of(terms, request.head(), decision.fields());
         expect(request.key(), outlook);
+        expectOfSequence(request.key(), route, response.status(), outlook);
         if (decision.notStored() != null) {
             String variant = variant(request, route, outlook);
             if (get(variant, Hint.REFUSED) instanceof Long retryNanos
@@ -195,8 +203,18 @@ public final class KeyHints {
         return status < 400 || status == 401 || status == 403;
     }
 
+    private static boolean isSmall(Outlook outlook) {
+        return outlook.varied().stream().mapToInt(String::length).sum() <= MAX_VARIED_CHARS;
+    }
+
+    private void expectOfSequence(String key, Route route, int status, Outlook outlook) {
+        if (route.readsAhead() && status < 300 && isSmall(outlook)) {
+            put(sequence(key, route), Hint.SEQUENCE, outlook, OF_OUTLOOKS);
+        }
+    }
+
     void expect(String key, Outlook outlook) {
-        if (outlook.varied().stream().mapToInt(String::length).sum() <= MAX_VARIED_CHARS) {
+        if (isSmall(outlook)) {
             put(key, Hint.CACHEABLE, outlook, OF_OUTLOOKS);
             table.remove(hash(key, Hint.PRIVATE));
         }

@@ -100,7 +100,7 @@ final class Guesses {
         long seenMillis;
         long bodyBytes = 1;
 
-        /** The number of requests that were guessed. Any other request halves it. */
+        /** The number of requests that were guessed. Any other request takes off a quarter. */
         long streak;
 
         /** The length of the last pause in requests, or 0 if a guess has succeeded since. */
@@ -183,11 +183,11 @@ final class Guesses {
             sequence.pauseLeft--;
             return 0;
         }
-        if (requested == State.NONE || sequence.pause > 0) {
-            sequence.streak /= 2;
+        sequence.streak += requested == State.NONE ? -sequence.streak / 4 : 1;
+        if (sequence.streak == 0 || sequence.pause > 0) {
             return 1;
         }
-        int size = Math.clamp(++sequence.streak / STREAK_PER_URL, MIN_WINDOW, MAX_WINDOW);
+        int size = Math.clamp(sequence.streak / STREAK_PER_URL, MIN_WINDOW, MAX_WINDOW);
         return Math.clamp(maxWindowBytes / sequence.bodyBytes, 1, size);
     }
 

@@ -19,9 +19,7 @@ import io.neurocache.edge.store.ResponseStore;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.function.Function;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 
 /**
  * Fetches the next URLs of a numbered sequence that a client is reading, on routes with {@code
@@ -98,20 +96,17 @@ public final class ReadAhead {
         if (next.isEmpty() || !mayFetch(exchange, request)) {
             return;
         }
-        Function<List<long[]>, Stream<CacheRequest>> requests =
-                points ->
-                        points.stream()
-                                .flatMap(each ->
-                                        sibling(exchange, request, url.with(each)).stream());
         // Unless a response has been cacheable, the URLs might perform actions.
-        requests.apply(window.walk().points())
-                .flatMap(each -> Stream.ofNullable(hints.outlook(each.key())))
-                .findFirst()
-                .filter(outlook ->
-                        outlook.terms().allowServingTo(request.sender())
-                                && outlook.fits(request.head().fields()))
-                .ifPresent(
-                        outlook -> fetch(exchange, reader, requests.apply(next).toList(), outlook));
+        Outlook outlook = hints.sequenceOutlook(key, route);
+        if (outlook != null
+                && outlook.terms().allowServingTo(request.sender())
+                && outlook.fits(request.head().fields())) {
+            List<CacheRequest> requests =
+                    next.stream()
+                            .flatMap(each -> sibling(exchange, request, url.with(each)).stream())
+                            .toList();
+            fetch(exchange, reader, requests, outlook);
+        }
     }
 
     private static boolean isFollowed(CacheRequest request) {
@@ -168,15 +163,12 @@ public final class ReadAhead {
                     state == Guesses.State.NONE && !own.isSignedIn() && !refresher.isFresh(own);
             Guesses.Guess guess = isUseful ? guesses.tryStart(reader, key) : null;
             if (guess != null) {
-                hints.readAheadStarted(key, outlook);
+
                 refresher.readAhead(
                         own,
                         exchange.visitor(),
                         exchange.eventLoop(),
-                        bytes -> {
-                            hints.readAheadEnded(key);
-                            guesses.ended(reader, key, guess, bytes);
-                        });
+                        bytes -> guesses.ended(reader, key, guess, bytes));
             }
         }
     }

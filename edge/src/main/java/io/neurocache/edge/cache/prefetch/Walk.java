@@ -47,11 +47,6 @@ final class Walk {
                         .toList());
     }
 
-    /** Returns the points, newest first. */
-    List<long[]> points() {
-        return points;
-    }
-
     boolean endsAt(long[] point) {
         return isAmongNewest(point, 1);
     }

@@ -1,5 +1,5 @@
 /**
- * Fetches responses before visitors ask for them. {@link Refresher} is the entry point, and is
- * thread-safe.
+ * Fetches responses before visitors ask for them. {@link Refresher} and {@link ReadAhead} are the
+ * entry points, and are thread-safe.
  */
 package io.neurocache.edge.cache.prefetch;

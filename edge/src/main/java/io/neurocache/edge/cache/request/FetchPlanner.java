@@ -13,7 +13,6 @@ import io.neurocache.edge.http.rules.Sender;
 import io.neurocache.edge.http.rules.SharingRules;
 import io.neurocache.edge.http.rules.StaticFiles;
 import io.neurocache.edge.http.rules.Storability;
-import io.neurocache.edge.model.config.Route;
 import io.neurocache.edge.store.StoredHead;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -98,11 +97,7 @@ public final class FetchPlanner {
     private @Nullable Outlook outlook(CacheRequest request, @Nullable StoredHead stale) {
         Outlook hinted = hints.outlook(request.key());
         if (stale == null) {
-            // Without an outlook, a signed-in visitor would pass by a running read-ahead.
-            Route route = request.route();
-            return hinted == null && route != null && route.readsAhead()
-                    ? hints.readAheadOutlook(request.key())
-                    : hinted;
+            return hinted == null ? hints.sequenceOutlook(request.key(), request.route()) : hinted;
         }
         boolean isDoubted = hinted != null && hinted.terms().storedFrom() == Sender.NODE;
         return Outlook.of(

@@ -111,6 +111,7 @@ class ReadAheadTest {
         assertThat(origin.requests().size() - 120).isBetween(16, 16 + 120 / 8);
     }
 
+    @Tag("long")
     @ParameterizedTest
     @ValueSource(strings = {"404", "403", "302", "503", "reset", "silence", "growing"})
     void aGuessBeyondALiveStreamHarmsNobody(String reaction) throws IOException {
@@ -164,6 +165,14 @@ class ReadAheadTest {
                     rig.edge().refresher().state("http://127.0.0.1:8080/1", 0));
         }
         assertThat(guesses()).containsExactly("/4");
+    }
+
+    @Test
+    void readsPastObjectsThatAreAlreadyCached() throws IOException {
+        read("/%d", 9, 9);
+        read("/%d", 1, 9);
+        rig.settle();
+        assertThat(guesses()).contains("/13").doesNotContain("/9");
     }
 
     @Test
