@@ -43,8 +43,11 @@ final class AdmissionWindow {
             long position,
             Map<Integer, Long> slotBytes) {}
 
-    /** Makes the window take the objects that are stored under a key from now on. */
-    synchronized void open(long keyHash, long bytes, FetchCost cost) {
+    /**
+     * Makes the window take the objects that are stored under a key from now on, and reserves their
+     * space.
+     */
+    synchronized void open(long keyHash, long bytes, FetchCost cost, EvictionPolicy policy) {
         Entry old = byKeyHash.get(keyHash);
         byKeyHash.putLast(
                 keyHash,
@@ -56,7 +59,10 @@ final class AdmissionWindow {
                         old == null ? new HashMap<>(2) : old.slotBytes));
         if (old == null) {
             open.incrementAndGet();
+        } else {
+            policy.reserve(keyHash, -old.bytes);
         }
+        policy.reserve(keyHash, bytes);
     }
 
     /** Counts a new object, and returns whether it belongs in the window. */
@@ -87,8 +93,8 @@ final class AdmissionWindow {
     }
 
     /**
-     * Returns an entry that no longer fits in the window, or null. The caller must {@link #close}
-     * it.
+     * Returns an entry that no longer fits in the window, or null. The caller must release its
+     * reserved space and {@link #close} it.
      */
     @Nullable Entry pollOverdue(long windowBytes) {
         if (open.get() == 0) {

@@ -343,8 +343,10 @@ public final class ResponseStore implements AutoCloseable {
      * now and asks the policy later; see {@link AdmissionWindow}.
      */
     public void postponeAdmission(byte[] key, byte[] meta, long bodyBytes, FetchCost cost) {
+        long keyHash = slab.keyHash(key);
+        evictor.window.open(keyHash, bodyBytes + key.length + meta.length, cost, evictor.policy);
         judgeOverdue();
-        evictor.window.open(slab.keyHash(key), bodyBytes + key.length + meta.length, cost);
+        evictor.makeRoom(slab, () -> evictor.policy.surplus(keyHash, 0));
     }
 
     /** Returns how many bytes can be stored before a postponed admission is decided. */
@@ -358,6 +360,7 @@ public final class ResponseStore implements AutoCloseable {
                 entry != null;
                 entry = window.pollOverdue(admissionWindowBytes)) {
             try {
+                evictor.policy.reserve(entry.keyHash(), -entry.bytes());
                 if (!window.ids(entry).isEmpty()
                         && !admits(entry.keyHash(), entry.bytes(), entry.cost())) {
                     evictor.counters.notAdmitted.increment();

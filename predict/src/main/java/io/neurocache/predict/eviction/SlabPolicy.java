@@ -14,6 +14,7 @@ public final class SlabPolicy {
     private final CapacityEstimator capacity;
     private long usedBytes;
     private long objects;
+    private long reservedBytes;
 
     /**
      * Wraps a policy for an empty slab of the given size in bytes. From then on, this adapter
@@ -23,7 +24,7 @@ public final class SlabPolicy {
         this.policy = policy;
         this.ids = new DenseIds(slabBytes);
         this.capacity = new CapacityEstimator(slabBytes);
-        policy.setCapacity(capacity.objectBytes());
+        policy.setCapacity(availableBytes());
     }
 
     /**
@@ -32,7 +33,7 @@ public final class SlabPolicy {
      */
     public boolean admit(long hash, long bytes, float priceFactor) {
         if (capacity.admitted(bytes)) {
-            policy.setCapacity(capacity.objectBytes());
+            policy.setCapacity(availableBytes());
         }
         return policy.admit(hash, bytes, priceFactor);
     }
@@ -81,8 +82,8 @@ public final class SlabPolicy {
      * Policy#NONE} if there is nothing to evict.
      */
     public int victim() {
-        if (capacity.slabFull(usedBytes)) {
-            policy.setCapacity(capacity.objectBytes());
+        if (capacity.slabFull(usedBytes + reservedBytes)) {
+            policy.setCapacity(availableBytes());
         }
         return nextVictim();
     }
@@ -92,7 +93,17 @@ public final class SlabPolicy {
      * Policy#NONE} if there is already enough room.
      */
     public int surplus(long bytes) {
-        return usedBytes + bytes > capacity.objectBytes() ? nextVictim() : Policy.NONE;
+        return usedBytes + bytes > availableBytes() ? nextVictim() : Policy.NONE;
+    }
+
+    /** Sets space aside for objects that the policy does not know, or releases it if negative. */
+    public void reserve(long bytes) {
+        reservedBytes += bytes;
+        policy.setCapacity(availableBytes());
+    }
+
+    private long availableBytes() {
+        return Math.max(1, capacity.objectBytes() - reservedBytes);
     }
 
     private int nextVictim() {

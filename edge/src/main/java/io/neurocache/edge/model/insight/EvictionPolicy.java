@@ -59,4 +59,11 @@ public interface EvictionPolicy {
     default int surplus(long keyHash, long bytes) {
         return NONE;
     }
+
+    /**
+     * Sets space aside for a stored object that the policy has not been told about yet.
+     *
+     * @param bytes the object's size, or its negative to release the space
+     */
+    default void reserve(long keyHash, long bytes) {}
 }

@@ -56,6 +56,7 @@ class ReadAheadTest {
     private volatile Conversation.Answer toGuesses = toVisitors;
     private boolean isCacheFull;
     private int admissions;
+    private long reservedBytes;
     private FakeOrigin origin;
     private VirtualEdge rig;
 
@@ -275,6 +276,7 @@ class ReadAheadTest {
         rig.pass(DELAY.multipliedBy(2));
         assertThat(origin.requests()).hasSize(44);
         assertThat(admissions).isBetween(24, 32);
+        assertEquals(44 - admissions, reservedBytes / body.length());
         assertEquals(isFull ? 44 - admissions : 44, rig.edge().storage().objects());
     }
 
@@ -371,6 +373,11 @@ class ReadAheadTest {
         @Override
         public void removed(int id) {
             lru.removed(id);
+        }
+
+        @Override
+        public void reserve(long keyHash, long bytes) {
+            reservedBytes += bytes;
         }
 
         @Override

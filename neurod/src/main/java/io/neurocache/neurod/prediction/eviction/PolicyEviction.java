@@ -182,6 +182,12 @@ public final class PolicyEviction implements EvictionPolicy {
     }
 
     @Override
+    public void reserve(long keyHash, long bytes) {
+        Shard shard = shardOfKey(keyHash);
+        shard.run(() -> shard.inSlab.reserve(Long.signum(bytes) * inShard(Math.abs(bytes))));
+    }
+
+    @Override
     public int surplus(long keyHash, long bytes) {
         Shard shard = shardOfKey(keyHash);
         return shard.locked(() -> shard.skipLost(() -> shard.inSlab.surplus(inShard(bytes))));
