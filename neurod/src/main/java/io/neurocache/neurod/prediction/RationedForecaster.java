@@ -12,9 +12,9 @@ import java.util.List;
 final class RationedForecaster implements Forecaster {
     /**
      * The base number of decisions per second that the models may make. This rate is enough for all
-     * expiring objects of a small site and uses about 0.02% of one core.
+     * expiring objects of most sites and uses at most about 0.5% of one core.
      */
-    private static final double PER_SECOND = 2;
+    private static final double PER_SECOND = 50;
 
     private static final double PER_REQUEST = 1.0 / 1_000;
     private static final double MAX_SAVED = 128;

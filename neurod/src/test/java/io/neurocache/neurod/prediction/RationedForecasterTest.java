@@ -35,6 +35,6 @@ class RationedForecasterTest {
         assertEquals(128 - 4, decisionsOfModels(0));
         assertEquals(0, decisionsOfModels(0));
         forecaster.served(2_000);
-        assertEquals(20 + 2 - 4, decisionsOfModels(10));
+        assertEquals(50 + 2 - 4, decisionsOfModels(1));
     }
 }
