@@ -385,9 +385,6 @@ final class KnownObject {
             double seconds = Math.max(Math.max(coldLifetime, lifetime - stale), waitSeconds());
             coldExpires = Math.max(arrival + seconds, Math.max(staleAt(), now));
         }
-        if (unusedFetches > 0) {
-            origin.used();
-        }
     }
 
     /** Returns the origin's track record for forecasts like the given one. */

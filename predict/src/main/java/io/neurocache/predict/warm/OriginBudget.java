@@ -1,9 +1,7 @@
 package io.neurocache.predict.warm;
 
 import io.neurocache.base.FetchCost;
-import io.neurocache.base.Tally;
 import io.neurocache.predict.warm.OriginStats.Load;
-import io.neurocache.predict.warm.WarmedCache.Reason;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
@@ -65,8 +63,6 @@ final class OriginBudget {
     private double meanWait;
     private Load with = Load.NONE;
     private Load without = Load.NONE;
-    private final Tally<Reason> fetches = new Tally<>(Reason.class);
-    private long usedFetches;
 
     OriginBudget(String name) {
         this.name = name;
@@ -149,15 +145,6 @@ final class OriginBudget {
         return meanWait;
     }
 
-    void started(Reason reason) {
-        running++;
-        fetches.count(reason);
-    }
-
-    void used() {
-        usedFetches++;
-    }
-
     void succeeded() {
         failedPaths.clear();
     }
@@ -174,9 +161,6 @@ final class OriginBudget {
     }
 
     OriginStats stats() {
-        long refreshes = fetches.of(Reason.EXPIRY);
-        long pages = fetches.of(Reason.PAGE);
-        long purges = fetches.of(Reason.PURGE);
-        return new OriginStats(name, with, without, refreshes, pages, purges, usedFetches);
+        return new OriginStats(name, with, without);
     }
 }

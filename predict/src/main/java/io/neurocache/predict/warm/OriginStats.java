@@ -8,19 +8,8 @@ import java.util.List;
  *
  * @param with the load that was actually observed
  * @param without the load that the same client requests would have caused without prefetching
- * @param refreshes the number of prefetches for objects that were about to expire
- * @param pageFetches the number of prefetches for a requested page's assets
- * @param purgeFetches the number of prefetches that followed a purge or a configuration change
- * @param usedFetches the number of prefetched responses that were later served to a client
  */
-public record OriginStats(
-        String origin,
-        Load with,
-        Load without,
-        long refreshes,
-        long pageFetches,
-        long purgeFetches,
-        long usedFetches) {
+public record OriginStats(String origin, Load with, Load without) {
     /**
      * How much clients had to wait and how many requests the origin received.
      *
@@ -40,20 +29,13 @@ public record OriginStats(
         }
     }
 
-    /** Adds up the statistics of several origins. The result has an empty name . */
+    /** Adds up the statistics of several origins. The result has an empty name. */
     public static OriginStats sum(List<OriginStats> origins) {
         return origins.stream()
-                .reduce(new OriginStats("", Load.NONE, Load.NONE, 0, 0, 0, 0), OriginStats::plus);
+                .reduce(new OriginStats("", Load.NONE, Load.NONE), OriginStats::plus);
     }
 
     private OriginStats plus(OriginStats other) {
-        return new OriginStats(
-                origin,
-                with.plus(other.with),
-                without.plus(other.without),
-                refreshes + other.refreshes,
-                pageFetches + other.pageFetches,
-                purgeFetches + other.purgeFetches,
-                usedFetches + other.usedFetches);
+        return new OriginStats(origin, with.plus(other.with), without.plus(other.without));
     }
 }

@@ -686,7 +686,7 @@ public final class Warmer {
                 object.endFetch(CANCELED, 0, now);
             } else {
                 running.put(object.key, object);
-                origin.started(fetch.reason());
+                origin.running++;
                 cache.fetch(object.key, object.variant, fetch.reason(), fetch.chance());
             }
         }

@@ -2,6 +2,7 @@ package io.neurocache.predict.warm;
 
 import io.neurocache.base.FetchCost;
 import io.neurocache.base.Hashes;
+import io.neurocache.base.Tally;
 import io.neurocache.predict.forecast.Histories;
 import io.neurocache.predict.forecast.RateForecaster;
 import io.neurocache.predict.warm.Request.Role;
@@ -26,6 +27,8 @@ final class SimulatedCluster {
 
     /** The keys that warmers have fetched, in order. */
     final List<String> fetched = new ArrayList<>();
+
+    final Tally<WarmedCache.Reason> fetches = new Tally<>(WarmedCache.Reason.class);
 
     double now;
     long originRequests;
@@ -262,6 +265,7 @@ final class SimulatedCluster {
             String key = stored(name, variant);
             double seconds = lifetime(variant);
             fetched.add(key);
+            fetches.count(reason);
             Node owner = owner(key);
             Source free = owner.equals(this) ? Source.CACHE : Source.PEER;
             if (!owner.equals(this)) {

@@ -156,7 +156,7 @@ class WarmerProperties {
                 }
             }
         }
-        assertThat(warm.stats().purgeFetches()).isPositive();
+        assertThat(warm.fetches.of(WarmedCache.Reason.PURGE)).isPositive();
         assertTrue(
                 warm.stats().without().originRequests() <= cold.originRequests,
                 warm.stats() + " against " + cold.originRequests);

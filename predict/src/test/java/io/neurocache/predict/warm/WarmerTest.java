@@ -137,8 +137,8 @@ class WarmerTest {
         assertEquals(41, stats.with().waits());
         assertEquals(50, stats.without().waits());
         assertEquals(9 * .2, stats.without().waitedSeconds() - stats.with().waitedSeconds(), 1e-6);
-        assertEquals(10, stats.refreshes());
-        assertEquals(10, stats.usedFetches());
+        assertEquals(10, site.fetches.of(WarmedCache.Reason.EXPIRY));
+
         assertEquals(Decision.REFRESH, forecast("/").decision());
     }
 
@@ -146,7 +146,7 @@ class WarmerTest {
     void peerFetchEarnsNoBudgetAfterARefresh() {
         earn(40);
         visit("/", 30, 61);
-        assertTrue(site.stats().refreshes() > 0);
+        assertTrue(site.fetches.of(WarmedCache.Reason.EXPIRY) > 0);
         site.warmer().setBudget(0);
         site.pass(3 * LIFETIME);
         site.warmer().setBudget(.25);
@@ -417,7 +417,7 @@ class WarmerTest {
         site.warmer().purged("/", site.now);
         site.pass(2);
         assertEquals(0, visit("/", 1, 0));
-        assertEquals(1, site.stats().purgeFetches());
+        assertEquals(1, site.fetches.of(WarmedCache.Reason.PURGE));
     }
 
     @Test
