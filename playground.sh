@@ -332,7 +332,7 @@ visit_forever() {
       product=shop/warm/$((RANDOM % (1 + RANDOM % 20) + 1))
       curl -H 'Host: shop.example' -H "X-Forwarded-For: 198.51.100.$((RANDOM % 250 + 1))" \
         -A "Mozilla/5.0 ${agents[RANDOM % 3]}" \
-        "$(url_of "$node")/{$product,$product.svg,style.css,app.js,logo.svg,picture.png,short,${more[RANDOM % 5]}}" || true
+        "$(url_of "$node")/{shop/warm/1,$product,$product.svg,style.css,app.js,logo.svg,picture.png,short,${more[RANDOM % 5]}}" || true
     done
     sleep 1.5
   done >/dev/null 2>&1
