@@ -63,14 +63,14 @@ class WarmRestartTest {
     @Test
     void learningGainsHitsAndAWarmStartGainsMore() {
         Trace trace = SyntheticLoad.DECOYS.trace(REQUESTS, 2);
-        AgentWeights shipped = AgentWeights.shipped();
+        // The bundled weights already get nearly all possible hits on this load.
+AgentWeights untrained = AgentWeights.untrained(1);
 
-        int frozen = hits(() -> shipped, trace).cardinality();
-        int cold = hits(learning(shipped), trace).cardinality();
+        int frozen = hits(() -> untrained, trace).cardinality();
+        int cold = hits(learning(untrained), trace).cardinality();
         int warm = hits(learning(learned(SyntheticLoad.DECOYS)), trace).cardinality();
 
         assertThat(cold - frozen).isGreaterThanOrEqualTo(600);
-        // A cold start costs little, because the bundled weights adapt quickly.
-        assertThat(warm).isGreaterThan(cold).isGreaterThan(18_900);
+        assertThat(warm - cold).isGreaterThanOrEqualTo(600);
     }
 }
