@@ -93,7 +93,7 @@ def eviction():
     rows = tables("benchmarks/README.md", "Cost saved")[0]
     traces = list(dict.fromkeys(row[0] for row in rows))
     plot = Plot("eviction.svg", 840, 640, "Origin cost saved by the learned policy, the best fixed policy, LRU and Belady",
-                "Twenty cells: five traces at four cache sizes. The learned policy is ahead of the best of ten fixed policies in 15 of "
+                "Twenty cells: five traces at four cache sizes. The learned policy is ahead of the best of ten fixed policies in 17 of "
                 "them and ahead of LRU in all; Belady, which knows the future, is ahead of everything.")
     left, right, top, step, gap = 214, 806, 76, 22, 14
 

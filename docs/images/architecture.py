@@ -112,9 +112,9 @@ def draw(picture):
 
     box(286, 238, 198, 214, "box", "learn", 8)
     text(385, 261, "Predictor", 15, bold=True)
-    for y, name, what in ((272, "Value model", "what to keep"),
+    for y, name, what in ((272, "PPO agent", "what to keep"),
                           (326, "Warmer", "what to refresh"),
-                          (394, "GPT-2 and PPO", "what it is worth")):
+                          (394, "GPT-2", "the next visit")):
         box(300, y, 170, 46, "learn_box", "learn")
         text(385, y + 20, name, 13.5, bold=True)
         text(385, y + 37, what, 13, "soft")

@@ -10,8 +10,9 @@ import org.openjdk.jmh.annotations.Param;
 import org.openjdk.jmh.annotations.Setup;
 
 /**
- * Measures the cost of an eviction policy per request. Popularity follows Zipf's law, and the cache
- * holds a tenth of the keys. To measure hit ratios, use {@code neurod replay}.
+ * Measures the cost of an eviction policy per miss, including the hits between misses. Popularity
+ * follows Zipf's law, and the cache holds a tenth of the keys. To measure hit ratios, use {@code
+ * neurod replay}.
  */
 public class EvictionBenchmark extends Measured {
     private static final int OBJECT_BYTES = 10_000;
@@ -40,17 +41,23 @@ public class EvictionBenchmark extends Measured {
         }
     }
 
+    /** Serves requests up to the next miss. The time includes the agent's training. */
     @Benchmark
-    public void request() {
-        int key = (int) Math.pow(hashOfKey.length, random.nextDouble()) - 1;
-        if (idOfKey[key] != Policy.NONE) {
+    public void untilMiss() {
+        int key = randomKey();
+        for (; idOfKey[key] != Policy.NONE; key = randomKey()) {
             policy.hit(idOfKey[key]);
-        } else if (policy.admit(hashOfKey[key], OBJECT_BYTES, 1)) {
+        }
+        if (policy.admit(hashOfKey[key], OBJECT_BYTES, 1)) {
             int victim = policy.victim();
             policy.removed(victim);
             idOfKey[keyOfId[victim]] = Policy.NONE;
             add(victim, key);
         }
+    }
+
+    private int randomKey() {
+        return (int) Math.pow(hashOfKey.length, random.nextDouble()) - 1;
     }
 
     private void add(int id, int key) {
