@@ -31,7 +31,7 @@ nodes=(node1 node2 node3)
 processes=(traffic downloads "${nodes[@]}" origin)
 start_deadline_seconds=180
 stop_deadline_seconds=20
-shopping_seconds=16
+shopping_seconds=25
 # The optimizing compiler would use more CPU time than it can save in such a short demo.
 quick_jit=-XX:TieredStopAtLevel=1
 
