@@ -128,14 +128,14 @@ prediction() {
   # Keep the result among the dashboard's events.
   local comparison=${output//$'\n'/ }
   as_admin -d "{\"text\":\"Two shops: $comparison\"}" "$edge/admin/annotations" || failed "cannot record the result"
-  # On a busy machine, the models may still be loading.
+  # On a busy machine, GPT-2 may still be loading.
   within "$start_deadline_seconds" responds "$edge/metrics.json" '"prefetches":[1-9]' || true
   output=$(curl "$edge/metrics.json" 2>&1) || true
   expect "pages were prefetched" '"prefetches":[1-9]'
   if [[ $output == *'"model":"shipped"'* ]]; then
     expect "GPT-2 ran on ONNX Runtime" '"forecasts":[1-9]'
   else
-    note "The models are not running, so a simple rule made the predictions. See $state/node1.log."
+    note "GPT-2 is not running, so a simple rule made the predictions. See $state/node1.log."
   fi
 }
 

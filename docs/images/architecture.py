@@ -32,7 +32,7 @@ TITLE = "How NeuroCache is built"
 DESC = (
     "Clients connect to any of three nodes over HTTP/1.1, HTTP/2 or HTTP/3. In each node an edge serves hits from a slab, "
     "a memory-mapped file. Misses are served by a peer over HTTP/3 or by an origin, which gets one request for all edges. "
-    "Purges, the catalog and manual prefetches are entries of one Raft log. A predictor learns from the traffic: a value model "
+    "Purges, the catalog and manual prefetches are entries of one Raft log. A predictor learns from the traffic: a PPO agent "
     "decides what to keep, and a warmer what to prefetch."
 )
 

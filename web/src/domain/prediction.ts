@@ -47,7 +47,7 @@ export function warmingByOrigin(all: readonly (Metrics | null)[]): [string, Warm
 export interface Prefetched {
     key: string;
     times: number;
-    /** The number of visits that were predicted when the object was last prefetched. */
+    /** The chance of a visit that was forecast when the object was last prefetched. */
     chance: number | null;
 }
 
@@ -80,7 +80,7 @@ const MECHANISMS = [
     ["links", "Links", "Sends a cached page as the visitor presses its link."],
 ] as const;
 
-/** The avoided waits and the origin requests since the nodes started.  */
+/** The avoided waits and the origin requests since the nodes started. */
 export interface Account {
     rows: { name: string; meaning: string; waits: number | null; requests: number }[];
     waits: number;

@@ -324,10 +324,7 @@ final class Startup {
         }
     }
 
-    /**
-     * The service that prefetches objects and advises the eviction policy, together with the models
-     * that it runs.
-     */
+    /** The service that prefetches objects, together with the model that it runs. */
     record Prediction(PredictionService service, Models models) {}
 
     Prediction startPrediction(Foundation foundation, Recorders recorders, Edge edge) {

@@ -47,7 +47,7 @@ public sealed interface PredictCommand extends Action {
      */
     @Command(
             name = "predict activate",
-            header = "Replace the bundled models on all nodes with models from \"neurod train\".",
+            header = "Replace the bundled GPT-2 model on all nodes with one from \"neurod train\".",
             footer = "neuroctl predict activate neurocache.model")
     final class Activate implements PredictCommand {
 
@@ -66,7 +66,7 @@ public sealed interface PredictCommand extends Action {
                         "use a model file created by neurod train");
             }
             // Verify the checksum first, because this file overwrites the cluster's only copy of
-            // the active models.
+            // the active model.
             if (!Sha256.endsWithOwnHash(model)) {
                 throw CommandException.failed(
                         file + " is corrupt or is not a model; nothing was changed",
@@ -82,10 +82,10 @@ public sealed interface PredictCommand extends Action {
         }
     }
 
-    /** The {@code predict deactivate} command, which switches back to the bundled models. */
+    /** The {@code predict deactivate} command, which switches back to the bundled GPT-2 model. */
     @Command(
             name = "predict deactivate",
-            header = "Switch back to the bundled models on all nodes.",
+            header = "Switch back to the bundled GPT-2 model on all nodes.",
             footer = "neuroctl predict deactivate")
     final class Deactivate implements PredictCommand {
         @Override

@@ -7,7 +7,7 @@ import java.util.Locale;
  * learning, where competing strategies are called experts.
  */
 public enum Expert {
-    /** Evicts the object that the learned model considers least valuable. */
+    /** Evicts the object that the agent considers least valuable. */
     LEARNED,
     /** Evicts objects according to the S3-FIFO algorithm. */
     S3FIFO,

@@ -13,9 +13,9 @@ import java.util.Arrays;
  * windows, while a slight disadvantage takes much longer to show. An expert takes over once its
  * lead exceeds a threshold at the end of two consecutive windows.
  *
- * <p>After the learned model has lost control, it must wait for a backoff period that quadruples
- * each time. The cost of a workload that repeatedly fools the model therefore grows only
- * logarithmically with time.
+ * <p>After the agent has lost control, it must wait for a backoff period that quadruples each time.
+ * The cost of a workload that repeatedly fools the agent therefore grows only logarithmically with
+ * time.
  */
 @SuppressWarnings("EnumOrdinal") // Arrays indexed by ordinal avoid boxing.
 final class Guard {
@@ -45,7 +45,7 @@ final class Guard {
 
     private static final int STRIKES = 2;
 
-    // The initial and maximum backoff before the learned model may regain control, in windows.
+    // The initial and maximum backoff before the agent may regain control, in windows.
     private static final int FIRST_WAIT = 16;
     private static final int MAX_WAIT = 1 << 16;
 
@@ -171,7 +171,7 @@ final class Guard {
     private void change(Expert to) {
         if (live == Expert.LEARNED) {
             fallbacks++;
-            // Reset the backoff if the learned model stayed in control for a long time before this
+            // Reset the backoff if the agent stayed in control for a long time before this
             // fallback.
             wait = windowsSinceChange > 16L * wait ? FIRST_WAIT : wait;
         } else if (to == Expert.LEARNED) {

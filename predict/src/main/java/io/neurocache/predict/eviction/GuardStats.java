@@ -12,7 +12,7 @@ package io.neurocache.predict.eviction;
  * @param liveHitRatio the real cache's hit ratio, from 0 to 1
  * @param s3fifoHitRatio the hit ratio of a simulated S3-FIFO cache
  * @param lruHitRatio the hit ratio of a simulated LRU cache
- * @param fallbacks the number of times the learned model lost control
+ * @param fallbacks the number of times the agent lost control
  * @param sampledRequests the total number of requests that the guard has compared
  * @param requestedCost the total cost of the sampled requests if all of them had been misses
  * @param savedCost the part of that cost that the real cache has saved

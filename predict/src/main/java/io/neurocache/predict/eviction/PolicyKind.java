@@ -11,8 +11,8 @@ public enum PolicyKind {
      */
     GDSF,
     /**
-     * Evicts the object that a learned model considers least valuable. A {@link Guard} falls back
-     * to S3-FIFO or LRU whenever one of those policies would cost the origins significantly less.
+     * Evicts the object that the agent considers least valuable. A {@link Guard} falls back to
+     * S3-FIFO or LRU whenever one of those policies would cost the origins significantly less.
      */
     LEARNED,
     /** The learned policy without its guard, for comparison. */

@@ -3,7 +3,7 @@
  * has a budget that limits the extra requests and traffic that this prefetching may cause.
  *
  * <pre>{@code
- * Warmer warmer = new Warmer(cache, histories, agent, .25);
+ * Warmer warmer = new Warmer(cache, histories, forecaster, .25);
  * warmer.requested(request, now); // when a request arrives
  * warmer.served(request, response, now); // when its response starts
  * warmer.fetched(key, response, bodyBytes, now); // when a prefetch completes

@@ -37,15 +37,16 @@ import picocli.CommandLine.Parameters;
         sortOptions = false,
         description = {
             "",
-            "Trains GPT-2 on a site's access logs, in any format that neurod" + " replay reads.",
-            "The most recent fifth of the requests is held out for testing. The new models are"
-                    + " saved only if",
-            "they choose refreshes better than both the bundled models and the \"rate\" heuristic.",
+            "Trains GPT-2 or the eviction agent on access logs, in any format that neurod replay"
+                    + " reads.",
+            "The most recent fifth of the requests is held out for testing. The new model is saved"
+                    + " only if",
+            "it beats the bundled model. GPT-2 must also beat the \"rate\" heuristic.",
             "",
             "Example:",
             "  neurod train /var/log/nginx/access.log* --out site.model",
             "",
-            "Exit codes: 0 models saved, 1 error, 2 invalid usage, 3 no improvement (nothing"
+            "Exit codes: 0 model saved, 1 error, 2 invalid usage, 3 no improvement (nothing"
                     + " saved).",
             "",
         })
@@ -121,7 +122,7 @@ public final class TrainerMain {
     @Option(
             names = "--from-scratch",
             description =
-                    "Start from random weights and skip the comparison with the bundled models.")
+                    "Start from random weights and skip the comparison with the bundled model.")
     boolean isFromScratch;
 
     @Option(
@@ -239,7 +240,7 @@ public final class TrainerMain {
         Weights trained = training.run(start, logs, steps);
         if (!isBetter(trained, start, holdouts)) {
             out.println(
-                    "The trained models did not perform significantly better, so "
+                    "The trained model did not perform significantly better, so "
                             + file
                             + " was not written.");
             return NOT_BETTER;

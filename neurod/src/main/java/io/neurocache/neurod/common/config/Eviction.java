@@ -7,7 +7,7 @@ import io.neurocache.predict.eviction.PolicyKind;
 public enum Eviction {
     LRU,
     S3FIFO,
-    /** The learned policy, adjusted by an agent trained with proximal policy optimization (PPO). */
+    /** An agent that keeps learning by proximal policy optimization (PPO). */
     PPO;
 
     /** The policy of a node that is started without the option. */

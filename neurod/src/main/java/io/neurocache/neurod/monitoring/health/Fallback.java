@@ -28,8 +28,8 @@ public enum Fallback {
     NO_BROTLI(Kind.LIBRARY_MISSING, "is compressing with gzip only", Hints.LIBRARY),
     NO_MODELS(
             Kind.MODELS_FAILED,
-            "cannot use the selected prediction models",
-            "Run neuroctl predict status to see which models the node is using instead."),
+            "cannot use the selected prediction model",
+            "Run neuroctl predict status to see which model the node is using instead."),
     NO_PREDICTION(
             Kind.MODELS_FAILED,
             "cannot keep the cache warm",

@@ -395,17 +395,17 @@ final class Metrics {
     private static void models(Section predict) {
         predict.json(
                 "model",
-                "Prediction models in use: shipped (the bundled models), rate (a simple fallback"
-                        + " rule), or the name of the models that an operator activated.",
+                "Prediction model in use: shipped (the bundled model), rate (a simple fallback"
+                        + " rule), or the name of the model that an operator activated.",
                 s -> s.parts.models().name());
         predict.json(
                 "model_problem",
-                "Reason the selected models cannot be used, or an empty string if there is no"
+                "Reason the selected model cannot be used, or an empty string if there is no"
                         + " problem.",
                 s -> s.parts.models().problem());
         predict.counter(
                 "forecasts",
-                "Objects scored by the prediction models.",
+                "Objects scored by the prediction model.",
                 s -> s.parts.models().forecasts());
         predict.counter(
                 "forecasts_checked{chance}",

@@ -16,14 +16,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The {@link Forecaster} that guides prefetching on this node. It runs the models that are bundled
- * with NeuroCache, unless an operator has activated other models for the cluster through {@link
+ * The {@link Forecaster} that guides prefetching on this node. It runs the model that is bundled
+ * with NeuroCache, unless an operator has activated another model for the cluster through {@link
  * ModelNames#ACTIVE_KEY}.
  *
- * <p>The models and ONNX Runtime are loaded lazily on first use. If a model file is unusable, the
- * previous models stay active. If no models can be loaded, or if they fail while running, the
- * simple {@link RateForecaster} takes over. Each failure is logged once, and loading is not
- * attempted again until different models are activated.
+ * <p>The model and ONNX Runtime are loaded lazily on first use. If a model file is unusable, the
+ * previous model stays active. If no model can be loaded, or if it fails while running, the simple
+ * {@link RateForecaster} takes over. Each failure is logged once, and loading is not attempted
+ * again until a different model is activated.
  *
  * <p>The {@link Forecaster} methods run on the prediction thread, and {@link #close} waits for a
  * running call to finish. The other methods are thread-safe and never wait for a model.
@@ -48,14 +48,14 @@ public final class Models implements Forecaster, AutoCloseable {
     private volatile String failure = "";
     private boolean isClosed;
 
-    /** The models to load. The file is null for the bundled models. */
+    /** The model to load. The file is null for the bundled model. */
     record Choice(String name, @Nullable ModelFile file) {}
 
     /** A forecaster that is ready for use, together with the action that frees its resources. */
     record Loaded(String name, Forecaster forecaster, Runnable release) {}
 
     /**
-     * Loads the chosen models. Tests substitute an implementation that does not need ONNX Runtime.
+     * Loads the chosen model. Tests substitute an implementation that does not need ONNX Runtime.
      */
     @FunctionalInterface
     interface Loader {
@@ -63,7 +63,7 @@ public final class Models implements Forecaster, AutoCloseable {
     }
 
     /**
-     * Creates a forecaster that runs models on ONNX Runtime. Nothing is loaded until the models are
+     * Creates a forecaster that runs GPT-2 on ONNX Runtime. Nothing is loaded until the model is
      * first needed.
      */
     public Models() {
@@ -82,7 +82,7 @@ public final class Models implements Forecaster, AutoCloseable {
     }
 
     /**
-     * Selects the models in the given file, or the bundled models if the file is absent. An invalid
+     * Selects the model in the given file, or the bundled model if the file is absent. An invalid
      * file is ignored and reported through {@link #problem}. This method must not be called
      * concurrently.
      */
@@ -98,7 +98,7 @@ public final class Models implements Forecaster, AutoCloseable {
                             : SHIPPED;
             rejection = "";
         } catch (ModelException e) {
-            rejection = "cannot use the activated models: " + e.getMessage();
+            rejection = "cannot use the activated model: " + e.getMessage();
             LOG.warn("{}; continuing with {}", rejection, name());
         }
     }
@@ -120,7 +120,7 @@ public final class Models implements Forecaster, AutoCloseable {
                 forecasts.add(batch.size());
                 return result;
             } catch (RuntimeException | Error e) {
-                failure = "the " + loaded.name() + " models failed: " + e.getMessage();
+                failure = "the " + loaded.name() + " model failed: " + e.getMessage();
                 LOG.warn("{}; continuing with {}", failure, RATE.name(), e);
                 replace(RATE);
             }
@@ -129,7 +129,7 @@ public final class Models implements Forecaster, AutoCloseable {
     }
 
     private void load(Choice choice) {
-        // If no models have been loaded yet, use the bundled models as the fallback.
+        // If no model has been loaded yet, use the bundled model as the fallback.
         boolean hasNoPrevious = tried == null && !choice.equals(SHIPPED);
         failure = "";
         for (Choice each : hasNoPrevious ? List.of(choice, SHIPPED) : List.of(choice)) {
@@ -137,7 +137,7 @@ public final class Models implements Forecaster, AutoCloseable {
                 replace(loader.load(each));
                 break;
             } catch (ModelException | RuntimeException | Error e) {
-                failure = "cannot load the " + each.name() + " models: " + e.getMessage();
+                failure = "cannot load the " + each.name() + " model: " + e.getMessage();
             }
         }
         if (failure.isEmpty()) {
@@ -154,7 +154,7 @@ public final class Models implements Forecaster, AutoCloseable {
     }
 
     /**
-     * Returns the name of the models that will make the next decision. The name is {@code shipped},
+     * Returns the name of the model that will make the next decision. The name is {@code shipped},
      * {@code rate}, or the first digits of an activated file's SHA-256 hash.
      */
     public String name() {
@@ -163,7 +163,7 @@ public final class Models implements Forecaster, AutoCloseable {
     }
 
     /**
-     * Returns the reason why the selected models cannot be used, or an empty string if there is no
+     * Returns the reason why the selected model cannot be used, or an empty string if there is no
      * problem.
      */
     public String problem() {
@@ -172,7 +172,7 @@ public final class Models implements Forecaster, AutoCloseable {
     }
 
     /**
-     * Returns the number of objects that the models have scored, excluding objects scored by the
+     * Returns the number of objects that the model has scored, excluding objects scored by the
      * {@link RateForecaster}.
      */
     public long forecasts() {

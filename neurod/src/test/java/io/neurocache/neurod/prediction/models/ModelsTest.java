@@ -107,7 +107,7 @@ class ModelsTest {
         assertEquals(chance(new RateForecaster()), chance(models));
         assertEquals(List.of("shipped"), loads);
         assertEquals("rate", models.name());
-        assertEquals("cannot load the shipped models: no library", models.problem());
+        assertEquals("cannot load the shipped model: no library", models.problem());
         assertEquals(0, models.forecasts());
     }
 
@@ -123,7 +123,7 @@ class ModelsTest {
         assertEquals(chance(new RateForecaster()), chance(models));
         assertEquals(List.of("shipped", "released"), loads);
         assertEquals("rate", models.name());
-        assertEquals("the shipped models failed: not finite", models.problem());
+        assertEquals("the shipped model failed: not finite", models.problem());
     }
 
     private static final class FailingForecaster implements Forecaster {

@@ -46,10 +46,7 @@ import picocli.CommandLine.Parameters;
 final class ReplayOptions {
     static final String SHIPPED = "shipped";
 
-    /**
-     * The {@code --model} value that selects a simple visit-rate heuristic instead of the neural
-     * networks.
-     */
+    /** The {@code --model} value that selects a simple visit-rate heuristic instead of GPT-2. */
     static final String RATE = "rate";
 
     @Parameters(
