@@ -17,7 +17,7 @@ public enum Purpose {
     REVALIDATION,
     /** The node revalidates a response that it has just served as probably unchanged. */
     AUTO_REVALIDATION,
-    /** The node fetches a response because an operator has asked for it. */
+    /** The node fetches a response for an operator, or copies it from a peer. */
     PREFETCH,
     /** The node fetches a response that is about to expire. */
     REFRESH,

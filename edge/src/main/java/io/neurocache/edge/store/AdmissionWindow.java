@@ -44,8 +44,7 @@ final class AdmissionWindow {
             Map<Integer, Long> slotBytes) {}
 
     /**
-     * Makes the window take the objects that are stored under a key from now on, and reserves their
-     * space.
+     * Adds a key to the window and reserves space for its object, which must be stored afterward.
      */
     synchronized void open(long keyHash, long bytes, FetchCost cost, EvictionPolicy policy) {
         Entry old = byKeyHash.get(keyHash);

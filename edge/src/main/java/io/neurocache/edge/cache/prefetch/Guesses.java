@@ -20,8 +20,8 @@ final class Guesses {
     private static final int MAX_WINDOW = 16;
 
     /**
-     * The window is this fraction of a streak, because its guesses are wasted when the sequence
-     * ends.
+     * The window grows by one URL for this many used guesses. It grows slowly because the guesses
+     * in it are wasted when the sequence ends.
      */
     private static final int STREAK_PER_URL = 12;
 
@@ -63,7 +63,7 @@ final class Guesses {
     /** A reader's walk, and the number of URLs by which it may be continued. */
     record Window(Walk walk, int size) {}
 
-    /** How far a guess has come. */
+    /** The progress of a guess. */
     enum State {
         NONE,
         RUNNING,
@@ -100,7 +100,7 @@ final class Guesses {
         long seenMillis;
         long bodyBytes = 1;
 
-        /** The number of requests that were guessed. Any other request takes off a quarter. */
+        /** The number of requests that were guessed. Any other request reduces it by a quarter. */
         long streak;
 
         /** The length of the last pause in requests, or 0 if a guess has succeeded since. */
