@@ -203,7 +203,7 @@ final class Node implements AutoCloseable {
                         edge,
                         EdgeEnvironment.real().clock(),
                         settings.slabBytes(),
-                        () -> prediction.service().status().budget() > 0);
+                        prediction.service()::isPrefetching);
     }
 
     /** Binds the node's own HTTP port. The {@link Reloader} opens the site listeners later. */

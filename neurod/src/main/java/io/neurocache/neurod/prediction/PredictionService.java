@@ -85,7 +85,7 @@ public final class PredictionService implements AutoCloseable {
         this.budget = budget;
         this.forecaster = forecaster;
         this.edge = edge;
-        edge.setReadAheadEnabled(budget.percent() > 0);
+        edge.setReadAheadEnabled(isPrefetching());
         this.requests = requests;
         this.cluster = cluster;
         this.listener = listener;
@@ -172,11 +172,18 @@ public final class PredictionService implements AutoCloseable {
         PrefetchBudget next = configured.switched(ClusterStore.text(state));
         if (!next.equals(budget)) {
             budget = next;
-            edge.setReadAheadEnabled(next.percent() > 0);
+            edge.setReadAheadEnabled(isPrefetching());
             LOG.info(
                     "an operator turned prefetching on or off; the prefetch budget is now {}",
                     next);
         }
+    }
+
+    /**
+     * Returns whether prefetching is on, according to this node's budget and the cluster's switch.
+     */
+    public boolean isPrefetching() {
+        return budget.percent() > 0;
     }
 
     /** Returns the current status. It may be slightly out of date. */

@@ -45,8 +45,7 @@ public final class OnlineAgent implements Agent {
     }
 
     private void update() {
-        AgentWeights old = weights;
-        weights = ppo.update(old, batch);
+        weights = ppo.update(weights, batch);
         isTraining.set(false);
     }
 }

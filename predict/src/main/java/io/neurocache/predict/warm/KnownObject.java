@@ -363,7 +363,6 @@ final class KnownObject {
 
     private void compare(Response response, double arrival, double budget, double now) {
         if (arrival >= coldExpires + stale && !isServedStale) {
-
             needed(response.source(), arrival);
             origin.wouldHaveWaited(Math.max(response.waitedSeconds(), waitSeconds()));
         } else {

@@ -112,6 +112,7 @@ class GuardTest {
 
         assertEquals(0, stats().fallbacks());
         assertEquals(200 / 299.0, stats().liveHitRatio(), 0.01);
+        assertEquals(200 / 299.0, stats().savedCost() / stats().requestedCost(), 0.01);
     }
 
     @Test
@@ -123,6 +124,8 @@ class GuardTest {
         assertEquals(0.5, stats.s3fifoHitRatio(), 0.01);
         assertEquals(0.4, stats.lruHitRatio(), 0.01);
         assertEquals(200 * Guard.WINDOW, stats.sampledRequests());
+        assertEquals(0.6, stats.savedCost() / stats.requestedCost(), 0.01);
+        assertEquals(0.4, stats.lruSavedCost() / stats.requestedCost(), 0.01);
     }
 
     private GuardStats stats() {

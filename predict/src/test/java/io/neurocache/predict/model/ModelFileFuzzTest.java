@@ -43,7 +43,7 @@ final class ModelFileFuzzTest {
         byte[] signed = withCorrectChecksum(input);
         checkRoundTrip(signed);
         ModelFile model = parse(signed);
-        if (model != null && model.weights().length >= 2) {
+        if (model != null) {
             checkAgentWeights(model);
         }
     }
@@ -73,7 +73,9 @@ final class ModelFileFuzzTest {
             AgentWeights weights = AgentWeights.of(new ModelFile(model.metadata(), values));
             assertThat(weights.values()).isEqualTo(values);
             assertThat(weights.updates()).isNotNegative();
-            assertThat(values[0]).isBetween(-100f, 100f);
+            for (float value : values) {
+                assertThat(value).isBetween(-100f, 100f);
+            }
         } catch (ModelException e) {
             assertThat(e).hasMessageStartingWith("invalid eviction model: ");
         }

@@ -163,7 +163,6 @@ public final class ReadAhead {
                     state == Guesses.State.NONE && !own.isSignedIn() && !refresher.isFresh(own);
             Guesses.Guess guess = isUseful ? guesses.tryStart(reader, key) : null;
             if (guess != null) {
-
                 refresher.readAhead(
                         own,
                         exchange.visitor(),

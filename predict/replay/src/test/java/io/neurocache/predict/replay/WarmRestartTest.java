@@ -41,15 +41,15 @@ class WarmRestartTest {
         return hits;
     }
 
-    private static AgentWeights learned(SyntheticLoad load) {
-        Agent agent = learning(AgentWeights.shipped());
+    private static AgentWeights learned(AgentWeights start, SyntheticLoad load) {
+        Agent agent = learning(start);
         hits(agent, load.trace(100_000, 1));
         return agent.weights();
     }
 
     @Test
     void weightsFromAFileGiveTheSameHits() throws IOException {
-        AgentWeights weights = learned(SyntheticLoad.DRIFT);
+        AgentWeights weights = learned(AgentWeights.shipped(), SyntheticLoad.DRIFT);
         AgentWeights read = AgentWeights.of(ModelFile.parse(weights.toFile().toByteArray()));
         Trace trace = SyntheticLoad.BROKEN_PROMISES.trace(REQUESTS, 2);
 
@@ -64,11 +64,11 @@ class WarmRestartTest {
     void learningGainsHitsAndAWarmStartGainsMore() {
         Trace trace = SyntheticLoad.DECOYS.trace(REQUESTS, 2);
         // The bundled weights already get nearly all possible hits on this load.
-AgentWeights untrained = AgentWeights.untrained(1);
+        AgentWeights untrained = AgentWeights.untrained(1);
 
         int frozen = hits(() -> untrained, trace).cardinality();
         int cold = hits(learning(untrained), trace).cardinality();
-        int warm = hits(learning(learned(SyntheticLoad.DECOYS)), trace).cardinality();
+        int warm = hits(learning(learned(untrained, SyntheticLoad.DECOYS)), trace).cardinality();
 
         assertThat(cold - frozen).isGreaterThanOrEqualTo(600);
         assertThat(warm - cold).isGreaterThanOrEqualTo(600);
