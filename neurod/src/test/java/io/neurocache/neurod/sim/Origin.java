@@ -37,6 +37,7 @@ final class Origin {
     private final boolean hasGuesses;
     private int filmResponses;
     private boolean isDown;
+    private String pageType = "text/plain";
 
     /** The page whose responses are delayed in transit, or -1 if there is none. */
     private int heldPage = -1;
@@ -93,6 +94,10 @@ final class Origin {
         return key.number() < versions.length ? versions[key.number()] : 0;
     }
 
+    void serveHtml() {
+        pageType = "text/html";
+    }
+
     void hold(int page) {
         heldPage = page;
     }
@@ -145,7 +150,7 @@ final class Origin {
             return film(request, version, fields);
         }
         String body = body(key, version);
-        fields.add("Content-Type", "text/plain");
+        fields.add("Content-Type", pageType);
         if (key.number() % 3 != 2) {
             fields.add("Content-Length", String.valueOf(body.length()));
         }

@@ -190,8 +190,7 @@ final class SiteVisitors {
                 random.between(1, 2_000 * simulation.plan().originMillis()) * World.MICRO, action);
     }
 
-    private @Nullable SimExchange visit(
-            int node, String method, Page page, Person person, Consumer<ResponseHead> then) {
+    private RequestHead request(String method, Page page, Person person) {
         Fields fields =
                 Fields.builder()
                         .add(Application.VISIT, String.valueOf(++visits))
@@ -201,20 +200,34 @@ final class SiteVisitors {
                         .add("X-Forwarded-For", "198.51.100." + random.between(100, 200))
                         .setAll(person.fields())
                         .build();
-        var request = new RequestHead(method, "https", Application.HOST, page.target(), fields);
+        return new RequestHead(method, "https", Application.HOST, page.target(), fields);
+    }
+
+    private @Nullable SimExchange visit(
+            int node, String method, Page page, Person person, Consumer<ResponseHead> then) {
+        var visit = new PrivacyRules.Visit(request(method, page, person), person.isSignedIn());
         return simulation
                 .traffic()
                 .send(
                         node,
-                        request,
+                        visit.request(),
                         "",
                         (head, body, _) -> {
-                            rules.served(
-                                    new PrivacyRules.Visit(request, person.isSignedIn()),
-                                    head,
-                                    body);
+                            rules.served(visit, head, body);
+                            if (simulation.hasLinks()) {
+                                pressLink(node, page, Application.any(random, people));
+                            }
                             then.accept(head);
                         });
+    }
+
+    private void pressLink(int node, Page page, Person person) {
+        var visit = new PrivacyRules.Visit(request("GET", page, person), person.isSignedIn());
+        PressedLinks.send(
+                simulation,
+                node,
+                visit.request(),
+                (head, body, _) -> rules.served(visit, head, body));
     }
 
     // ---- After the faults have stopped.
