@@ -7,6 +7,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SequencedMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
@@ -16,15 +17,19 @@ import org.jspecify.annotations.Nullable;
  * they have never been used.
  *
  * <p>An object leaves the window once a fixed number of bytes have been stored after it. The policy
- * then judges it like a response to a single request, so a long scan cannot flush the cache.
+ * then judges it like a response to a single request, so a long scan cannot flush the cache. An
+ * object that has had several hits stays instead, and the policy learns of those hits.
  *
- * <p>This class is thread-safe, and takes no lock while the window is empty.
+ * <p>This class is thread-safe, and takes no lock for a hit or while the window is empty.
  */
 final class AdmissionWindow {
     private static final int MAX_ENTRIES = 4_096;
 
+    /** The number of hits that are counted for an entry, which is enough to mark it as popular. */
+    private static final int MAX_HITS = 32;
+
     private final SequencedMap<Long, Entry> byKeyHash = new LinkedHashMap<>();
-    private final Map<Integer, Entry> byId = new HashMap<>();
+    private final Map<Integer, Entry> byId = new ConcurrentHashMap<>();
     private long storedBytes;
 
     /** The number of entries that have been opened but not closed. */
@@ -41,7 +46,15 @@ final class AdmissionWindow {
             long bytes,
             FetchCost cost,
             long position,
-            Map<Integer, Long> slotBytes) {}
+            Map<Integer, Long> slotBytes,
+            AtomicInteger hits) {
+        /**
+         * Returns the number of hits after the first, which stands for the miss that was avoided.
+         */
+        int repeatedHits() {
+            return Math.max(0, hits.get() - 1);
+        }
+    }
 
     /**
      * Adds a key to the window and reserves space for its object, which must be stored afterward.
@@ -55,7 +68,8 @@ final class AdmissionWindow {
                         bytes,
                         cost,
                         storedBytes,
-                        old == null ? new HashMap<>(2) : old.slotBytes));
+                        old == null ? new HashMap<>(2) : old.slotBytes,
+                        old == null ? new AtomicInteger() : old.hits));
         if (old == null) {
             open.incrementAndGet();
         } else {
@@ -78,6 +92,15 @@ final class AdmissionWindow {
             }
             return entry != null;
         }
+    }
+
+    /** Counts a hit if the object is in the window, and returns whether it is. */
+    boolean takesHit(int id) {
+        Entry entry = open.get() == 0 ? null : byId.get(id);
+        if (entry != null && entry.hits.get() < MAX_HITS) {
+            entry.hits.incrementAndGet();
+        }
+        return entry != null;
     }
 
     void removed(int id) {
@@ -122,6 +145,9 @@ final class AdmissionWindow {
         entry.slotBytes.forEach((id, bytes) -> {
             byId.remove(id);
             policy.added(id, entry.keyHash, bytes);
+            for (int left = entry.repeatedHits(); left > 0; left--) {
+                policy.hit(id);
+            }
         });
         open.decrementAndGet();
     }

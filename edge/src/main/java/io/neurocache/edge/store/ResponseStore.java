@@ -313,7 +313,10 @@ public final class ResponseStore implements AutoCloseable {
 
     /** Reports a hit to the eviction policy without updating the object's last access time. */
     void touched(long handle) {
-        evictor.policy.hit(slab.id(handle));
+        int id = slab.id(handle);
+        if (!evictor.window.takesHit(id)) {
+            evictor.policy.hit(id);
+        }
     }
 
     /**
@@ -362,7 +365,8 @@ public final class ResponseStore implements AutoCloseable {
             try {
                 evictor.policy.reserve(entry.keyHash(), -entry.bytes());
                 if (!window.ids(entry).isEmpty()
-                        && !admits(entry.keyHash(), entry.bytes(), entry.cost())) {
+                        && !admits(entry.keyHash(), entry.bytes(), entry.cost())
+                        && entry.repeatedHits() == 0) {
                     evictor.counters.notAdmitted.increment();
                     window.ids(entry).stream()
                             .filter(id -> !Evictor.isSpared(slab, id))

@@ -56,6 +56,7 @@ class ReadAheadTest {
     private volatile Conversation.Answer toGuesses = toVisitors;
     private boolean isCacheFull;
     private int admissions;
+    private int hits;
     private long reservedBytes;
     private FakeOrigin origin;
     private VirtualEdge rig;
@@ -282,6 +283,23 @@ class ReadAheadTest {
 
     @Test
     @Tag("long")
+    void aGuessThatBecomesPopularIsNotJudgedLikeAScan() throws IOException {
+        isCacheFull = true;
+        read("/film/%d", 1, 3);
+        rig.pass(DELAY.multipliedBy(2));
+        for (int viewer = 0; viewer < 5; viewer++) {
+            read("/film/%d", 4, 4);
+        }
+        body = "x".repeat(500_000);
+        read("/scan/%d", 1, 24);
+
+        assertEquals(4, hits, "the policy learns of every request after the first");
+        assertThat(EdgeRig.status(rig.get("/film/4"))).contains("; hit");
+        assertThat(EdgeRig.status(rig.get("/scan/4"))).doesNotContain("; hit");
+    }
+
+    @Test
+    @Tag("long")
     void guessesAreEvictedLikeOtherObjects() throws IOException {
         body = "x".repeat(1_000_000);
         read("/%d", 1, 100);
@@ -367,6 +385,7 @@ class ReadAheadTest {
 
         @Override
         public void hit(int id) {
+            hits++;
             lru.hit(id);
         }
 
