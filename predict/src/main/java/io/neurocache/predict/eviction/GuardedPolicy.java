@@ -162,13 +162,19 @@ final class GuardedPolicy implements Policy {
                 FetchCost.DEFAULT.of(1, (double) bytes) * Math.max(priceFactor, Float.MIN_NORMAL);
         guard.request(weight, hit);
         boolean s3fifoHit = s3fifo.request(hash, bytes, priceFactor);
+        boolean learnedHit =
+                learnedShadow != null && learnedShadow.request(hash, bytes, priceFactor);
+        if (!hit && learned.objects.isCached(learned.objects.find(hash))) {
+            // The cached response has expired, so no other policy could have served it either.
+            return;
+        }
         if (lru.wasHit()) {
             guard.hit(Expert.LRU, weight);
         }
         if (s3fifoHit) {
             guard.hit(Expert.S3FIFO, weight);
         }
-        if (learnedShadow != null && learnedShadow.request(hash, bytes, priceFactor)) {
+        if (learnedHit) {
             guard.hit(Expert.LEARNED, weight);
         }
     }

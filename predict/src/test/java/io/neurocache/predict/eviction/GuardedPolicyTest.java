@@ -1,0 +1,22 @@
+package io.neurocache.predict.eviction;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import org.junit.jupiter.api.Test;
+
+class GuardedPolicyTest {
+    @Test
+    void anExpiredResponseIsAMissUnderEveryPolicy() {
+        var policy = new GuardedPolicy(new PolicyConfig(1_000, /* seed= */ 1));
+        for (int id = 1; id <= 10 * Guard.WINDOW; id++) {
+            policy.admit(/* hash= */ 7, /* bytes= */ 10, /* priceFactor= */ 1);
+            policy.added(id, /* hash= */ 7, /* bytes= */ 10);
+            policy.removed(id - 1);
+            policy.hit(id);
+        }
+
+        GuardStats stats = policy.guardStats().orElseThrow();
+        assertEquals(0, stats.fallbacks());
+        assertEquals(stats.savedCost(), stats.lruSavedCost());
+    }
+}
