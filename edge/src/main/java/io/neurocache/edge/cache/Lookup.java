@@ -158,7 +158,7 @@ final class Lookup {
         CacheControl.Request directives = CacheControl.ofRequest(request.head().fields());
         boolean isUsable =
                 request.mayGet(head)
-                        && SpeculationRules.isPage(head.response())
+                        && SpeculationRules.isEligiblePage(head.response())
                         && !head.isSliced()
                         && Reuse.decide(directives, head.freshness(), clock.millis()) == Reuse.FRESH
                         && head.verdict(cluster.activePurges(), request.key()) == Verdict.CURRENT

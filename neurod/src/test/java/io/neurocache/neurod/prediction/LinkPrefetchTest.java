@@ -209,6 +209,16 @@ class LinkPrefetchTest {
     }
 
     @Test
+    void aPageThatDependsOnCookiesIsLeftToTheClickWhichMayChangeThem() throws Exception {
+        head = PAGE + "\r\nVary: Accept-Encoding, cookie";
+        start("");
+        rig.get("/p");
+        assertDeclined();
+        assertThat(rules()).isEmpty();
+        assertThat(origin.requests()).hasSize(1);
+    }
+
+    @Test
     void aSignedInVisitorPrefetchesPublicPages() throws Exception {
         cacheControl = "public, max-age=60";
         start("sharing: as-stated");

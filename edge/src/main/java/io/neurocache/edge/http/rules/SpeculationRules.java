@@ -63,20 +63,25 @@ public final class SpeculationRules {
         return destination == null || destination.equals("document");
     }
 
-    /** Returns whether a response is a successful HTML page. */
-    public static boolean isPage(ResponseHead response) {
+    /**
+     * Returns whether a response is a successful HTML page that does not vary by cookies. Chromium
+     * shows a prefetched page even if the click has changed a cookie in the meantime.
+     */
+    public static boolean isEligiblePage(ResponseHead response) {
         return response.status() == StatusCodes.OK
-                && MediaTypes.of(response.fields()).equals("text/html");
+                && MediaTypes.of(response.fields()).equals("text/html")
+                && !VaryKey.nominated(response.fields()).contains("cookie");
     }
 
     /**
-     * Adds the header to a response if it is a page that does not already point to other rules.
+     * Adds the header to a response if it is an eligible page that does not already point to other
+     * rules.
      *
      * @param more the headers that are sent along with those of {@code response}
      */
     public static ResponseHead addTo(ResponseHead response, Fields more) {
         Fields all = response.fields().toBuilder().addAll(more).build();
-        return isPage(response.withFields(all)) && !all.contains(NAME)
+        return isEligiblePage(response.withFields(all)) && !all.contains(NAME)
                 ? response.withFields(
                         response.fields().toBuilder().add(NAME, '"' + PATH + '"').build())
                 : response;
