@@ -96,7 +96,8 @@ export function PredictScreen() {
                     )}
                     <p className="soft">
                         When a background request avoids a wait, it replaces the request that the
-                        visitor would have caused. Only the others are extra load.
+                        visitor would have caused. So does a read-ahead that is still running when
+                        the visitor arrives, although it only shortens the wait.
                     </p>
                 </Block>
                 <div>
@@ -116,7 +117,7 @@ export function PredictScreen() {
                     </Block>
                     <Block
                         title="Prefetch budget per origin"
-                        note="extra requests for cacheable objects"
+                        note="cacheable objects, except read-ahead"
                     >
                         <Budgets origins={warmingByOrigin(metrics)} budget={budget ?? 0} />
                     </Block>

@@ -588,7 +588,7 @@ class NodeCommandsIT {
                 CHANCE%  CHECKED  FORECAST%  VISITED%
                 20-40    10       25         30
 
-                The prefetch budget, which counts only requests for cacheable objects:
+                The prefetch budget, which leaves out read-ahead and uncacheable objects:
                 ORIGIN  SAVED  WAITS  WITHOUT  REQUESTS  WITHOUT  EXTRA%
                 shop    1.5 s  30     40       50        40       25
 

@@ -234,7 +234,7 @@ public final class PredictStatusCommand implements Action {
         }
         if (!status.origins().isEmpty()) {
             out.line("");
-            out.line("The prefetch budget, which counts only requests for cacheable objects:");
+            out.line("The prefetch budget, which leaves out read-ahead and uncacheable objects:");
             out.table(
                     "ORIGIN,SAVED,WAITS,WITHOUT,REQUESTS,WITHOUT,EXTRA%",
                     List.copyOf(status.origins().entrySet()),
