@@ -48,6 +48,7 @@ class PrefetchBudgetTest {
     private static final int STEPS = TestSize.of(80, 160);
     private static final int OBJECTS = 3;
     private static final int MAX_CONNECTIONS = 80;
+    private static final String ABANDONED = "/abandoned-";
 
     @TempDir Path folder;
 
@@ -124,7 +125,10 @@ class PrefetchBudgetTest {
             assertTrue(seed < 10 * wanted, "hardly any site prefetches");
             Plan plan = Plan.of(oddity, seed);
             List<Conversation.Request> with = originRequests(plan, BUDGET);
-            if (with.stream().anyMatch(each -> each.field("Sec-Purpose") != null)) {
+            if (with.stream()
+                    .anyMatch(each ->
+                            each.field("Sec-Purpose") != null
+                                    && !each.target().startsWith(ABANDONED))) {
                 checked++;
                 int without = originRequests(plan, 0).size();
                 // The budget may be exceeded by one request per object, because a wasted prefetch
@@ -293,6 +297,24 @@ class PrefetchBudgetTest {
                 }
             }
             rig.pass(Duration.ofSeconds(5));
+            calls.forEach(Call::disconnect);
+            spendTheRest();
+        }
+
+        /**
+         * Lets many objects expire together that nobody requests again. Only the budget limits
+         * their refreshes, so any credit that was not really earned shows at the origin.
+         */
+        private void spendTheRest() {
+            calls.clear();
+            for (int i = 0; i < MAX_CONNECTIONS; i++) {
+                begin("GET", ABANDONED + i / 2, List.of());
+                warmer.runOnce(budget);
+            }
+            for (int step = 0; step < 60; step++) {
+                rig.pass(STEP);
+                warmer.runOnce(budget);
+            }
             calls.forEach(Call::disconnect);
         }
 

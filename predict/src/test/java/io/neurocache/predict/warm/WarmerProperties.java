@@ -15,9 +15,12 @@ import net.jqwik.api.constraints.IntRange;
 class WarmerProperties {
     private static final double[] LIFETIMES = {1, 10, 600};
 
+    /** This traffic would stay within the default budget even if nothing enforced it. */
+    private static final double TIGHT_BUDGET = .02;
+
     @Property(tries = 12)
     void oneNodeNeverExceedsTheBudget(
-            @ForAll long seed, @ForAll @IntRange(min = 5, max = 100) int percent) {
+            @ForAll long seed, @ForAll @IntRange(min = 1, max = 10) int percent) {
         SplittableRandom random = new SplittableRandom(seed);
         double lifetime = LIFETIMES[random.nextInt(LIFETIMES.length)];
         SimulatedCluster warm = new SimulatedCluster(1, lifetime, percent / 100.0);
@@ -42,7 +45,7 @@ class WarmerProperties {
     void objectsOfAnySizeStayWithinTheBudgetForCostAndRequests(
             @ForAll long seed, @ForAll boolean revalidates) {
         SplittableRandom random = new SplittableRandom(seed);
-        SimulatedCluster warm = new SimulatedCluster(1, 10, .25);
+        SimulatedCluster warm = new SimulatedCluster(1, 10, TIGHT_BUDGET);
         SimulatedCluster cold = new SimulatedCluster(1, 10, 0);
         for (SimulatedCluster cluster : List.of(warm, cold)) {
             cluster.sizes = key -> 1L << new SplittableRandom(seed + key.hashCode()).nextInt(8, 24);
@@ -50,9 +53,10 @@ class WarmerProperties {
         }
         for (int i = 0; i < 3_000; i++) {
             request(random, .3, warm, cold);
-            assertThat(warm.originCost()).isLessThanOrEqualTo(1.250_001 * cold.originCost());
+            assertThat(warm.originCost())
+                    .isLessThanOrEqualTo((1.000_001 + TIGHT_BUDGET) * cold.originCost());
             assertThat((double) warm.originRequests)
-                    .isLessThanOrEqualTo(1.25 * cold.originRequests);
+                    .isLessThanOrEqualTo((1 + TIGHT_BUDGET) * cold.originRequests);
         }
         assertThat(warm.waits).isLessThan(cold.waits);
     }
@@ -120,14 +124,15 @@ class WarmerProperties {
     @Property(tries = 1)
     void clusterStaysWithinTheBudget(@ForAll long seed) {
         for (int nodes = 1; nodes <= 3; nodes++) {
-            assertKeepsTheBudget(seed, nodes);
+            assertKeepsTheBudget(seed, nodes, .25, .9);
+            assertKeepsTheBudget(seed, nodes, TIGHT_BUDGET, 1);
         }
     }
 
-    private void assertKeepsTheBudget(long seed, int nodes) {
+    private void assertKeepsTheBudget(long seed, int nodes, double budget, double maxShareOfWaits) {
         SplittableRandom random = new SplittableRandom(seed);
         double lifetime = LIFETIMES[random.nextInt(LIFETIMES.length)];
-        SimulatedCluster warm = new SimulatedCluster(nodes, lifetime, .25);
+        SimulatedCluster warm = new SimulatedCluster(nodes, lifetime, budget);
         SimulatedCluster cold = new SimulatedCluster(nodes, lifetime, 0);
         warm.latency = lifetime / 100;
         cold.latency = lifetime / 100;
@@ -135,8 +140,8 @@ class WarmerProperties {
             request(random, lifetime / 50, warm, cold);
         }
         double extra = (double) warm.originRequests / cold.originRequests - 1;
-        assertThat(extra).isLessThanOrEqualTo(.25);
-        assertThat(warm.waits).isLessThan(cold.waits * 9 / 10);
+        assertThat(extra).isLessThanOrEqualTo(budget);
+        assertThat((double) warm.waits).isLessThanOrEqualTo(cold.waits * maxShareOfWaits);
     }
 
     @Property(tries = 10)
