@@ -21,7 +21,11 @@ public final class CapacityEstimator {
      */
     private static final int TRANSIT_PART = 32;
 
-    /** The estimate shrinks by 1/4096 each time the slab is full. */
+    /**
+     * The estimate shrinks by 1/4096 each time the slab is full, or by the average object's size if
+     * that is more. With a smaller step, large objects would raise the estimate faster than it
+     * falls.
+     */
     private static final int STEP_PART = 4096;
 
     /**
@@ -53,9 +57,10 @@ public final class CapacityEstimator {
      * Records that the slab ran out of space with {@code usedBytes} in use, and returns whether the
      * estimate changed.
      */
-    public boolean slabFull(long usedBytes) {
+    public boolean slabFull(long usedBytes, long averageObjectBytes) {
         long previous = bytes;
-        long lowered = wasFull ? bytes - Math.max(1, bytes / STEP_PART) : 0;
+        long lowered =
+                wasFull ? bytes - Math.max(averageObjectBytes, Math.ceilDiv(bytes, STEP_PART)) : 0;
         bytes = Math.clamp(Math.max(lowered, usedBytes), slabBytes / 4, bytes);
         wasFull = true;
         admittedSinceFull = 0;

@@ -15,7 +15,7 @@ class CapacityEstimatorTest {
     @Test
     void startsWithTheBytesInUseWhenTheSlabIsFirstFull() {
         CapacityEstimator capacityEstimator = new CapacityEstimator(32_000);
-        assertTrue(capacityEstimator.slabFull(20_000));
+        assertTrue(capacityEstimator.slabFull(20_000, 1));
         assertEquals(20_000 - 625, capacityEstimator.objectBytes());
     }
 
@@ -23,13 +23,13 @@ class CapacityEstimatorTest {
     void usesMostOfTheSlabWithObjectsOfOneSize() {
         CapacityEstimator capacityEstimator = new CapacityEstimator(64_000_000);
         long fits = 50_000_000;
-        capacityEstimator.slabFull(fits);
+        capacityEstimator.slabFull(fits, 1);
         long timesFull = 0;
         for (int i = 0; i < 10_000; i++) {
             capacityEstimator.admitted(16_000);
             // Another response with 400 kB is in transit.
             if (capacityEstimator.objectBytes() + 400_000 > fits) {
-                capacityEstimator.slabFull(fits);
+                capacityEstimator.slabFull(fits, 1);
                 timesFull++;
             }
         }
@@ -57,7 +57,7 @@ class CapacityEstimatorTest {
     private static CapacityEstimator afterALargeResponse() {
         CapacityEstimator capacityEstimator = new CapacityEstimator(1_000_000_000);
         for (long used = 1_000_000_000; used >= 750_000_000; used -= 10_000) {
-            capacityEstimator.slabFull(used);
+            capacityEstimator.slabFull(used, 1);
         }
         return capacityEstimator;
     }
@@ -70,13 +70,13 @@ class CapacityEstimatorTest {
     @Test
     void staysBetweenAQuarterAndTheWholeSlab() {
         CapacityEstimator capacityEstimator = new CapacityEstimator(1_024);
-        capacityEstimator.slabFull(1_000);
+        capacityEstimator.slabFull(1_000, 1);
         for (int i = 0; i < 1_000; i++) {
             capacityEstimator.admitted(1_000);
         }
         assertEquals(992, capacityEstimator.objectBytes());
         for (int i = 0; i < 10_000; i++) {
-            capacityEstimator.slabFull(1);
+            capacityEstimator.slabFull(1, 1);
         }
         assertEquals(248, capacityEstimator.objectBytes());
     }

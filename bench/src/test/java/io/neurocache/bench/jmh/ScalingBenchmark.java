@@ -10,6 +10,7 @@ import io.neurocache.edge.model.insight.EdgeCounters;
 import io.neurocache.edge.model.insight.EvictionListener;
 import io.neurocache.edge.store.ResponseStore;
 import io.neurocache.neurod.prediction.eviction.PolicyEviction;
+import io.neurocache.predict.eviction.PolicyConfig;
 import io.neurocache.predict.eviction.PolicyKind;
 import io.neurocache.slab.Slab;
 import io.neurocache.slab.SlabConfig;
@@ -58,7 +59,12 @@ public class ScalingBenchmark extends Measured {
                             SlabConfig.of(scratch.directory().resolve("slab"), bytes),
                             words ->
                                     new PolicyEviction(
-                                            words, bytes, shards, PolicyKind.LEARNED::create),
+                                            words,
+                                            bytes,
+                                            shards,
+                                            capacity ->
+                                                    PolicyKind.LEARNED.create(
+                                                            new PolicyConfig(capacity, 1))),
                             this,
                             new EdgeCounters());
             ScalingBenchmark filler = new ScalingBenchmark();

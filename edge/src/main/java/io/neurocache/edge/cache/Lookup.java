@@ -464,10 +464,8 @@ final class Lookup {
             // until the next background sweep.
             ttl = Math.min(ttl, -1);
         }
-        if (attempt.isFirst() && request.peer() == null) {
-            countHit(request.key(), action, detail);
-        } else if (attempt.isFirst() && action == Action.SERVE && isForVisitor(request)) {
-            counters.mechanisms.hit(request.key());
+        if (attempt.isFirst()) {
+            countHit(request, action, detail);
         }
         if (!request.isCopy()) {
             object.recordHit();
@@ -491,6 +489,17 @@ final class Lookup {
             slicedBodies.create(exchange, request, response).send(owner, status, source);
         } else {
             responder.send(exchange, request, response, status);
+        }
+    }
+
+    /**
+     * Counts a hit for a visitor of this node, or for a visitor whose request a peer has passed on.
+     */
+    private void countHit(CacheRequest request, Action action, String detail) {
+        if (request.peer() == null) {
+            countHit(request.key(), action, detail);
+        } else if (action == Action.SERVE && isForVisitor(request)) {
+            counters.mechanisms.hit(request.key());
         }
     }
 

@@ -45,8 +45,8 @@ final class Candidates {
     }
 
     /**
-     * Returns whether an object is worth at least as much per byte as those that it would displace
-     * are on average. The cache must not be empty.
+     * Returns whether an object is worth more per byte than those that it would displace are on
+     * average. The cache must not be empty.
      *
      * @param neededBytes the space that would have to be freed, which must be positive
      */
@@ -60,7 +60,7 @@ final class Candidates {
             lost += (double) FastLog.exp2(ranked[i].score - newcomer.score) * bytes;
             freed += bytes;
         }
-        return lost <= freed;
+        return lost < freed;
     }
 
     /** Starts an episode for the last call to {@link #areOutrankedBy}. */

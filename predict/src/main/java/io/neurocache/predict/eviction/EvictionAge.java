@@ -97,6 +97,14 @@ final class EvictionAge {
         return (float) Math.min(AccessHistories.MAX_AGE, requests);
     }
 
+    /** Removes an object from the shadow cache, if it is there. */
+    void forget(long hash) {
+        int node = shadow.find(hash);
+        if (node != Ghosts.NONE) {
+            shadow.remove(node);
+        }
+    }
+
     private void evictOldest(long now) {
         int node = shadow.oldest();
         double age = (double) (now - lastOf.getLong(node, 0));

@@ -19,7 +19,6 @@ public final class FailSafePolicy implements Policy {
     private final BitSet cached = new BitSet();
     private final Consumer<Throwable> onFailure;
     private Policy policy;
-    private boolean hasFailed;
 
     /**
      * Wraps a policy that does not contain any objects yet.
@@ -104,7 +103,6 @@ public final class FailSafePolicy implements Policy {
         // Neither the hash nor the size of an object affects the decisions of LRU.
         cached.stream().forEach(id -> lru.added(id, /* hash= */ 0, /* bytes= */ 1));
         policy = lru;
-        hasFailed = true;
         onFailure.accept(cause);
     }
 }

@@ -30,4 +30,23 @@ public record GuardStats(
         double requestedCost,
         double savedCost,
         double lruSavedCost,
-        long updates) {}
+        long updates) {
+    /**
+     * Adds the totals of another shard that has the same agent. If either shard has fallen back to
+     * a conventional policy, the result has that shard's strategy and hit ratios.
+     */
+    public GuardStats plus(GuardStats other) {
+        GuardStats shown = other.live == Expert.LEARNED ? this : other;
+        return new GuardStats(
+                shown.live,
+                shown.liveHitRatio,
+                shown.s3fifoHitRatio,
+                shown.lruHitRatio,
+                fallbacks + other.fallbacks,
+                sampledRequests + other.sampledRequests,
+                requestedCost + other.requestedCost,
+                savedCost + other.savedCost,
+                lruSavedCost + other.lruSavedCost,
+                Math.max(updates, other.updates));
+    }
+}

@@ -25,6 +25,7 @@ final class GuardedPolicy implements Policy {
     private final ShadowCache s3fifo;
     private long capacity;
     private int sampledBits;
+    private int lastVictim = NONE;
 
     /**
      * The fallback policy that currently chooses victims, or null while the learned policy is in
@@ -90,14 +91,36 @@ final class GuardedPolicy implements Policy {
 
     @Override
     public void removed(int id) {
+        int node = learned.objects.nodeOf(id);
+        if (id == lastVictim) {
+            lastVictim = NONE;
+        } else if (node != NONE) {
+            removeFromShadows(learned.objects.hash(node));
+        }
         learned.removed(id);
         if (takeoverPolicy != null) {
             takeoverPolicy.removed(id);
         }
     }
 
+    /**
+     * Keeps the comparison fair when an object is removed regardless of the policy, as by a purge.
+     */
+    private void removeFromShadows(long hash) {
+        learned.objects.evictionAge.forget(hash);
+        s3fifo.forget(hash);
+        if (learnedShadow != null) {
+            learnedShadow.forget(hash);
+        }
+    }
+
     @Override
     public int victim() {
+        lastVictim = chooseVictim();
+        return lastVictim;
+    }
+
+    private int chooseVictim() {
         TakeoverPolicy other = takeoverPolicy;
         if (other == null) {
             return learned.victim();

@@ -35,7 +35,8 @@ final class LearnedPolicy implements Policy {
         // The cache may be far over its limit after the capacity has shrunk, but the new object
         // has to justify only its own size.
         long needed = Math.min(bytes, objects.cachedBytes() + bytes - capacity);
-        if (needed <= 0 || objects.cached() == 0) {
+        // A new response for a cached object takes the place of the old one.
+        if (needed <= 0 || objects.cached() == 0 || objects.isCached(node)) {
             return true;
         }
         boolean isAdmitted = candidates.areOutrankedBy(node, needed);

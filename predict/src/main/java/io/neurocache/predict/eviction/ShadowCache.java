@@ -22,6 +22,7 @@ public final class ShadowCache {
 
     private @Nullable LongConsumer onEviction;
     private long used;
+    private long sampleMask;
     private long capacity;
 
     /**
@@ -76,14 +77,23 @@ public final class ShadowCache {
      * {@code bytes}.
      */
     void thin(long mask, long bytes) {
-        for (int id = 0; id < index.allocated(); id++) {
+        for (int id = 0; mask > sampleMask && id < index.allocated(); id++) {
             if (bytesOf.getLong(id, 0) > 0 && (index.hash(id) & mask) != 0) {
                 remove(id);
             }
         }
+        sampleMask = mask;
         capacity = Math.max(1, bytes);
         policy.setCapacity(capacity);
         makeRoom(0);
+    }
+
+    /** Removes an object, if it is cached. */
+    void forget(long hash) {
+        int id = index.find(hash);
+        if (id != HashIndex.NONE) {
+            remove(id);
+        }
     }
 
     private void makeRoom(long bytes) {

@@ -82,7 +82,7 @@ public final class SlabPolicy {
      * Policy#NONE} if there is nothing to evict.
      */
     public int victim() {
-        if (capacity.slabFull(usedBytes + reservedBytes)) {
+        if (capacity.slabFull(usedBytes + reservedBytes, usedBytes / Math.max(1, objects))) {
             policy.setCapacity(availableBytes());
         }
         return nextVictim();

@@ -2,6 +2,7 @@ package io.neurocache.predict.eviction;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.lang.reflect.Field;
@@ -73,6 +74,18 @@ class LearnedPolicyTest {
             kept += cache.holds(key) ? 1 : 0;
         }
         assertTrue(kept >= CAPACITY / 2 - 5, "kept " + kept);
+    }
+
+    @Test
+    void aNewResponseMayAlwaysReplaceAnExpiredOne() {
+        Policy policy = policy();
+        Cache cache = new Cache(policy);
+        for (int key = 0; key < CAPACITY; key++) {
+            cache.request(key, 1, 1_000);
+        }
+
+        assertFalse(policy.admit(hash(CAPACITY), 1, .001f));
+        assertTrue(policy.admit(hash(7), 1, .001f));
     }
 
     @Test

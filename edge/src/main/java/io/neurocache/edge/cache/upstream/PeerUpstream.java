@@ -168,7 +168,7 @@ final class PeerUpstream implements Upstream {
                     return;
                 }
             }
-            if (step.hop() == FetchPath.Hop.PREVIOUS_OWNER && call.request.origins() != null) {
+            if (isHandover()) {
                 call.selector.handover.record(info != null);
             }
             if (info == null
@@ -187,6 +187,13 @@ final class PeerUpstream implements Upstream {
             } else {
                 passHead(passed, bodyLength, info);
             }
+        }
+
+        /**
+         * Returns whether this call asks a previous owner for what the origin would otherwise send.
+         */
+        private boolean isHandover() {
+            return step.hop() == FetchPath.Hop.PREVIOUS_OWNER && call.request.origins() != null;
         }
 
         /** Returns whether a body can be held back until it has been compared with its checksum. */

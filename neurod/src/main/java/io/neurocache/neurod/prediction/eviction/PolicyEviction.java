@@ -10,7 +10,6 @@ import io.neurocache.predict.eviction.GuardStats;
 import io.neurocache.predict.eviction.Policy;
 import io.neurocache.predict.eviction.SlabPolicy;
 import java.util.Arrays;
-import java.util.Comparator;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
@@ -194,13 +193,12 @@ public final class PolicyEviction implements EvictionPolicy {
     }
 
     /**
-     * Returns statistics that compare the learned policy with the fixed policies. The statistics
-     * come from the shard that has fallen back to a fixed policy most often.
+     * Returns statistics that compare the learned policy with the fixed policies, for all shards.
      */
     public Optional<GuardStats> guardStats() {
         return Arrays.stream(shards)
                 .flatMap(shard -> shard.locked(shard.policy::guardStats).stream())
-                .max(Comparator.comparingLong(GuardStats::fallbacks));
+                .reduce(GuardStats::plus);
     }
 
     /** Returns whether LRU has replaced the policy of any shard because of an internal error. */
