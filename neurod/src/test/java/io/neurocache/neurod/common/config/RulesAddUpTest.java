@@ -448,8 +448,9 @@ final class RulesAddUpTest {
             String site, String value, @Nullable Boolean isOn, boolean readsAhead, boolean links)
             throws Exception {
         String file =
-                "sites: [{ hosts: '*', origin: 3000, %s, routes: [{ path: /a, prefetch: %s }] }]";
-        Route route = route(read(file.formatted(site, value)), "/a");
+                "sites: [{ hosts: '*', origin: 3000, %s, routes: [{ path: /a, prefetch: %s }] }]"
+                        .formatted(site, value);
+        Route route = route(read(file), "/a");
 
         assertEquals(isOn, route.find(RouteKey.PREFETCH));
         assertEquals(readsAhead, route.readsAhead());
