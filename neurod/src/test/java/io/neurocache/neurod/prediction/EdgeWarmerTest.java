@@ -226,10 +226,10 @@ class EdgeWarmerTest implements PredictionListener {
         special = original;
     }
 
-    /** Lets nine clients view a page with one file. The views are 11 minutes apart. */
+    /** Lets six clients view a page with one file. The views are 11 minutes apart. */
     private void viewRarely(String file, String destination) throws IOException {
         visitChance = 0;
-        for (int client = 1_000; client < 1_009; client++) {
+        for (int client = 1_000; client < 1_006; client++) {
             begin(client, "/page").get();
             runOnce();
             begin(client, file, "Referer", SITE + "/page", "Sec-Fetch-Dest", destination).get();

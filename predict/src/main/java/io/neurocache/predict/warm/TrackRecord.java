@@ -3,23 +3,29 @@ package io.neurocache.predict.warm;
 import io.neurocache.predict.warm.WarmedCache.Reason;
 
 /**
- * Checks whether a group of forecasts comes true at least as often as {@link Warmer#MIN_CHANCE}
- * demands. A forecaster can be consistently wrong about a site, for example if crawlers or
- * scheduled jobs make its pages look popular.
+ * A safety net that stops prefetching unless at least one forecast in four comes true. A forecaster
+ * can be consistently wrong about a site, for example if crawlers or scheduled jobs make its pages
+ * look popular.
  *
- * <p>Every forecast that would justify a prefetch takes one point from a score, and returns {@code
- * 1 / MIN_CHANCE} points if a client then needs the fetch. The score therefore grows only while
- * enough forecasts come true. The outcome can be seen without prefetching, so it costs the origin
- * nothing to establish a record or to recover from a bad one.
+ * <p>Every forecast that would justify a prefetch takes one point from a score, and returns four
+ * points if a client then needs the fetch. The score therefore grows only while enough forecasts
+ * come true. The outcome can be seen without prefetching, so it costs the origin nothing to
+ * establish a record or to recover from a bad one.
  */
 final class TrackRecord {
     /**
-     * The score at which prefetching starts, which takes seven correct forecasts. It stops at the
+     * The score at which prefetching starts, which takes four correct forecasts. It stops at the
      * negative of this score.
      */
     private static final double MARGIN = 10;
 
-    private static final double REWARD = 1 / Warmer.MIN_CHANCE;
+    /**
+     * The score holds steady when an avoided wait costs three extra requests. This demands much
+     * less than {@link Warmer#MIN_CHANCE}, so that forecasts which are only somewhat too high still
+     * pass.
+     */
+    private static final double REWARD = 4;
+
     private static final double HIGH_CHANCE = .9;
 
     // The score fades over a day, or more slowly if outcomes take long to arrive.

@@ -310,7 +310,7 @@ class WarmerTest {
         site.warmer().setBudget(100);
         visit("/", 200, LIFETIME / 2 + 1);
         assertThat(site.fetched).isNotEmpty();
-        visitInBursts(100);
+        visitInBursts(200);
         site.fetched.clear();
         visitInBursts(20);
         assertThat(site.fetched).isEmpty();
@@ -322,7 +322,8 @@ class WarmerTest {
     void wrongForecastsForOtherPagesDoNotStopRefreshesOfTheMostPopular() {
         site.get("/", 1);
         site.pass(86_400);
-        visit("/", 1_000, 30);
+        // The page becomes popular too quickly to earn a record for less certain forecasts.
+        visit("/", 3_000, 11);
         int waits = 0;
         for (int i = 0; i < 1_000; i++) {
             for (int page = 0; page < 20; page++) {
