@@ -393,6 +393,13 @@ final class KnownObject {
 
     /** Enters the forecast of a request into the origin's track record. */
     void expectRequest(Reason reason, double chance, double now) {
+        if (reason == Reason.EXPIRY
+                && ownForecast != null
+                && ownForecast.isOpen(expires + Warmer.TOLERANCE_SECONDS)) {
+            // Each hit shortly before expiration leads to another forecast. Only one of them can
+            // come true, so counting them all would give the most popular objects the worst record.
+            return;
+        }
         if (reason != Reason.PAGE) {
             ownForecast = trackRecord(reason, chance).enter(now, lifetime);
         } else if (pageForecast == null || !pageForecast.isOpen(now)) {

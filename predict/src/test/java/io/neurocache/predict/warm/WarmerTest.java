@@ -305,6 +305,16 @@ class WarmerTest {
         assertEquals(Decision.UNPROVEN, forecast("/").decision());
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {10, 60})
+    void hitsJustBeforeExpirationDoNotCountAsFailedForecasts(int lifetime) {
+        site = new SimulatedCluster(1, lifetime, .25);
+        site.latency = .1;
+        int visitsPerLifetime = 20 * lifetime;
+        visit("/", 20 * visitsPerLifetime, .05);
+        assertThat(visit("/", 3 * visitsPerLifetime, .05)).isZero();
+    }
+
     @Test
     void refreshesStopWhenForecastsFailAndResumeWhenTheyComeTrue() {
         site.warmer().setBudget(100);
