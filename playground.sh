@@ -31,7 +31,7 @@ nodes=(node1 node2 node3)
 processes=(traffic downloads "${nodes[@]}" origin)
 start_deadline_seconds=180
 stop_deadline_seconds=20
-shopping_seconds=25
+shopping_seconds=8
 # The optimizing compiler would use more CPU time than it can save in such a short demo.
 quick_jit=-XX:TieredStopAtLevel=1
 
@@ -125,13 +125,17 @@ prediction() {
   step "The cache predicts which pages will be requested again, and refreshes them before they expire."
   note "For $shopping_seconds seconds, simulated visitors browse two identical shops, of which only one has prefetching."
   run "./playground.sh shoppers"
+  # On a busy machine, GPT-2 may have taken so long to load that it needs more visitors.
+  local refreshed='"waits_avoided":[{]"refresh":[1-9]' deadline=$((SECONDS + start_deadline_seconds))
+  until responds "$edge/metrics.json" "$refreshed" || [ "$SECONDS" -ge "$deadline" ] || [ "$failures" -gt 0 ]; do
+    note "No refresh has been used yet, so the visitors keep browsing."
+    run "./playground.sh shoppers"
+  done
   # Keep the result among the dashboard's events.
   local comparison=${output//$'\n'/ }
   as_admin -d "{\"text\":\"Two shops: $comparison\"}" "$edge/admin/annotations" || failed "cannot record the result"
-  # On a busy machine, GPT-2 may still be loading.
-  within "$start_deadline_seconds" responds "$edge/metrics.json" '"prefetches":[1-9]' || true
   output=$(curl "$edge/metrics.json" 2>&1) || true
-  expect "pages were prefetched" '"prefetches":[1-9]'
+  expect "refreshes saved visitors from waiting" "$refreshed"
   if [[ $output == *'"model":"shipped"'* ]]; then
     expect "GPT-2 ran on ONNX Runtime" '"forecasts":[1-9]'
   else
@@ -329,7 +333,7 @@ visit_forever() {
   local node product agents=(Firefox/140.0 Chrome/140.0 Safari/605.1) more=(private missing news news news)
   while [ -f "$state/ports" ]; do
     for node in "${nodes[@]}"; do
-      product=shop/warm/$((RANDOM % (1 + RANDOM % 20) + 1))
+      product=shop/warm/$((RANDOM % (1 + RANDOM % 10) + 1))
       curl -H 'Host: shop.example' -H "X-Forwarded-For: 198.51.100.$((RANDOM % 250 + 1))" \
         -A "Mozilla/5.0 ${agents[RANDOM % 3]}" \
         "$(url_of "$node")/{shop/warm/1,$product,$product.svg,style.css,app.js,logo.svg,picture.png,short,${more[RANDOM % 5]}}" || true

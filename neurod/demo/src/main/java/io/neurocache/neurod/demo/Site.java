@@ -26,7 +26,7 @@ final class Site {
     static final String WARM_SHOP = "/shop/warm/";
 
     static final String COLD_SHOP = "/shop/cold/";
-    static final int PRODUCTS = 40;
+    static final int PRODUCTS = 10;
 
     /**
      * The path of an endless collection of files, with which the playground overflows the cache.

@@ -27,7 +27,13 @@ import java.util.concurrent.Future;
  * must be configured to trust this program's {@code X-Forwarded-For} header.
  */
 public final class Visitors {
-    private static final double VIEWS_PER_SECOND = 20;
+    /**
+     * The rate of page views in each shop. Refreshes start only after several forecasts have come
+     * true, and GPT-2 needs about six visits to a page before it expects another. At this rate, the
+     * popular products get there within two lifetimes.
+     */
+    private static final double VIEWS_PER_SECOND = 60;
+
     private static final int CLIENTS = 250;
     private static final int TIMEOUT_MILLIS = 30_000;
 
@@ -36,7 +42,7 @@ public final class Visitors {
      * delayed. Without this limit, hundreds of requests would pile up ahead of the demo's other
      * traffic, which comes from the same address.
      */
-    private static final int MAX_CONCURRENT_VIEWS = 8;
+    private static final int MAX_CONCURRENT_VIEWS = 24;
 
     private Visitors() {}
 
