@@ -290,7 +290,7 @@ launch() {
     spawn origin demo_program DemoOrigin --port "$origin_port"
   else
     spawn "$1" env NEURO_JAVA_OPTS="$quick_jit ${NEURO_JAVA_OPTS:-}" bin/neurod --id "${1#node}" \
-      --config "$state/nodes.yaml" --data-dir "$state/data-${1#node}" --slab-size 16m
+      --config "$state/nodes.yaml" --data-dir "$state/data-${1#node}" --slab-size 8m
   fi
 }
 
@@ -343,19 +343,22 @@ visit_forever() {
 }
 
 # Requests more files than the caches can hold, so that the eviction agent has something to learn. Half of the
-# requests are for popular files, and the rest are for files that nobody requests again.
+# requests are for popular files, and the rest are for files that nobody requests again. The popular files fit
+# into the three caches together, but only if the others do not push them out.
 download_forever() {
-  local node ids
+  local node ids slow_after=$((SECONDS + 90))
   while [ -f "$state/ports" ]; do
-    for node in "${nodes[@]}"; do
+    # The first node gets only the files that it owns, which leaves it room for the pages that the user opens.
+    for node in node2 node3; do
       ids=0
-      for _ in {1..15}; do
-        ids=$ids,$((RANDOM % 150)),$((RANDOM * 30000 + RANDOM))
+      for _ in {1..11}; do
+        ids=$ids,$((RANDOM % 220)),$((RANDOM * 30000 + RANDOM))
       done
       curl -H 'Host: files.example' -H "X-Forwarded-For: 203.0.113.$((RANDOM % 250 + 1))" \
         -A 'Mozilla/5.0 Firefox/140.0' "$(url_of "$node")/archive.zip?id={$ids}" || true
     done
-    sleep 1
+    # Once the caches are full, leave more CPU time for the user's other work.
+    sleep $((SECONDS < slow_after ? 1 : 4))
   done >/dev/null 2>&1
 }
 
