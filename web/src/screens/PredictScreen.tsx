@@ -161,12 +161,6 @@ function Eviction({ series, sums }: { series: Series; sums: readonly number[] })
                 would have saved <b>{percent(savedByLru)}</b> on the same requests. The agent has
                 taken {counted(updates, "training step")}.
             </p>
-            {new Set(nodes.map(({ zone }) => zone)).size === nodes.length ? null : (
-                <p className="soft">
-                    This comparison favors LRU. Nodes in one zone keep few copies of each other's
-                    objects, and a response from a peer counts as a miss here.
-                </p>
-            )}
             {nodes.map(({ id, metrics }) => {
                 const live = metricText(metrics, "predict", "policy_live");
                 return live === "" || live === "ppo" ? null : (
