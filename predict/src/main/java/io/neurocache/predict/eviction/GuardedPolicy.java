@@ -2,6 +2,7 @@ package io.neurocache.predict.eviction;
 
 import io.neurocache.base.FetchCost;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.Optional;
 import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
@@ -25,7 +26,12 @@ final class GuardedPolicy implements Policy {
     private final ShadowCache s3fifo;
     private long capacity;
     private int sampledBits;
-    private int lastVictim = NONE;
+
+    /**
+     * The IDs of the victims that have been neither removed nor hit since they were chosen. There
+     * can be several, because threads remove their victims concurrently.
+     */
+    private final BitSet chosen = new BitSet();
 
     /**
      * The fallback policy that currently chooses victims, or null while the learned policy is in
@@ -74,6 +80,7 @@ final class GuardedPolicy implements Policy {
         if (node == NONE) {
             return;
         }
+        chosen.clear(id);
         learned.hit(id);
         long hash = learned.objects.hash(node);
         long bytes = learned.objects.bytes(node);
@@ -92,8 +99,8 @@ final class GuardedPolicy implements Policy {
     @Override
     public void removed(int id) {
         int node = learned.objects.nodeOf(id);
-        if (id == lastVictim) {
-            lastVictim = NONE;
+        if (chosen.get(id)) {
+            chosen.clear(id);
         } else if (node != NONE) {
             removeFromShadows(learned.objects.hash(node));
         }
@@ -116,8 +123,11 @@ final class GuardedPolicy implements Policy {
 
     @Override
     public int victim() {
-        lastVictim = chooseVictim();
-        return lastVictim;
+        int victim = chooseVictim();
+        if (victim != NONE) {
+            chosen.set(victim);
+        }
+        return victim;
     }
 
     private int chooseVictim() {
