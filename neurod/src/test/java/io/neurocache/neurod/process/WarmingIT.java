@@ -57,6 +57,7 @@ class WarmingIT {
                 node.send("POST", "/form", new byte[1]);
             }
             visit(node, "/cache/stale", 1);
+            node.awaitMetric("stored", 12);
             assertThat(visit(node, "/cache/stale", 1)).contains("; hit");
             node.send("DELETE", "/cache/popular", new byte[0]);
             node.awaitText("/metrics", "purpose=\"refill\"} 1");
