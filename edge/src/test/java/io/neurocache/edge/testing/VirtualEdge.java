@@ -10,9 +10,7 @@ import io.neurocache.edge.EdgeObservers;
 import io.neurocache.edge.client.OriginOptions;
 import io.neurocache.edge.client.OriginStats;
 import io.neurocache.edge.client.OriginWork;
-import io.neurocache.edge.client.PeerOptions;
 import io.neurocache.edge.client.pool.OriginPool;
-import io.neurocache.edge.client.pool.PeerPool;
 import io.neurocache.edge.http.address.OriginAddress;
 import io.neurocache.edge.model.coherence.Cluster;
 import io.neurocache.edge.model.config.Limits;
@@ -64,7 +62,6 @@ public final class VirtualEdge implements AutoCloseable {
     private final Path lastStop;
     private final LoopEnvironment environment;
     private final OriginPool origins;
-    private final PeerPool peers;
     private final Cluster cluster;
     private final LocalCatalog catalog;
     private final EdgeCore edge;
@@ -180,14 +177,6 @@ public final class VirtualEdge implements AutoCloseable {
                         () -> new MemoryChannel(time),
                         Integer.MAX_VALUE,
                         OriginOptions.defaults());
-        peers =
-                new PeerPool(
-                        time.loop(),
-                        () -> {
-                            throw new AssertionError("peers need the sockets of an EdgeRig");
-                        },
-                        PeerOptions.defaults(),
-                        InstantSource.system());
         PurgeExecutor executor = (index, purge) -> edge().apply(index, purge);
         // The index is higher than any that an earlier edge in this folder has reached.
         cluster =
@@ -210,7 +199,8 @@ public final class VirtualEdge implements AutoCloseable {
                 new EdgeCore(
                         config,
                         new EdgeCore.Storage(slab, hooks.policy),
-                        new EdgeCore.Outside(environment, time.loop(), origins, peers),
+                        new EdgeCore.Outside(
+                                environment, time.loop(), origins, new UnreachablePeers()),
                         cluster,
                         catalog,
                         hooks.observers);
@@ -404,7 +394,6 @@ public final class VirtualEdge implements AutoCloseable {
             assertEquals(0, originCalls(), "calls to origins left over");
         } finally {
             origins.close();
-            peers.close();
             time.end();
         }
         assertEquals(0, server.memory().usedBytes(), "bytes left in the memory budget");

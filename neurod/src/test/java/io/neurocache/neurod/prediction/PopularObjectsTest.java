@@ -22,7 +22,6 @@ import io.neurocache.predict.warm.WarmedCache.Reason;
 import io.neurocache.raft.ByteString;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -132,7 +131,7 @@ class PopularObjectsTest implements PredictionListener {
                             160 << 20,
                             service::isPrefetching)
                     .runOnce();
-            rig.pass(Duration.ofSeconds(1));
+            rig.settle();
             return rig.edge().counters().prefetches.sum();
         }
     }
