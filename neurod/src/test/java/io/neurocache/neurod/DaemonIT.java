@@ -1170,7 +1170,7 @@ final class DaemonIT {
         try (Running running = start()) {
             Node node = running.node;
             // The node takes its daily snapshot by itself, which may use the file for a moment.
-            for (String file : List.of("data/values.tmp", "data/raft/raft-1.snap.tmp")) {
+            for (String file : List.of("data/eviction.model.tmp", "data/raft/raft-1.snap.tmp")) {
                 Await.until(
                         () -> directory.resolve(file).resolve("obstacle").toFile().mkdirs(),
                         () -> "cannot block " + file);
