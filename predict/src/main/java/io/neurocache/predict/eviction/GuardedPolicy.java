@@ -99,7 +99,7 @@ final class GuardedPolicy implements Policy {
     @Override
     public void removed(int id) {
         int node = learned.objects.nodeOf(id);
-        if (chosen.get(id)) {
+        if (id >= 0 && chosen.get(id)) {
             chosen.clear(id);
         } else if (node != NONE) {
             removeFromShadows(learned.objects.hash(node));
