@@ -165,7 +165,7 @@ function Eviction({ series, sums }: { series: Series; sums: readonly number[] })
                 const live = metricText(metrics, "predict", "policy_live");
                 return live === "" || live === "ppo" ? null : (
                     <p key={id} className="soft">
-                        {nodeName(id)} is using {live} for now, because its agent fell behind.
+                        {nodeName(id)} is currently using {live}, because its agent fell behind.
                     </p>
                 );
             })}
