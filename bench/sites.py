@@ -14,7 +14,7 @@ Work that a server defers until after a round is not counted, and no cache ever 
 
 The results are printed as Markdown tables, along with counts per request, startup time, idle cost
 and latency. Counting system calls and instructions requires perf and root privileges. A full run
-takes about half an hour.
+takes about half an hour. A missing or outdated AOT cache is created first, unless NEURO_AOT=never.
 
 On Debian: apt install nginx varnish hitch caddy nghttp2-client ngtcp2-client openssl iproute2 linux-perf
 """
@@ -706,9 +706,22 @@ def run(options, cleanup):
         print_row(name, *(f"{value:.1f}" for value in values))
 
 
-def run_isolated(benchmark):
+def build(directory):
+    """Builds neurod if necessary, and gives it a current AOT cache, as the Debian package does."""
+    command = [f"{directory}/neurod", "--version"]
+    subprocess.run(command, check=True, stdout=sys.stderr, env=os.environ | {"NEURO_AOT": "never"})
+    if os.environ.get("NEURO_AOT") == "never":
+        return
+    # The launcher passes the cache to the JVM only if it is current.
+    if "-XX:AOTCache=" not in output("env", "NEURO_JAVA_OPTS=-XX:+PrintCommandLineFlags", *command):
+        subprocess.run([f"{directory}/make-aot-cache"], check=True)
+
+
+def run_isolated(benchmark, bin_directories=()):
     """Restarts the script in a new network namespace, and runs the benchmark there."""
     if "NEURO_BENCH_NAMESPACE" not in os.environ:
+        for directory in filter(None, bin_directories):
+            build(directory)  # A build needs the network, which the namespace does not have.
         as_user = ["--map-current-user", "--keep-caps"] if os.geteuid() != 0 else []
         os.execvpe("unshare", ["unshare", "--net", *as_user, sys.executable, *sys.argv],
                    os.environ | {"NEURO_BENCH_NAMESPACE": "1"})
@@ -741,14 +754,7 @@ def main():
             sys.exit(f"{program} is not installed; run with --help to see the required packages")
     if len(CORES) < 2:
         sys.exit("this benchmark requires at least two CPU cores")
-    if "NEURO_BENCH_NAMESPACE" not in os.environ:
-        # Run neurod once before entering the namespace, because the build on first use needs the network.
-        # Also create the AOT cache, as the Debian package does.
-        for directory in filter(None, [options.bin, options.before]):
-            subprocess.run([f"{directory}/neurod", "--version"], check=True, stdout=sys.stderr,
-                           env=os.environ | {"NEURO_AOT": "never"})
-            subprocess.run([f"{directory}/make-aot-cache"], check=True)
-    run_isolated(partial(run, options))
+    run_isolated(partial(run, options), [options.bin, options.before])
 
 
 if __name__ == "__main__":
