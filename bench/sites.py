@@ -65,7 +65,8 @@ class Row:
     requests: int  # the number of requests per client and round
     protocol: str = "h1"
     streams: int = 1
-    clients: int = 32
+    clients: int = 32  # each client has its own address
+    connections: int = 1  # the number of concurrent connections per client
     urls: int = 1  # the number of URLs, which clients pick from with a Zipf distribution
     uploads: bool = False
     reconnects: bool = False
@@ -80,6 +81,7 @@ ROWS = [
     Row("hit, 1 KB, new connection", "hit", "1k", 30, clients=16, reconnects=True),
     Row("HTTP/2 hit, 1 KB, one stream", "hit", "1k", 400, "h2"),
     Row("HTTP/2 hit, 1 KB, ten streams", "hit", "1k", 800, "h2", 10),
+    Row("HTTP/2 hit, 1 KB, ten streams, one address", "hit", "1k", 25_600, "h2", 10, clients=1, connections=32),
     Row("HTTP/2 hit, 64 KB, ten streams", "hit", "64k", 100, "h2", 10),
     Row("HTTP/3 hit, 1 KB, many streams", "hit", "1k", 2000, "h3", clients=8),
     Row("HTTP/3 hit, 64 KB, many streams", "hit", "64k", 250, "h3", clients=4),
@@ -396,7 +398,7 @@ def client(row, server, number):
     return ["h2load", f"-n{row.requests}", f"-m{row.streams}", "-w24", "-W24",
             "--tls13-ciphers=TLS_AES_128_GCM_SHA256", *(["--h1"] if row.protocol == "h1" else []),
             *([f"--data={server.work}/files{path}"] if row.uploads else []),
-            *([f"-c{row.requests}", "--rate=1", "--rate-period=20ms"] if row.reconnects else []),
+            *([f"-c{row.requests}", "--rate=1", "--rate-period=20ms"] if row.reconnects else [f"-c{row.connections}"]),
             *(f"--header={field}" for field in BROWSER),
             *(f"https://{address}:{server.port}{path}{query}" for query in queries(row, number))]
 
@@ -625,9 +627,9 @@ def chart(results, names):
         ratios = {name: Ratio.of(cells[name], cells[names[0]]).mean for name in names if name in cells}
         longest = max(ratios.values())
         for name, ratio in ratios.items():
-            width = 340 * ratio / longest
-            parts.append(f'<rect x="260" y="{y}" width="{width:.0f}" height="12" class="c{names.index(name)}"/>')
-            parts.append(f'<text x="{266 + width:.0f}" y="{y + 11}" class="soft">{ratio:.2g} {escape(name)}</text>')
+            width = 300 * ratio / longest
+            parts.append(f'<rect x="300" y="{y}" width="{width:.0f}" height="12" class="c{names.index(name)}"/>')
+            parts.append(f'<text x="{306 + width:.0f}" y="{y + 11}" class="soft">{ratio:.2g} {escape(name)}</text>')
             y += 15
         y += 11
     parts.append(f'<text x="16" y="{y + 4}" class="soft">The times exclude JIT compilation.</text>')
