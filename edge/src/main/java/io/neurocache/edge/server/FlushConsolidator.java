@@ -6,7 +6,8 @@ import io.neurocache.edge.server.limits.MemoryBudget.Share;
 /**
  * Flushes a channel once per event loop iteration, so that a response's headers, body and end
  * marker are written in a single system call. Flushing encrypts and copies data, so the time that
- * it takes is charged to the client's {@linkplain Turns turn}.
+ * it takes is charged to the client's {@linkplain Turns turn}. {@link TcpTurns} delays the flush
+ * while a batch of requests is only partly handled.
  */
 final class FlushConsolidator implements Runnable {
     private final Channel channel;
@@ -31,6 +32,9 @@ final class FlushConsolidator implements Runnable {
 
     @Override
     public void run() {
+        if (!turns.mayFlush(this)) {
+            return;
+        }
         scheduled = false;
         // First close any connections that the memory budget has shed, because thousands of
         // flushes may be queued ahead of the task that would otherwise close them.

@@ -18,6 +18,12 @@ import org.jspecify.annotations.Nullable;
  * of events while the client has no time left. Because a single read can contain thousands of
  * requests, the decoders also call {@link #mayDecode} before each request or frame.
  *
+ * <p>The requests of one read form a <i>batch</i>, whose responses are flushed together even if the
+ * batch takes several turns. Flushing after each turn would make the client send its next requests
+ * in smaller and smaller groups, each of which costs a packet and system calls. An interrupted
+ * batch continues before the client's other connections are served, so that unsent responses do not
+ * pile up on all of them.
+ *
  * <p>Input that is still queued when the connection closes is discarded. Processing that input
  * would let a client avoid waiting for its turn simply by closing the connection.
  */
@@ -52,6 +58,12 @@ final class TcpTurns extends ChannelDuplexHandler implements Runnable {
      * waiting.
      */
     private @Nullable Object queuedAs;
+
+    /** Whether the connection's last turn ended in the middle of a batch. */
+    private boolean isBatchInterrupted;
+
+    /** The flush that is waiting for the end of the interrupted batch, or null if there is none. */
+    private @Nullable Runnable delayedFlush;
 
     private boolean hasBecomeWritable;
     private boolean isPaused;
@@ -93,6 +105,16 @@ final class TcpTurns extends ChannelDuplexHandler implements Runnable {
         return false;
     }
 
+    /**
+     * Returns whether the responses that have been written so far may be flushed now.
+     *
+     * @param retry the callback to run at the end of the batch if this method returns false
+     */
+    boolean mayFlush(Runnable retry) {
+        delayedFlush = isBatchInterrupted ? retry : null;
+        return !isBatchInterrupted;
+    }
+
     /** Runs a task immediately and charges the elapsed time to the client. */
     void charge(Runnable work) {
         Turns.Account outer = turns.begin(guard.share.client());
@@ -117,7 +139,7 @@ final class TcpTurns extends ChannelDuplexHandler implements Runnable {
                 isNewTurn = true;
                 ctx.fireChannelRead(bytes);
             } finally {
-                isNewTurn = false;
+                finishTurn();
                 turns.end(outer);
             }
             return;
@@ -181,8 +203,8 @@ final class TcpTurns extends ChannelDuplexHandler implements Runnable {
     }
 
     /**
-     * Runs the connection's turn. It resumes a stopped decoder or delivers one queued read, and
-     * then delivers any delayed writability event.
+     * Runs the connection's turn. It resumes a stopped decoder or delivers queued reads while there
+     * is time left, and then delivers any delayed writability event.
      */
     @Override
     public void run() {
@@ -195,17 +217,33 @@ final class TcpTurns extends ChannelDuplexHandler implements Runnable {
             decoder.run();
             ctx.fireChannelReadComplete();
         } else if (!input.isEmpty()) {
-            passOn(ctx, input.remove());
+            do {
+                passOn(ctx, input.remove());
+                guard.afterInput();
+            } while (!input.isEmpty()
+                    && ctx.channel().isOpen()
+                    && turns.isTurnOf(guard.share.client()));
         }
         if (hasBecomeWritable) {
             hasBecomeWritable = false;
             ctx.fireChannelWritabilityChanged();
         }
-        isNewTurn = false;
+        finishTurn();
         if (!input.isEmpty()) {
             awaitTurn();
         }
         guard.afterInput();
+    }
+
+    private void finishTurn() {
+        isNewTurn = false;
+        isBatchInterrupted = stoppedDecoder != null;
+        if (isBatchInterrupted && queuedAs != null) {
+            turns.awaitFirst(queuedAs, this);
+        } else if (delayedFlush != null) {
+            // Flush right away, because the next batch could be interrupted before a task runs.
+            delayedFlush.run();
+        }
     }
 
     private void passOn(ChannelHandlerContext ctx, Object next) {

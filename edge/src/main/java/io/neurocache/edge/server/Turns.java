@@ -143,6 +143,11 @@ final class Turns {
         account(client).waiting.add(work);
     }
 
+    /** Like {@link #await}, but puts the task ahead of the client's other queued tasks. */
+    void awaitFirst(Object client, Runnable work) {
+        account(client).waiting.addFirst(work);
+    }
+
     /** Ends the current client's turn by forfeiting the rest of its quantum. */
     void endTurn() {
         current.creditNanos = Math.min(current.creditNanos, 0);
