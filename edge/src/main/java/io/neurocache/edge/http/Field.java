@@ -1,5 +1,6 @@
 package io.neurocache.edge.http;
 
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,20 +17,37 @@ public final class Field {
     /** The hash of the header name, as computed by {@link #slot(String)}. */
     final byte slot;
 
+    /** The parsed value if this line was created by {@link #parsed}, or else null. */
+    final @Nullable Map<String, StructuredDictionary.Item> dictionary;
+
     /**
      * Creates a header line. An invalid name or value is accepted here, and can be detected with
      * {@link FieldKind#TOKEN} and {@link #hasValidValue}.
      */
     public Field(String name, String value) {
-        this(name, value, FieldKind.of(name));
+        this(name, value, FieldKind.of(name), null);
     }
 
-    private Field(String name, String value, int kinds) {
+    private Field(
+            String name,
+            String value,
+            int kinds,
+            @Nullable Map<String, StructuredDictionary.Item> dictionary) {
         this.name = name;
         this.value = value;
         this.kinds = (short) kinds;
         this.hasValidValue = Tokens.isFieldValue(value);
         this.slot = (byte) slot(name);
+        this.dictionary = dictionary;
+    }
+
+    /**
+     * Creates a line that carries its value as a parsed dictionary, so that {@link
+     * StructuredDictionary#of} does not parse it again. The dictionary takes more memory than the
+     * text, so keep such a line only if its sender is trusted.
+     */
+    public static Field parsed(String name, String value) {
+        return new Field(name, value, FieldKind.of(name), StructuredDictionary.parse(value));
     }
 
     /**
@@ -43,7 +61,8 @@ public final class Field {
         return new Field(
                 lower,
                 value,
-                (FieldKind.of(lower) & ~FieldKind.CLAIM.bit) | FieldKind.HARMLESS.bit);
+                (FieldKind.of(lower) & ~FieldKind.CLAIM.bit) | FieldKind.HARMLESS.bit,
+                null);
     }
 
     /**

@@ -1,5 +1,6 @@
 package io.neurocache.edge.http;
 
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.function.Function;
@@ -69,9 +70,16 @@ public final class StructuredDictionary {
      */
     public static Map<String, Item> of(Fields fields, String name) {
         String text = fields.combined(name);
-        Map<String, Item> members =
-                text == null ? null : new StructuredDictionary(text).dictionary();
-        return members == null ? Map.of() : members;
+        if (text == null) {
+            return Map.of();
+        }
+        Map<String, Item> known = fields.line(fields.find(name, 0)).dictionary;
+        return known != null && fields.count(name) == 1 ? known : parse(text);
+    }
+
+    static Map<String, Item> parse(String text) {
+        Map<String, Item> members = new StructuredDictionary(text).dictionary();
+        return members == null ? Map.of() : Collections.unmodifiableMap(members);
     }
 
     private @Nullable Map<String, Item> dictionary() {

@@ -10,6 +10,7 @@ import io.neurocache.edge.client.OriginClient;
 import io.neurocache.edge.client.OriginListener;
 import io.neurocache.edge.client.PeerAddress;
 import io.neurocache.edge.client.PeerClient;
+import io.neurocache.edge.http.Field;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.PeerRequestInfo;
 import io.neurocache.edge.http.PeerResponseInfo;
@@ -179,24 +180,28 @@ public final class UpstreamSelector {
      * Removes the internal peer header from an incoming request unless the sender is an
      * authenticated peer. A request with an unknown authentication key may come from an edge that
      * has just joined the cluster. Such a request is served only from the cache, because the origin
-     * would mistake the new edge for the client.
+     * would mistake the new edge for the client. A peer's header is parsed here, and the returned
+     * request carries the result.
      */
     public RequestHead received(RequestHead request) {
-        if (!request.fields().contains(PeerRequestInfo.NAME)) {
+        String text = request.fields().combined(PeerRequestInfo.NAME);
+        if (text == null) {
             return request;
         }
-        PeerRequestInfo info = PeerRequestInfo.of(request.fields());
+        RequestHead plain = request.without(PeerRequestInfo.NAME);
+        Fields parsed =
+                plain.fields().toBuilder().add(Field.parsed(PeerRequestInfo.NAME, text)).build();
+        PeerRequestInfo info = PeerRequestInfo.of(parsed);
         if (info == null || info.key().isEmpty()) {
-            return request.without(PeerRequestInfo.NAME);
+            return plain;
         }
         if (peerSet.accepts(new PeerKey(info.key()))) {
             if (info.sitePort() != 0) {
                 onSitePort.accept(info.sitePort());
             }
-            return request;
+            return request.withFields(parsed);
         }
-        Fields.Builder fields = request.fields().toBuilder().remove(PeerRequestInfo.NAME);
-        return request.withFields(fields.set("Cache-Control", "only-if-cached").build());
+        return plain.with("Cache-Control", "only-if-cached");
     }
 
     /** Returns the builder for upstream requests. */

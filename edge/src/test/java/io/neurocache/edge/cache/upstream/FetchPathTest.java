@@ -1,5 +1,6 @@
 package io.neurocache.edge.cache.upstream;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -17,7 +18,9 @@ import io.neurocache.edge.client.PeerAddress;
 import io.neurocache.edge.client.PeerClient;
 import io.neurocache.edge.client.pool.RecordingListener;
 import io.neurocache.edge.http.Fields;
+import io.neurocache.edge.http.PeerRequestInfo;
 import io.neurocache.edge.http.RequestHead;
+import io.neurocache.edge.http.StructuredDictionary;
 import io.neurocache.edge.http.address.OriginAddress;
 import io.neurocache.edge.http.glob.Glob;
 import io.neurocache.edge.model.config.Limits;
@@ -32,8 +35,10 @@ import io.neurocache.edge.model.environment.SteadyClock;
 import io.neurocache.edge.model.exchange.Visitor;
 import io.neurocache.edge.model.insight.EdgeCounters;
 import io.neurocache.edge.model.tls.KeyFingerprint;
+import io.neurocache.edge.model.tls.PeerKey;
 import io.neurocache.edge.testing.FakeCluster;
 import io.neurocache.edge.testing.LoopEnvironment;
+import io.neurocache.edge.testing.PeerSets;
 import io.neurocache.edge.testing.Rules;
 import io.neurocache.edge.testing.SharedCatalog;
 import io.neurocache.edge.testing.Unobserved;
@@ -226,6 +231,24 @@ class FetchPathTest {
         time.runPendingTasks();
 
         assertEquals(expected, waitsForPeer);
+    }
+
+    @Test
+    void thePeerHeaderIsParsedOnlyWhenTheRequestArrives() {
+        var key = new PeerKey("a2V5");
+        var address = new PeerAddress("localhost", 2, Set.of(key.fingerprint()));
+        selector.replacePeers(PeerSets.of(1, List.of(new Peer(2, address, Place.DEFAULT))));
+        String name = PeerRequestInfo.NAME;
+        Fields sent = Fields.of(name, "page", name, "member=2, ordered=0, origins=1, key=:a2V5:");
+
+        Fields received =
+                selector.received(new RequestHead("GET", "https", "a", "/p", sent)).fields();
+
+        assertThat(StructuredDictionary.of(received.toBuilder().add("A", "b").build(), name))
+                .isSameAs(StructuredDictionary.of(received, name))
+                .isEqualTo(StructuredDictionary.of(sent, name));
+        assertThat(StructuredDictionary.of(received.toBuilder().add(name, "shield").build(), name))
+                .containsKeys("page", "shield");
     }
 
     private final class Unconnected implements PeerClient, OriginClient {
