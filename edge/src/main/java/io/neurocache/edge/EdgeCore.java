@@ -680,4 +680,9 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
         objects.close();
         store.close();
     }
+
+    /** Returns whether the cache holds no objects. */
+    public boolean isEmpty() {
+        return store.slab().isEmpty();
+    }
 }

@@ -259,7 +259,8 @@ final class Startup {
             throws StartException {
         ClusterServer raft = foundation.raft();
         var place = new PeerSet.Place(settings.zone(), settings.slabBytes());
-        var membership = new EdgeMembership(raft, settings.id(), place, edge::replacePeers);
+        var membership =
+                new EdgeMembership(raft, settings.id(), place, edge::isEmpty, edge::replacePeers);
         RaftCluster cluster = foundation.cluster();
         var tokens = new ClusterTokens(raft, edge.accessControl(), cluster::isRemoved);
         var observers = new ErrorBarrier("recording a purge", System::nanoTime);

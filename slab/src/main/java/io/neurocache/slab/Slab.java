@@ -853,6 +853,11 @@ public final class Slab implements AutoCloseable {
         return stats;
     }
 
+    /** Returns whether no healthy volume holds an object. */
+    public boolean isEmpty() {
+        return working().allMatch(each -> each.store.index.size() == 0);
+    }
+
     /**
      * Returns a map of the page usage in the first healthy volume by scanning its page table. One
      * volume is representative because hashing fills all volumes evenly.

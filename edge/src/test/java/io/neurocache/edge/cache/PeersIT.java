@@ -40,6 +40,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -838,6 +839,7 @@ class PeersIT {
                 PeerSets.of(member, peers).keys(),
                 7,
                 List.of(),
+                Set.of(),
                 PeerSet.Place.DEFAULT,
                 _ -> true);
     }

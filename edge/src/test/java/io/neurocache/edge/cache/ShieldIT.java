@@ -50,6 +50,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executors;
 import java.util.function.UnaryOperator;
@@ -155,6 +156,7 @@ class ShieldIT {
                             PeerSets.of(1, peers).keys(),
                             7,
                             List.of(),
+                            Set.of(),
                             self.place(),
                             _ -> true);
             rigs.get(self.member() - 1).edge().replacePeers(set);

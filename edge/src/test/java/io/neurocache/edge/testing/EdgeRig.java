@@ -289,6 +289,7 @@ public final class EdgeRig implements AutoCloseable {
                         Set.of(key.fingerprint()),
                         0,
                         List.of(),
+                        Set.of(),
                         PeerSet.Place.DEFAULT,
                         _ -> true));
         return PeerRequestInfo.NAME

@@ -4,6 +4,7 @@ import io.neurocache.edge.cache.upstream.PeerSet;
 import io.neurocache.edge.cache.upstream.PeerSet.Peer;
 import io.neurocache.edge.cache.upstream.PeerSet.Place;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Collectors;
 
 /** Sets of peers for tests. */
@@ -20,6 +21,7 @@ public final class PeerSets {
                         .collect(Collectors.toSet()),
                 0,
                 List.of(),
+                Set.of(),
                 edges.stream()
                         .filter(peer -> peer.member() == self)
                         .map(Peer::place)

@@ -20,6 +20,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -30,7 +31,9 @@ import org.slf4j.LoggerFactory;
  * Tracks the edges that are registered in the cluster's replicated state, and registers this node's
  * edge there so that peers can fetch from it. To register, the node sends an announcement that
  * contains the edge's address, key fingerprints, zone and cache size. The announcement is repeated
- * until the cluster has recorded it.
+ * until the cluster has recorded it. An edge that starts with an empty cache says so, and announces
+ * itself again when it has stored something. Its peers can therefore tell whether it may hold
+ * objects whose keys move to them.
  *
  * <p>{@link #updateEdges} and {@link #leaseGranted} are called on Raft's event loop. The other
  * methods are thread-safe.
@@ -42,11 +45,13 @@ public final class EdgeMembership {
     private final int member;
     private final PeerSet.Place place;
 
+    private final BooleanSupplier isEmpty;
     private final Consumer<PeerSet> peers;
     private final AtomicBoolean isAnnouncing = new AtomicBoolean();
     private volatile List<KnownEdge> edges = List.of();
     private volatile @Nullable Own own;
     private volatile boolean isShuttingDown;
+    private volatile boolean hasStored;
     private volatile long clusterId;
     private volatile Set<Integer> unable = Set.of();
     private volatile PeerSet published = PeerSet.ALONE;
@@ -59,11 +64,17 @@ public final class EdgeMembership {
      *
      * @param member this node's ID
      * @param place this edge's zone and its cache size in bytes
+     * @param isEmpty tests whether this edge's cache is empty, and must not block
      * @param peers receives the set of peers immediately and again after every change, and must not
      *     block
      */
     public EdgeMembership(
-            ClusterAccess cluster, int member, PeerSet.Place place, Consumer<PeerSet> peers) {
+            ClusterAccess cluster,
+            int member,
+            PeerSet.Place place,
+            BooleanSupplier isEmpty,
+            Consumer<PeerSet> peers) {
+        this.isEmpty = isEmpty;
 
         this.place = place;
 
@@ -174,10 +185,19 @@ public final class EdgeMembership {
         if (self == null) {
             return;
         }
+        if (!hasStored && !isEmpty.getAsBoolean()) {
+            hasStored = true;
+        }
         String address = self.address.toString();
         var identity =
                 new EdgeIdentity(
-                        member, address, self.keys, isShuttingDown, place.zone(), place.weight());
+                        member,
+                        address,
+                        self.keys,
+                        isShuttingDown,
+                        place.zone(),
+                        place.weight(),
+                        !hasStored);
         boolean isKnown = edges.stream().anyMatch(each -> each.identity().equals(identity));
         if (!isKnown && isAnnouncing.compareAndSet(false, true)) {
             cluster.sendToLeader(
@@ -220,6 +240,10 @@ public final class EdgeMembership {
                         keys,
                         clusterId,
                         drained,
+                        edges.stream()
+                                .filter(each -> each.identity().isEmpty())
+                                .map(KnownEdge::member)
+                                .collect(Collectors.toSet()),
                         logged,
                         id -> !unable.contains(id));
         published = next;

@@ -30,7 +30,7 @@ class EdgeMembershipTest {
     private final List<Consumer<Reply>> callbacks = new ArrayList<>();
     private final List<PeerSet> peerSets = new ArrayList<>();
     private final EdgeMembership edgeMembership =
-            new EdgeMembership(new Leader(), 2, PeerSet.Place.DEFAULT, peerSets::add);
+            new EdgeMembership(new Leader(), 2, PeerSet.Place.DEFAULT, () -> false, peerSets::add);
 
     private final class Leader extends FakeClusterAccess {
         @Override
@@ -46,7 +46,7 @@ class EdgeMembershipTest {
 
     private static EdgeIdentity edge(int member, String address, boolean isDraining) {
         return new EdgeIdentity(
-                member, address, List.of(ByteString.wrap(new byte[32])), isDraining, "", 1);
+                member, address, List.of(ByteString.wrap(new byte[32])), isDraining, "", 1, false);
     }
 
     private void reply(Reply reply) {
@@ -91,14 +91,15 @@ class EdgeMembershipTest {
     private static KnownEdge placed(int member, String zone, boolean isDrained) {
         List<ByteString> keys = List.of(ByteString.wrap(new byte[32]));
         return new KnownEdge(
-                new EdgeIdentity(member, "h:" + member, keys, false, zone, 100L * member),
+                new EdgeIdentity(member, "h:" + member, keys, false, zone, 100L * member, false),
                 isDrained);
     }
 
     @Test
     void announcesLocationsAndUsesTheCommittedOnes() {
         var membership =
-                new EdgeMembership(new Leader(), 2, new PeerSet.Place("syd", 999), peerSets::add);
+                new EdgeMembership(
+                        new Leader(), 2, new PeerSet.Place("syd", 999), () -> false, peerSets::add);
         membership.announce(ADDRESS, Set.of(KEY));
         assertEquals("syd", announced.getLast().zone());
         assertEquals(999, announced.getLast().cacheBytes());

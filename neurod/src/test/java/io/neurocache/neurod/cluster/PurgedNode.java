@@ -79,7 +79,7 @@ final class PurgedNode implements LocalCache, AutoCloseable {
         objects = new StoredObjects(store, cluster.activePurges(), counters, 8, environment);
         updates =
                 cluster.listener(
-                        new EdgeMembership(access, 1, PeerSet.Place.DEFAULT, _ -> {}),
+                        new EdgeMembership(access, 1, PeerSet.Place.DEFAULT, () -> false, _ -> {}),
                         this,
                         (_, _, _) -> {});
         updates.opened(directoryId, machine.appliedIndex());

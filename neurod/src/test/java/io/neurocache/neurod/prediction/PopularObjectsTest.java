@@ -140,7 +140,14 @@ class PopularObjectsTest implements PredictionListener {
         var address = new PeerAddress("peer", 443, Set.of(KeyFingerprint.ofBytes(new byte[32])));
         var peer = new PeerSet.Peer(PEER, address, PeerSet.Place.DEFAULT);
         return new PeerSet(
-                1, List.of(peer), Set.of(), 0, List.of(), PeerSet.Place.DEFAULT, _ -> false);
+                1,
+                List.of(peer),
+                Set.of(),
+                0,
+                List.of(),
+                Set.of(),
+                PeerSet.Place.DEFAULT,
+                _ -> false);
     }
 
     @Override

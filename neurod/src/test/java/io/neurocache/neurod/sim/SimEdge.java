@@ -199,7 +199,12 @@ final class SimEdge implements EdgeEnvironment, EdgeClock {
         }
 
         membership =
-                new EdgeMembership(server, id, simulation.zones().place(id), this::publishPeers);
+                new EdgeMembership(
+                        server,
+                        id,
+                        simulation.zones().place(id),
+                        core::isEmpty,
+                        this::publishPeers);
 
         reporter = new CatalogReporter(server, cluster, id, () -> 1, core, world::nowNanos);
         popular =

@@ -120,6 +120,7 @@ final class SimZones {
                 real.keys(),
                 real.clusterId(),
                 real.drained(),
+                real.empty(),
                 new Place(swapWithShield(real.place().zone(), believed), real.place().weight()),
                 real.canServe());
     }

@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.IntPredicate;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -27,6 +28,7 @@ import java.util.stream.Stream;
  *     including drained edges
  * @param clusterId the ID that all edges in the cluster share, or 0 if it is unknown
  * @param drained the out-of-service edges, which receive requests only for uploaded objects
+ * @param empty the IDs of the edges that have announced that they have not stored anything yet
  * @param place this edge's zone and weight, as known to its peers. The weight is 0 while the edge
  *     is out of service.
  * @param canServe tests whether the peer with a member ID responded to its latest health probe and
@@ -39,11 +41,12 @@ public record PeerSet(
         Set<KeyFingerprint> keys,
         long clusterId,
         List<Peer> drained,
+        Set<Integer> empty,
         Place place,
         IntPredicate canServe) {
     /** A set without peers. */
     public static final PeerSet ALONE =
-            new PeerSet(1, List.of(), Set.of(), 0, List.of(), Place.DEFAULT, _ -> true);
+            new PeerSet(1, List.of(), Set.of(), 0, List.of(), Set.of(), Place.DEFAULT, _ -> true);
 
     /**
      * The zone and relative capacity of an edge.
@@ -70,6 +73,7 @@ public record PeerSet(
         others = others.stream().filter(peer -> peer.member() != self).toList();
         keys = Set.copyOf(keys);
         drained = List.copyOf(drained);
+        empty = Set.copyOf(empty);
     }
 
     /** Returns the other edges, including the drained ones. */
@@ -136,6 +140,14 @@ public record PeerSet(
                 .filter(this::isNear)
                 .forEach(peer -> weights.put(peer.member(), peer.place().weight()));
         return weights;
+    }
+
+    /** Returns the IDs of the in-service peers in this zone that may hold objects. */
+    Set<Integer> nearHolders() {
+        return others.stream()
+                .filter(peer -> isNear(peer) && !empty.contains(peer.member()))
+                .map(Peer::member)
+                .collect(Collectors.toUnmodifiableSet());
     }
 
     /** Returns whether a peer is in the same zone as this edge. */

@@ -163,8 +163,14 @@ public final class UpstreamSelector {
 
     /** Replaces the set of peers. Connections to removed peers close automatically. */
     public void replacePeers(PeerSet next) {
-        if (!next.zoneWeights().equals(peerSet.zoneWeights())) {
-            handover.start(clock.nanoTime());
+        Set<Integer> holders = next.nearHolders();
+        // An edge that restarts replays old announcements before it gets a lease. Its peers may
+        // have fetched its keys while it was away, even though they were empty when the zone last
+        // changed.
+        if (!next.zoneWeights().equals(peerSet.zoneWeights())
+                || (!holders.equals(peerSet.nearHolders())
+                        && !cluster.isLeased(cluster.appliedIndex()))) {
+            handover.start(clock.nanoTime(), holders);
         }
         pseudonym = pseudonymOf(next);
         peerSet = next;
@@ -262,14 +268,21 @@ public final class UpstreamSelector {
         if (first == Hop.OWNER) {
             add(steps, ahead, Hop.OWNER);
         }
-        if (steps.isEmpty() && stored == null && handover.shouldAsk(clock.nanoTime())) {
+        Set<Integer> previous =
+                steps.isEmpty() && stored == null
+                        ? handover.candidates(clock.nanoTime())
+                        : Set.of();
+        if (!previous.isEmpty()) {
             // The next edges in the ranking probably owned the key before this edge joined or its
             // weight increased.
             add(
                     steps,
                     edges.ranked(
                             key,
-                            peer -> edges.isNear(peer) && isUsable(peer) && !ahead.contains(peer)),
+                            peer ->
+                                    previous.contains(peer.member())
+                                            && isUsable(peer)
+                                            && !ahead.contains(peer)),
                     Hop.PREVIOUS_OWNER);
         }
         String shield = route.get(RouteKey.SHIELD);

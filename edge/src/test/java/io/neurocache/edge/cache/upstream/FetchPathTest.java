@@ -65,13 +65,15 @@ class FetchPathTest {
 
     private final EmbeddedChannel time = new EmbeddedChannel();
     private final Set<Integer> failed = new HashSet<>();
+    private final Set<Integer> empty = new HashSet<>();
+    private final FakeCluster cluster = new FakeCluster((_, _) -> 0);
     private final UpstreamSelector selector = selector();
     private boolean waitsForPeer;
     private String shieldZone = Zones.OFF;
 
     private UpstreamSelector selector() {
         time.freezeTime();
-        FakeCluster cluster = new FakeCluster((_, _) -> 0);
+
         var environment = new LoopEnvironment(time.eventLoop(), Instant.EPOCH, new Random(0));
         EdgeContext context =
                 new EdgeContext(
@@ -97,7 +99,14 @@ class FetchPathTest {
         }
         selector.replacePeers(
                 new PeerSet(
-                        self, edges, keys, 1, List.of(), edges.get(self - 1).place(), _ -> true));
+                        self,
+                        edges,
+                        keys,
+                        1,
+                        List.of(),
+                        empty,
+                        edges.get(self - 1).place(),
+                        _ -> true));
         shieldZone = shield;
     }
 
@@ -177,6 +186,28 @@ class FetchPathTest {
         findNothingAtPreviousOwners();
         join(1, "syd", 3);
         assertEquals("PREVIOUS_OWNER 2, PREVIOUS_OWNER 3", steps(Hop.OWNER));
+    }
+
+    @Test
+    void skipsEdgesThatWereEmptyWhenTheZoneChanged() {
+        empty.addAll(List.of(2, 3, 4));
+        join(1, "syd", 3);
+        empty.remove(3);
+        join(1, "syd", 3);
+        assertEquals("", steps(Hop.OWNER));
+
+        join(1, "syd", 4);
+        assertEquals("PREVIOUS_OWNER 3", steps(Hop.OWNER));
+    }
+
+    @Test
+    void aRestartedEdgeTriesTheEdgesThatHaveStoredSomethingSinceTheZoneChanged() {
+        cluster.loseLease(0);
+        empty.add(2);
+        join(1, "syd", 2);
+        empty.clear();
+        join(1, "syd", 2);
+        assertEquals("PREVIOUS_OWNER 2", steps(Hop.OWNER));
     }
 
     private void findNothingAtPreviousOwners() {

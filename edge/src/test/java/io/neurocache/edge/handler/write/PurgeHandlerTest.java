@@ -585,6 +585,7 @@ class PurgeHandlerTest {
                                     Set.of(),
                                     0,
                                     drained,
+                                    Set.of(),
                                     PeerSet.Place.DEFAULT,
                                     _ -> true));
             // The cluster would reject a purge with this name.

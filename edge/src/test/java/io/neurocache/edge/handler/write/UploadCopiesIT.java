@@ -192,6 +192,7 @@ class UploadCopiesIT {
                                 Set.copyOf(drained.address().accepted()),
                                 0,
                                 List.of(drained),
+                                Set.of(),
                                 PeerSet.Place.DEFAULT,
                                 _ -> true));
 

@@ -19,6 +19,7 @@ import java.util.List;
  *     default zone
  * @param cacheBytes the size of the edge's cache, which determines the edge's share of the keys
  *     within the zone
+ * @param isEmpty whether the edge started with an empty cache and has not stored anything since
  */
 public record EdgeIdentity(
         int member,
@@ -26,7 +27,8 @@ public record EdgeIdentity(
         @Encoded(Encoded.As.HEX) List<ByteString> fingerprints,
         @JsonProperty("draining") @Default boolean isDraining,
         @Default String zone,
-        @JsonProperty("cache_bytes") @Default("1") long cacheBytes) {
+        @JsonProperty("cache_bytes") @Default("1") long cacheBytes,
+        @JsonProperty("empty") @Default boolean isEmpty) {
     public static final int FINGERPRINT_BYTES = 32;
 
     /**

@@ -61,7 +61,8 @@ public final class SnapshotWriter implements StateMachine.Frozen {
             @Default boolean draining,
             @Default boolean drained,
             @Default String zone,
-            @Default("1") long cacheBytes) {
+            @Default("1") long cacheBytes,
+            @Default boolean empty) {
         static Edge of(EdgeTable.Announcement last) {
             EdgeIdentity edge = last.edge().identity();
             return new Edge(
@@ -72,12 +73,13 @@ public final class SnapshotWriter implements StateMachine.Frozen {
                     edge.isDraining(),
                     last.edge().isDrained(),
                     edge.zone(),
-                    edge.cacheBytes());
+                    edge.cacheBytes(),
+                    edge.isEmpty());
         }
 
         KnownEdge known() {
             return new KnownEdge(
-                    new EdgeIdentity(member, edge, fingerprints, draining, zone, cacheBytes),
+                    new EdgeIdentity(member, edge, fingerprints, draining, zone, cacheBytes, empty),
                     drained);
         }
     }

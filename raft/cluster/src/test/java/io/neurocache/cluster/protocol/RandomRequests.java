@@ -52,7 +52,9 @@ public final class RandomRequests {
                     Map.entry("drain", "member draining?"),
                     Map.entry("place", "member applied placed removed"),
                     Map.entry("supersede", "member placed"),
-                    Map.entry("announce", "member edge fingerprints draining? zone? cache_bytes?"),
+                    Map.entry(
+                            "announce",
+                            "member edge fingerprints draining? zone? cache_bytes? empty?"),
                     Map.entry("lease", "member holder applied found?"),
                     Map.entry("register", "member holder lease_ms stale_ms"),
                     Map.entry("fence", "member"),
@@ -107,7 +109,8 @@ public final class RandomRequests {
             case "seq", "cache_bytes" -> number(1);
             case "read" -> any(() -> "\"stale\"", () -> "\"linearizable\"");
             case "limit" -> any(() -> "1", () -> "10000");
-            case "soft", "draining", "learner", "keysOnly" -> String.valueOf(random.nextBoolean());
+            case "soft", "draining", "empty", "learner", "keysOnly" ->
+                    String.valueOf(random.nextBoolean());
             case "all" -> "true";
             case "keys", "tags", "removed" -> list(() -> text(16 << 10));
             case "fingerprints" -> list(() -> "\"" + any(HASHES) + "\"");

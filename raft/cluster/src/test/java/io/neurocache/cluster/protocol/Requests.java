@@ -100,7 +100,8 @@ public final class Requests {
                                 hashes().list().ofMinSize(1).ofMaxSize(4),
                                 Arbitraries.of(true, false),
                                 Arbitraries.of("", "syd"),
-                                Arbitraries.longs().greaterOrEqual(1))
+                                Arbitraries.longs().greaterOrEqual(1),
+                                Arbitraries.of(true, false))
                         .as(EdgeIdentity::new);
         return Arbitraries.oneOf(
                 Combinators.combine(

@@ -148,7 +148,8 @@ class CacheCoordinatorTest {
         KvStateMachine kv = SmallMachines.empty(1 << 20);
         ByteString key = ByteString.wrap(new byte[EdgeIdentity.FINGERPRINT_BYTES]);
         ByteSink announce = new ByteSink();
-        new EdgeRequest.Announce(1, new EdgeIdentity(2, "n2:8080", List.of(key), false, "", 1))
+        new EdgeRequest.Announce(
+                        1, new EdgeIdentity(2, "n2:8080", List.of(key), false, "", 1, false))
                 .write(announce);
         kv.reconfigure(1, node.configuration());
         kv.apply(2, ByteString.wrap(announce.array(), 0, announce.length()));

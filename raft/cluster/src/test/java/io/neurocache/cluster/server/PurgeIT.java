@@ -375,19 +375,20 @@ class PurgeIT {
     void edgeAddressesAreReplicated() throws Exception {
         int follower = servers.follower();
         List<ByteString> keys = List.of(ByteString.wrap(new byte[32]));
-        EdgeIdentity edge = new EdgeIdentity(follower, "127.0.0.1:8081", keys, false, "", 1);
+        EdgeIdentity edge = new EdgeIdentity(follower, "127.0.0.1:8081", keys, false, "", 1, false);
         request(follower, id -> new EdgeRequest.Announce(id, edge));
         servers.settle();
         for (int id = 1; id <= 3; id++) {
             assertEquals(List.of(new KnownEdge(edge, false)), caches.get(id).edgesChanged);
         }
-        EdgeIdentity leaving = new EdgeIdentity(follower, "127.0.0.1:8081", keys, true, "", 1);
+        EdgeIdentity leaving =
+                new EdgeIdentity(follower, "127.0.0.1:8081", keys, true, "", 1, false);
         request(follower, id -> new EdgeRequest.Announce(id, leaving));
         servers.settle();
         assertEquals(
                 List.of(new KnownEdge(leaving, false)), caches.get(servers.leader()).edgesChanged);
         EdgeIdentity another =
-                new EdgeIdentity(servers.leader(), "127.0.0.1:8080", keys, false, "", 1);
+                new EdgeIdentity(servers.leader(), "127.0.0.1:8080", keys, false, "", 1, false);
         Reply rejected = request(follower, id -> new EdgeRequest.Announce(id, another));
         assertEquals(ErrorCode.UNAUTHORIZED, ((Reply.Failed) rejected).code());
     }
@@ -396,7 +397,7 @@ class PurgeIT {
     void drainedEdgeStaysDrainedAfterAnAnnouncement() throws Exception {
         int leader = servers.leader();
         List<ByteString> keys = List.of(ByteString.wrap(new byte[32]));
-        EdgeIdentity edge = new EdgeIdentity(leader, "127.0.0.1:8081", keys, false, "", 1);
+        EdgeIdentity edge = new EdgeIdentity(leader, "127.0.0.1:8081", keys, false, "", 1, false);
         Reply unknown = request(leader, id -> new EdgeRequest.Drain(id, leader, true));
         assertEquals(ErrorCode.NOT_FOUND, ((Reply.Failed) unknown).code());
         request(leader, id -> new EdgeRequest.Announce(id, edge));

@@ -20,7 +20,7 @@ class DrainedEdgesTest {
         Configuration both = Configuration.of(List.of(1, 2)).withJoins(joins);
         var edge =
                 new EdgeIdentity(
-                        2, "n2:8080", List.of(ByteString.wrap(new byte[32])), false, "", 1);
+                        2, "n2:8080", List.of(ByteString.wrap(new byte[32])), false, "", 1, false);
         EdgeTable edges = new EdgeTable();
         edges.put(1, edge);
         edges.drain(2, 2, true);

@@ -46,7 +46,7 @@ class SnapshotTest {
                 "{\"id\":1,\"op\":\"announce\",\"member\":1,\"edge\":\"127.0.0.1:8080\",\"fingerprints\":[\"%s\"]}"
                         .formatted(HASH));
         rig.ask(
-                "{\"id\":1,\"op\":\"announce\",\"member\":2,\"edge\":\"127.0.0.1:8081\",\"fingerprints\":[\"%s\",\"%s\"],\"draining\":true,\"zone\":\"syd\",\"cache_bytes\":9}"
+                "{\"id\":1,\"op\":\"announce\",\"member\":2,\"edge\":\"127.0.0.1:8081\",\"fingerprints\":[\"%s\",\"%s\"],\"draining\":true,\"zone\":\"syd\",\"cache_bytes\":9,\"empty\":true}"
                         .formatted(HASH, HASH));
         rig.ask("{\"id\":1,\"op\":\"drain\",\"member\":1,\"draining\":true}");
         rig.ask(
@@ -75,7 +75,7 @@ class SnapshotTest {
             ],
             "edges":[
             {"index":13,"member":1,"edge":"127.0.0.1:8080","fingerprints":["%s"],"drained":true},
-            {"index":12,"member":2,"edge":"127.0.0.1:8081","fingerprints":["%s","%s"],"draining":true,"zone":"syd","cacheBytes":9}
+            {"index":12,"member":2,"edge":"127.0.0.1:8081","fingerprints":["%s","%s"],"draining":true,"zone":"syd","cacheBytes":9,"empty":true}
             ],
             "holders":[
             ],
