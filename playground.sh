@@ -58,9 +58,10 @@ within() {
 # ---- the story
 
 miss_and_hit() {
-  step "The first request for a page goes to the origin, and the second is served from the cache."
+  step "The first request for a page goes to the origin. By the third, the node has its own copy."
   run "curl -i $edge/news"
   expect "a miss" '^cache-status:.*fwd='
+  run "curl $edge/news"
   run "curl -i $edge/news"
   expect "a hit" '^cache-status:.*; hit'
 }
@@ -144,8 +145,8 @@ prediction() {
 }
 
 story() {
-  # Cache a page that has to expire before the outage.
-  curl -o /dev/null "$edge/short"
+  # Cache a page that has to expire before the outage. A node stores a peer's page on the second request.
+  curl "$edge/short" "$edge/short" >/dev/null
   sleep 2 &
   local expiry=$!
   miss_and_hit

@@ -135,9 +135,13 @@ class CorruptBodiesIT {
         assertEquals(1, origin.requests().size());
     }
 
-    @Test
-    void longCorruptBodyIsAbortedAndNotStored() throws Exception {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void longCorruptBodyIsAbortedAndNotStored(boolean isSecondRequest) throws Exception {
         store(LARGE);
+        if (isSecondRequest) {
+            assertEquals(body, other.get(path).body());
+        }
         damage();
 
         assertThrows(IOException.class, () -> other.get(path));

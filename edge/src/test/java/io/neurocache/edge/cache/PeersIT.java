@@ -369,12 +369,13 @@ class PeersIT {
         int fetcher = fetcher("site/a");
         HttpResponse<String> answer = edge(other(fetcher)).get("/cache/site/a");
         assertEquals(
-                "NeuroCache; fwd=uri-miss; fwd-status=200; stored; detail=fill-" + fetcher,
+                "NeuroCache; fwd=uri-miss; fwd-status=200; detail=fill-" + fetcher,
                 EdgeRig.status(answer));
         assertTrue(answer.headers().firstValueAsLong("Age").orElse(0) >= 7, "its age");
         assertThat(answer.headers().map())
                 .as("kept between edges")
                 .doesNotContainKey("neurocache-peer");
+        edge(other(fetcher)).get("/cache/site/a");
         String hit = EdgeRig.status(edge(other(fetcher)).get("/cache/site/a"));
         String prefix = "NeuroCache; hit; ttl=";
         assertThat(hit).startsWith(prefix);
@@ -516,6 +517,7 @@ class PeersIT {
         HttpResponse<String> copy = edge(requester).get("/cache/site/a");
         assertEquals("v1", copy.body());
         assertTrue(copy.headers().firstValue(TagHashes.FIELD).isEmpty());
+        edge(requester).get("/cache/site/a");
         assertThat(EdgeRig.status(edge(requester).get("/cache/site/a"))).contains("; hit");
         for (int member : List.of(fetcher, requester)) {
             edge(member)
@@ -712,6 +714,7 @@ class PeersIT {
                 rig.edge().activate(new Routes(List.of(route(aging))));
             }
             for (EdgeRig rig : rigs) {
+                rig.ask("GET", "host.example", "/site/hot");
                 assertThat(rig.ask("GET", "host.example", "/site/hot")).endsWith("v1");
             }
             List<CompletableFuture<CacheRefresher.Result>> results = new ArrayList<>();

@@ -301,6 +301,12 @@ class ShieldIT {
                 rig -> Await.until(() -> rig.edge().counters().sweeps.sum() > 0, () -> "no sweep"));
     }
 
+    /** Requests the page twice, because the front edge does not own it. */
+    private void storeOnEveryEdge() throws IOException {
+        front.ask("GET", "a", "/p");
+        assertGets("; stored", page, front.ask("GET", "a", "/p"));
+    }
+
     private static void assertGets(String status, String body, String response) {
         assertThat(response).contains(status).endsWith("\r\n" + body);
     }
@@ -308,7 +314,7 @@ class ShieldIT {
     @Test
     void theVisitorsEdgeReportsTheRequestToTheOrigin() throws Exception {
         start();
-        front.ask("GET", "a", "/p");
+        storeOnEveryEdge();
         assertEquals(List.of("through n3", "through n2", "n1"), List.copyOf(reports));
         expire();
         reports.clear();
@@ -339,6 +345,7 @@ class ShieldIT {
     void revalidationViaTheShieldUpdatesHeadersAndTags() throws Exception {
         start();
         assertGets("detail=fill-2", "v1", front.ask("GET", "a", "/p"));
+        front.ask("GET", "a", "/p");
         tag = "sports";
         expire();
 
@@ -358,7 +365,7 @@ class ShieldIT {
     @Test
     void peerSendsADifferentBodyDespiteEqualValidators() throws Exception {
         start();
-        front.ask("GET", "a", "/p");
+        storeOnEveryEdge();
         page = "v2";
         shield.edge().apply(shield.cluster().appliedIndex() + 1, Purges.key("http://a/p"));
         expire();
@@ -399,7 +406,7 @@ class ShieldIT {
     @Test
     void anOriginThatHangsGetsOneRequestForAllHops() throws Exception {
         start();
-        front.ask("GET", "a", "/p");
+        storeOnEveryEdge();
         // Only the request that hangs gets the short timeout.
         replaceRule(rule -> rule.with(RouteKey.RESPONSE_TIMEOUT, Duration.ofMillis(500)));
         hangs = true;
@@ -416,7 +423,7 @@ class ShieldIT {
     void anOriginThatSendsErrorsGetsOneRequestForAllHops(String field) throws Exception {
         validator = field;
         start();
-        front.ask("GET", "a", "/p");
+        storeOnEveryEdge();
         fails = true;
         expire();
 
@@ -529,6 +536,7 @@ class ShieldIT {
         page = "nowhere";
         assertGets(
                 "detail=fill-3", "nowhere", rigs.get(1).ask("GET", "a", "/p", "CF-IPCountry: DE"));
+        assertGets("; stored", "DE", front.ask("GET", "a", "/p", "CF-IPCountry: DE"));
         assertGets("; hit", "DE", front.ask("GET", "a", "/p", "CF-IPCountry: DE"));
         assertThat(fetches())
                 .extracting(fetch -> fetch.field("CF-IPCountry"))
@@ -539,7 +547,9 @@ class ShieldIT {
     void surrogateControlReachesEveryEdgeButNoVisitor() throws Exception {
         start();
         validator = "Surrogate-Control: max-age=99999\r\n";
-        assertThat(front.ask("GET", "a", "/p")).doesNotContainIgnoringCase("Surrogate");
+        for (int i = 0; i < 2; i++) {
+            assertThat(front.ask("GET", "a", "/p")).doesNotContainIgnoringCase("Surrogate");
+        }
         for (EdgeRig rig : rigs) {
             assertThat(rig.ask("GET", "a", "/p"))
                     .containsPattern("hit; ttl=9\\d{4}")

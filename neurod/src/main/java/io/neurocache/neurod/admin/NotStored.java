@@ -86,6 +86,16 @@ final class NotStored {
         OriginResponse response = report.history().response();
         int status = response == null ? 0 : response.status();
         String field = field(reason, report);
+        if (reason == Storability.Reason.ON_PEER) {
+            return new Diagnosis(
+                    Verdict.CACHED,
+                    reason.detail(),
+                    decider(reason),
+                    field,
+                    "Stored on another node",
+                    text(reason, status, field, report),
+                    change(reason, status, field, report));
+        }
         return new Diagnosis(
                 status >= FIRST_SERVER_ERROR ? Verdict.FAILING : Verdict.NOT_CACHED,
                 reason.detail(),
@@ -124,7 +134,8 @@ final class NotStored {
                     TOKEN,
                     SELECTOR ->
                     Decider.REQUEST;
-            case TOO_LARGE, NO_ROOM, NOT_READ, OVER_ALLOWANCE, NOT_ADMITTED -> Decider.CACHE;
+            case TOO_LARGE, NO_ROOM, NOT_READ, OVER_ALLOWANCE, ON_PEER, NOT_ADMITTED ->
+                    Decider.CACHE;
             case INTERIM, PARTIAL, ONE_REQUEST, STATUS, NODE_REFUSED -> Decider.ORIGIN;
             case NO_STORE, NOT_UNDERSTOOD, PRIVATE, STREAM, VARY, TAGS, SET_COOKIE, NOT_REUSABLE ->
                     Decider.RESPONSE;
@@ -209,6 +220,9 @@ final class NotStored {
             case OVER_ALLOWANCE ->
                     "The response is large, and the client that requested it has abandoned too many"
                             + " downloads.";
+            case ON_PEER ->
+                    "The last response came from the node that owns this URL. This node stores"
+                            + " its own copy on the second request.";
             case NOT_ADMITTED -> "The cache is full of pages that are requested more often.";
         };
     }
@@ -309,6 +323,7 @@ final class NotStored {
                     Change.of(
                             "No change is needed: the response will be stored when another client"
                                     + " requests it.");
+            case ON_PEER -> Change.NOTHING;
             case NO_ROOM, NOT_ADMITTED ->
                     new Change("Use a larger cache:", "--slab-size 4g", Target.OPTIONS);
         };

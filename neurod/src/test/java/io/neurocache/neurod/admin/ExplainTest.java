@@ -54,13 +54,17 @@ class ExplainTest {
     private static final String FRESH = "Cache-Control: max-age=60";
     private static final String OLD = "Last-Modified: Mon, 05 Jan 2015 10:00:00 GMT";
 
-    /** Reasons that AuditTest, RecognizedSharingTest and the other tests of this class produce. */
+    /**
+     * Reasons that AuditTest, PeerCopiesSimulationTest, RecognizedSharingTest and the other tests
+     * of this class produce.
+     */
     private static final Set<String> ELSEWHERE =
             Set.of(
                     "checked",
                     "node-refused",
                     "no-room",
                     "observed",
+                    "on-peer",
                     "not-served",
                     "not-read",
                     "over-allowance",

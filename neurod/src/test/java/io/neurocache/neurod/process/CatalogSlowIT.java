@@ -50,6 +50,8 @@ class CatalogSlowIT {
     private void run(NeurodCluster cluster, RaftClient client) throws Exception {
         for (int i = 0; i < NODES; i++) {
             for (int key = 0; key < 4; key++) {
+                // A node stores a peer's object on the second request.
+                cluster.node(i).get("/cache/g/" + key);
                 assertEquals(200, cluster.node(i).get("/cache/g/" + key).statusCode());
             }
         }
@@ -118,19 +120,19 @@ class CatalogSlowIT {
     }
 
     /**
-     * Each node has served four requests, and the third node another 20. Requests between edges do
+     * Each node has served eight requests, and the third node another 20. Requests between edges do
      * not count.
      */
     private static void addsUpTheTraffic(NeurodCluster cluster) throws Exception {
         cluster.await(
-                () -> traffic(cluster, "").statuses().getFirst().requests() == 32,
+                () -> traffic(cluster, "").statuses().getFirst().requests() == 44,
                 () -> traffic(cluster, "").toString());
         Traffic all = traffic(cluster, "site=*");
-        assertEquals(32, all.sites().getFirst().requests());
-        assertEquals(32, all.sites().getFirst().cached() + all.sites().getFirst().misses());
+        assertEquals(44, all.sites().getFirst().requests());
+        assertEquals(44, all.sites().getFirst().cached() + all.sites().getFirst().misses());
         assertEquals(List.of(), all.missingNodes());
         String url = URLEncoder.encode(all.paths().getFirst().name(), UTF_8);
-        assertEquals(21, traffic(cluster, "url=" + url).clients().getFirst().requests());
+        assertEquals(22, traffic(cluster, "url=" + url).clients().getFirst().requests());
         assertEquals(List.of(), traffic(cluster, "by=errors").paths());
         assertEquals(
                 "window must be one of 1h, 24h, 30d, 5m, 7d.",

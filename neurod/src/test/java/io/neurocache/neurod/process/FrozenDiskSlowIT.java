@@ -78,6 +78,8 @@ class FrozenDiskSlowIT {
             if (cluster.awaitLeader() != 0) {
                 client.transferLeader(1);
             }
+            // A node stores a peer's object on the second request.
+            get(frozen, "page");
             String old = get(frozen, "page");
             String purge = "{\"keys\":[\"page\"]}";
             assertTrue(run("fsfreeze", "-f", disk.toString()));

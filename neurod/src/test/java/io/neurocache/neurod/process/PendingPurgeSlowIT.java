@@ -51,6 +51,7 @@ class PendingPurgeSlowIT {
             int away = (cluster.awaitLeader() + 1) % 3;
             origin.publish(KEY, 1);
             cluster.node(away).awaitMetric("held", 1);
+            cluster.node(away).get(PATH);
             assertEquals("1", text(cluster.node(away).get(PATH)));
 
             cluster.node(away).signal("STOP");
@@ -86,8 +87,11 @@ class PendingPurgeSlowIT {
             last.awaitMetric("held", 1);
             origin.publish(KEY, 1);
             origin.publish("g/kept", 1);
-            last.get(PATH);
-            last.get("/cache/g/kept");
+            // A node stores a peer's object on the second request.
+            for (int i = 0; i < 2; i++) {
+                last.get(PATH);
+                last.get("/cache/g/kept");
+            }
             origin.publish(KEY, 2);
             HttpResponse<byte[]> purge = last.post("/purge", "{\"prefix\":\"" + KEY + "\"}");
             purge.headers().firstValue("Location").ifPresent(last::awaitConfirmed);

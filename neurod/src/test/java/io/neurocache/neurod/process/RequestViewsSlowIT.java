@@ -26,6 +26,7 @@ import java.util.function.ToLongFunction;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.shredzone.acme4j.toolbox.JSON;
 
 /**
  * Compares two nodes' request statistics with a client's own counts, on two sites and through an
@@ -210,7 +211,8 @@ class RequestViewsSlowIT {
         } else if (head.contains("detail=peer-")) {
             return "peer";
         }
-        return head.contains("; stored") ? "miss" : head.contains("; fwd=") ? "pass" : "local";
+        boolean isMiss = head.contains("; stored") || head.contains("detail=fill-");
+        return isMiss ? "miss" : head.contains("; fwd=") ? "pass" : "local";
     }
 
     private static void compareAccessLog(NeurodProcess node, List<Seen> own) throws Exception {

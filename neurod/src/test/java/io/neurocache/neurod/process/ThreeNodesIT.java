@@ -50,6 +50,8 @@ final class ThreeNodesIT {
     void aPurgeIsConfirmedOnlyOnceEveryNodeHasAppliedIt() throws Exception {
         origin.publish(KEY, 1);
         assertEveryNodeServes("1");
+        // The second request makes every node store its own copy.
+        assertEveryNodeServes("1");
         int leader = cluster.awaitLeader();
         NeurodProcess follower = cluster.node((leader + 1) % 3);
 

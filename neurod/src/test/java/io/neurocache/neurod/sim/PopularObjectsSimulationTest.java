@@ -391,6 +391,7 @@ class PopularObjectsSimulationTest {
     private void makePopular(String... paths) {
         for (String path : paths) {
             get(1, path);
+            get(1, path);
             assertThat(get(1, path)).contains("; hit");
         }
         cluster.runFor(SETTLE_SECONDS);

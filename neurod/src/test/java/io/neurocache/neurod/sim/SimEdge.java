@@ -239,6 +239,10 @@ final class SimEdge implements EdgeEnvironment, EdgeClock {
         republishPeers();
     }
 
+    PeerSet peers() {
+        return published;
+    }
+
     void republishPeers() {
         core.replacePeers(simulation.zones().view(published));
     }

@@ -61,6 +61,8 @@ import io.neurocache.edge.model.insight.EdgeCounters;
 import io.neurocache.edge.store.BodyWriter;
 import io.neurocache.edge.store.PurgeGuard;
 import io.neurocache.edge.store.ResponseStore;
+import io.neurocache.edge.store.SelectedResponse;
+import io.neurocache.edge.store.StoredHead;
 import io.neurocache.edge.store.StoredHead.Provenance;
 import io.neurocache.edge.store.Variants;
 import io.neurocache.slab.SlabWriter;
@@ -87,6 +89,7 @@ import org.jspecify.annotations.Nullable;
  * State         Event                                  Result
  * ------------  -------------------------------------  ----------------------------------------
  * AwaitingHead  the response is cacheable              Streaming: sent to all waiting requests
+ *               the first request for a peer's object  Passing: served from a {@link BufferedBody}
  *               the response is to be sliced           Flushing: only the metadata is stored
  *               304 for the stored validators          Freshening
  *               an error, and stale-if-error applies   Closed: stale responses are served
@@ -200,6 +203,12 @@ final class Fill implements OriginListener {
      * readers.
      */
     private boolean isDetached;
+
+    /**
+     * Whether the key's owner has responded, and this edge remembers no earlier response for the
+     * key.
+     */
+    private boolean isFirstFromOwner;
 
     /** The response to use instead of sending a request, or null for an ordinary fill. */
     private final @Nullable RecordedResponse recorded;
@@ -657,6 +666,10 @@ final class Fill implements OriginListener {
     public void head(ResponseHead sent, long bodyLength) {
         Received received = receive(sent, bodyLength);
         ResponseHead head = received.head();
+        isFirstFromOwner =
+                received.isCopy()
+                        && !path.hasReached(Hop.SHIELD)
+                        && hints.outlook(request.key()) == null;
         switch (ResponseRules.decide(request, received, new CurrentFacts())) {
             case Store(var response, var decision) -> {
                 reportForwarded(true);
@@ -866,6 +879,11 @@ final class Fill implements OriginListener {
                                 ? ChangeRecord.NONE
                                 : changesOf(received, bodyLength, storable.freshness()));
         Variants.Placement placement = fillStore.place(request, choice.selecting());
+        if (provenance == Provenance.ORIGIN
+                && isRequestedOnce()
+                && tryServeUnstored(received, StoredHead.of(meta), placement, bodyLength)) {
+            return;
+        }
         Reason obstacle = fillStore.makeRoom(client, placement.key(), meta, bodyLength);
         if (obstacle != null) {
             passOn(received, bodyLength, obstacle);
@@ -895,6 +913,51 @@ final class Fill implements OriginListener {
         } else if (!response.isShort()) {
             stopDeferring();
         }
+    }
+
+    /**
+     * Returns whether only one request has needed the owner's object on this edge. The response
+     * must have left a hint by now, because the second request is recognized by that hint. Slices
+     * leave no hints, so they are always stored.
+     */
+    private boolean isRequestedOnce() {
+        return isFirstFromOwner
+                && !waiting.hasOthers()
+                && whenClosed.isEmpty()
+                && hints.outlook(request.key()) != null;
+    }
+
+    /**
+     * Serves the initiator from memory, and returns false if the response has to be stored instead.
+     */
+    private boolean tryServeUnstored(
+            ResponseHead received, StoredHead head, Variants.Placement placement, long bodyLength) {
+        WaitingRequest initiator = waiting.initiator();
+        if (initiator == null
+                || initiator.stale() != null
+                || head.isSliced()
+                || !initiator.mayGet(head)
+                || !placement.matches(initiator.head().fields())) {
+            return false;
+        }
+        // Close in a separate task, so that a call whose body has already arrived is not canceled.
+        BufferedBody body =
+                fillStore.tryBuffer(
+                        bodyLength, () -> loop.execute(() -> close(Fill::deliverNothing)));
+        if (body == null) {
+            return false;
+        }
+        charge.storing(bodyLength);
+        var passing = new Passing(call(), new PassedResponse(charge));
+        transitionTo(passing);
+        detach();
+        passing.response().start(body, received, bodyLength, null);
+        delivery.serveUnstored(
+                new SelectedResponse(head, body, bodyLength),
+                sourceOf(passing.call()),
+                placement.vary());
+        reports.notStored(request.key(), Reason.ON_PEER);
+        return true;
     }
 
     /**

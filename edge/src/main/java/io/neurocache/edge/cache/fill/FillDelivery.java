@@ -2,11 +2,13 @@ package io.neurocache.edge.cache.fill;
 
 import io.neurocache.edge.client.OriginFailure;
 import io.neurocache.edge.http.rules.CacheStatus;
+import io.neurocache.edge.http.rules.VaryKey;
 import io.neurocache.edge.model.coherence.ActivePurges.Verdict;
 import io.neurocache.edge.model.environment.SteadyClock;
 import io.neurocache.edge.model.exchange.Outcome;
 import io.neurocache.edge.store.PurgeGuard;
 import io.neurocache.edge.store.SelectedResponse;
+import java.util.Objects;
 import java.util.function.Consumer;
 
 /**
@@ -37,6 +39,14 @@ record FillDelivery(
         waiting.takeAll(
                 initiator -> stream(initiator, response, source, CacheStatus.Sharing.STORED),
                 joined -> share(joined, response, source));
+    }
+
+    /** Gives the initiator a response that is not being stored. */
+    void serveUnstored(SelectedResponse response, ResponseSource source, VaryKey vary) {
+        var status = new CacheStatus.Forwarded(reason, response.head().status(), source.detail());
+        Outcome outcome = source.isPeerCache() ? Outcome.PEER : Outcome.MISS;
+        Objects.requireNonNull(waiting.takeInitiator())
+                .serve(new FillResult(response, status, outcome, source, startNanos, vary));
     }
 
     /**

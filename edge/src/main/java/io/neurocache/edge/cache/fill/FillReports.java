@@ -121,6 +121,7 @@ final class FillReports {
     void notStored(String key, Storability.Reason reason) {
         switch (reason) {
             case OVER_ALLOWANCE -> counters.overAllowance.increment();
+            case ON_PEER -> {}
             case NOT_ADMITTED -> counters.notAdmitted.increment();
             default -> counters.notStored.increment();
         }

@@ -22,6 +22,7 @@ import io.neurocache.edge.store.StoredHead;
 import io.neurocache.edge.store.Variants;
 import io.neurocache.edge.store.compression.Compressor;
 import io.neurocache.slab.SlabWriter;
+import java.util.concurrent.Semaphore;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,6 +41,7 @@ final class FillStore {
     private final Variants variants;
     private final Compressor compressor;
     private final RecentFills recent;
+    private final Semaphore bufferBudget = new Semaphore(BufferedBody.MAX_TOTAL_BYTES);
 
     FillStore(
             EdgeContext context,
@@ -98,6 +100,11 @@ final class FillStore {
         }
         counters.notStored.increment();
         return Storability.Reason.NO_ROOM;
+    }
+
+    /** Reserves memory for a body that is not stored; see {@link BufferedBody#tryReserve}. */
+    @Nullable BufferedBody tryBuffer(long length, Runnable onAbandoned) {
+        return BufferedBody.tryReserve(bufferBudget, length, onAbandoned);
     }
 
     /**

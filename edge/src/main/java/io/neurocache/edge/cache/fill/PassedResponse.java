@@ -47,7 +47,12 @@ final class PassedResponse {
         if (excerpt != null) {
             excerpt.trim(data);
         }
-        charge.relayed(data.readableBytes());
+        if (receiver instanceof BufferedBody) {
+            // These bytes arrive whether or not the client reads them.
+            charge.received(data.readableBytes());
+        } else {
+            charge.relayed(data.readableBytes());
+        }
 
         receiver.data(data);
     }

@@ -101,6 +101,11 @@ final class WaitingRequests {
         takeJoined().forEach(toJoined);
     }
 
+    /** Returns whether any request other than the initiator is waiting. */
+    boolean hasOthers() {
+        return !joined.isEmpty() || hasDeferred();
+    }
+
     boolean hasDeferred() {
         return !deferred.isEmpty();
     }

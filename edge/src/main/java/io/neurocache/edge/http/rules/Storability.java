@@ -133,6 +133,11 @@ public final class Storability {
          * without reading it.
          */
         OVER_ALLOWANCE("over-allowance", ""),
+        /**
+         * The edge that owns the key has the response, and this edge has had only one request for
+         * it.
+         */
+        ON_PEER("on-peer", ""),
         /** The cache is full, and other objects are requested more often. */
         NOT_ADMITTED("not-admitted", "");
 

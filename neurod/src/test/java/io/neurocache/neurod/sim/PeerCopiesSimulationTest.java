@@ -1,0 +1,214 @@
+package io.neurocache.neurod.sim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.neurocache.cluster.sim.QuietLogs;
+import io.neurocache.cluster.sim.ScriptedCluster;
+import io.neurocache.cluster.sim.ServerSimulation;
+import io.neurocache.edge.EdgeCore;
+import io.neurocache.edge.cache.upstream.PeerSet;
+import io.neurocache.edge.http.Fields;
+import io.neurocache.edge.http.RequestHead;
+import io.neurocache.edge.http.ResponseHead;
+import io.neurocache.edge.model.coherence.Purge;
+import io.neurocache.edge.model.insight.UrlReport;
+import io.neurocache.neurod.admin.Diagnosis;
+import io.neurocache.testing.SeededTest;
+import io.neurocache.testing.Seeds;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Tests when a simulated node stores a peer's object, and when it asks previous owners. Nodes 1 and
+ * 4 form a zone.
+ */
+@ExtendWith(QuietLogs.class)
+@SuppressWarnings("NullAway.Init") // Initialized when the cluster starts.
+class PeerCopiesSimulationTest {
+    private static final String HOST = "blog.example.com";
+    private static final String BODY = "0123456789";
+    private static final int ENTRY = 1;
+    private static final int OWNER = 4;
+
+    /** The quotes around a key keep {@link SimZones} from adding a shield. */
+    private static final String SITES =
+            """
+            sites:
+              example.com: http://localhost:1
+              blog.example.com:
+                "origin": http://localhost:1
+                shield: off
+            """;
+
+    @TempDir Path folder;
+
+    private ScriptedCluster cluster;
+    private NodeSimulation nodes;
+    private int fetches;
+    private int lastPage;
+
+    private record Reply(int status, String cacheStatus, String body) {}
+
+    @SeededTest
+    void theSecondRequestStoresACopyAndTheThirdIsAHit(Seeds seeds) {
+        simulate(
+                seeds,
+                () -> {
+                    String path = newPath();
+                    assertThat(get(path)).endsWith("fwd-status=200; detail=fill-4");
+                    assertThat(core(ENTRY).isEmpty()).isTrue();
+                    UrlReport report = core(ENTRY).explain(url(path), request("GET", path));
+                    assertThat(Diagnosis.of(report, 0).code()).isEqualTo("on-peer");
+                    assertThat(get(path)).endsWith("; stored; detail=peer-4");
+                    assertThat(get(path)).contains("; hit");
+                    assertThat(fetches).isEqualTo(1);
+
+                    nodes.traffic()
+                            .purge(
+                                    2,
+                                    new Purge(Purge.Target.PREFIX, List.of(url(path)), false),
+                                    _ -> {});
+                    cluster.runFor(3);
+                    assertThat(get(path)).endsWith("; stored; detail=fill-4");
+                });
+    }
+
+    @SeededTest
+    void everyKindOfRequestCounts(Seeds seeds) {
+        simulate(
+                seeds,
+                () -> {
+                    assertThat(firstOfThree("HEAD").body()).isEmpty();
+                    assertThat(firstOfThree("GET", "If-None-Match", "\"same\"").status())
+                            .isEqualTo(304);
+                    assertThat(firstOfThree("GET", "Range", "bytes=2-4").body()).isEqualTo("234");
+
+                    String path = newPath();
+                    List<Reply> replies = send(ENTRY, request("GET", path), request("GET", path));
+                    assertThat(replies).extracting(Reply::body).containsOnly(BODY);
+                    assertThat(core(ENTRY).counters().peerCalls.sum()).isEqualTo(3 * 2 + 1);
+                    assertThat(get(path)).contains("; hit");
+                    assertThat(fetches).isEqualTo(4);
+                });
+    }
+
+    @SeededTest
+    void previousOwnersAreAskedAfterARestartButNotInANewCluster(Seeds seeds) {
+        simulate(
+                seeds,
+                () -> {
+                    String path = newPath();
+                    get(path);
+                    get(path);
+                    cluster.runFor(5);
+                    get(newPath());
+                    assertThat(core(OWNER).counters().peerCalls.sum()).isZero();
+
+                    cluster.kill(OWNER);
+                    nodes.emptySlab(OWNER);
+                    cluster.start(OWNER);
+                    cluster.runFor(12);
+                    assertThat(send(OWNER, request("GET", path)).getFirst().cacheStatus())
+                            .endsWith("; stored; detail=peer-1");
+                });
+    }
+
+    /** Returns the reply to the first request for a new page, after checking the next two. */
+    private Reply firstOfThree(String method, String... fields) {
+        String path = newPath();
+        Reply first = send(ENTRY, request(method, path, fields)).getFirst();
+        assertThat(first.cacheStatus()).doesNotContain("stored");
+        assertThat(get(path)).contains("; stored");
+        assertThat(get(path)).contains("; hit");
+        return first;
+    }
+
+    private void simulate(Seeds seeds, Runnable scenario) {
+        seeds.forEach(1, seed -> simulate(seed, scenario));
+    }
+
+    private void simulate(long seed, Runnable scenario) {
+        Path directory = folder.resolve("seed" + seed);
+        fetches = 0;
+        lastPage = 0;
+        try (var started =
+                new ScriptedCluster(
+                        seed,
+                        1,
+                        directory,
+                        simulation ->
+                                nodes =
+                                        NodeSimulation.scripted(simulation, seed, directory)
+                                                .withSites(SITES, _ -> respond()))) {
+            cluster = started;
+            cluster.runFor(5);
+            scenario.run();
+        }
+        NodeSimulation.unchecked(() -> ServerSimulation.delete(directory));
+    }
+
+    private Origin.Response respond() {
+        fetches++;
+        Fields fields =
+                Fields.of(
+                        "Cache-Control",
+                        "max-age=3600",
+                        "ETag",
+                        "\"same\"",
+                        "Content-Length",
+                        "10");
+        return new Origin.Response(new ResponseHead(200, fields), BODY);
+    }
+
+    /** Returns the path of a page that {@link #OWNER} owns and that has not been requested. */
+    private String newPath() {
+        PeerSet peers = Objects.requireNonNull(nodes.edge(ENTRY)).peers();
+        do {
+            lastPage++;
+        } while (peers.ahead(url("/page" + lastPage), _ -> true).isEmpty());
+        return "/page" + lastPage;
+    }
+
+    /** Requests a page from {@link #ENTRY} and returns its {@code Cache-Status}. */
+    private String get(String path) {
+        Reply reply = send(ENTRY, request("GET", path)).getFirst();
+        assertThat(reply.body()).isEqualTo(BODY);
+        return reply.cacheStatus();
+    }
+
+    private List<Reply> send(int node, RequestHead... requests) {
+        List<Reply> replies = new ArrayList<>();
+        for (RequestHead request : requests) {
+            nodes.traffic()
+                    .send(
+                            node,
+                            request,
+                            "",
+                            (head, body, _) ->
+                                    replies.add(
+                                            new Reply(
+                                                    head.status(),
+                                                    String.valueOf(
+                                                            head.fields().first("Cache-Status")),
+                                                    body)));
+        }
+        nodes.awaitResponse(node, requests[0].target(), () -> replies.size() == requests.length);
+        return replies;
+    }
+
+    private EdgeCore core(int id) {
+        return Objects.requireNonNull(nodes.edge(id)).core();
+    }
+
+    private static RequestHead request(String method, String path, String... fields) {
+        return new RequestHead(method, "https", HOST, path, Fields.of(fields));
+    }
+
+    private static String url(String path) {
+        return "https://" + HOST + path;
+    }
+}
