@@ -1,12 +1,13 @@
 package io.neurocache.edge.client.pool;
 
 import io.netty.buffer.ByteBuf;
+import io.netty.channel.AdaptiveRecvByteBufAllocator;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
-import io.netty.channel.ChannelHandler.Sharable;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelOutboundHandlerAdapter;
 import io.netty.channel.ChannelPromise;
+import io.netty.channel.RecvByteBufAllocator;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.handler.codec.http3.DefaultHttp3Headers;
 import io.netty.handler.codec.http3.DefaultHttp3HeadersFrame;
@@ -35,15 +36,19 @@ import io.neurocache.edge.http.RequestHead;
  * Http3PeerConnection}.
  */
 final class Http3PeerStream extends SharedStream {
-    private static final EndWithRequest END_WITH_REQUEST = new EndWithRequest();
+    /** Sizes the stream's reads, starting with enough room for a small response. */
+    private static final RecvByteBufAllocator READ_SIZES =
+            new AdaptiveRecvByteBufAllocator(2 << 10, 8 << 10, 64 << 10);
 
     private final Http3PeerConnection connection;
     private final QuicChannel quic;
+    private final BatchedReads reads;
 
     Http3PeerStream(Http3PeerConnection connection, QuicChannel quic) {
         super(connection, HttpVersion.HTTP_3);
         this.connection = connection;
         this.quic = quic;
+        this.reads = quic.parent().pipeline().get(BatchedReads.class);
     }
 
     @Override
@@ -53,7 +58,8 @@ final class Http3PeerStream extends SharedStream {
                 new Http3RequestStreamInitializer() {
                     @Override
                     protected void initRequestStream(QuicStreamChannel stream) {
-                        stream.pipeline().addFirst(END_WITH_REQUEST).addLast(Http3PeerStream.this);
+                        stream.config().setRecvByteBufAllocator(READ_SIZES);
+                        stream.pipeline().addFirst(new RawBytes()).addLast(Http3PeerStream.this);
                     }
                 });
     }
@@ -128,12 +134,17 @@ final class Http3PeerStream extends SharedStream {
         }
     }
 
-    /**
-     * Sets FIN on the stream's first frame, which contains the entire request. This saves a packet,
-     * and lets a server that waits for the end of the request respond sooner.
-     */
-    @Sharable
-    private static final class EndWithRequest extends ChannelOutboundHandlerAdapter {
+    /** Sits between the QUIC library and the HTTP/3 codec. */
+    private final class RawBytes extends ChannelOutboundHandlerAdapter {
+        @Override
+        public void read(ChannelHandlerContext ctx) {
+            reads.read(ctx);
+        }
+
+        /**
+         * Sets FIN on the stream's first frame, which contains the entire request. This saves a
+         * packet, and lets a server that waits for the end of the request respond sooner.
+         */
         @Override
         public void write(ChannelHandlerContext ctx, Object message, ChannelPromise promise) {
             var _ =

@@ -144,8 +144,9 @@ record QuicConnector(QuicConnector.Resources resources, PeerAddress peer, PeerLa
             QuicClientCodecBuilder quic = codec(Objects.requireNonNull(resources.trust), handshake);
             ChannelHandler failures = Handlers.onError(monitor::failed);
             var setUp =
-                    Handlers.onInit(
-                            made -> made.pipeline().addLast(monitor, quic.build(), failures));
+                    Handlers.onInit(made ->
+                            made.pipeline()
+                                    .addLast(monitor, new BatchedReads(), quic.build(), failures));
             return new Bootstrap()
                     .group(context.loop())
                     .channelFactory(resources.sockets)
