@@ -81,6 +81,7 @@ final class Http3Connection extends ChannelInboundHandlerAdapter {
     private final QuicBuffers buffers;
     private final QuicStreamCredit credit;
     private final Http3Turns turns;
+    private final QuicPacketSize packetSize;
     private final ReadingTime reading = new ReadingTime(System.nanoTime());
     private long lastBusyNanos = System.nanoTime();
     private long nextStreamId;
@@ -103,6 +104,7 @@ final class Http3Connection extends ChannelInboundHandlerAdapter {
         this.floodLimit =
                 new FrequencyLimit(serverContext.options.floodClock(), this::closeForFlooding);
         this.channel = channel;
+        this.packetSize = new QuicPacketSize(channel);
         this.credit = new QuicStreamCredit(internals, channel);
         var address = (InetSocketAddress) Objects.requireNonNull(channel.remoteSocketAddress());
         Share share =
@@ -323,6 +325,7 @@ final class Http3Connection extends ChannelInboundHandlerAdapter {
     private void sweep(long nowNanos) {
         checkIdle(nowNanos);
         buffers.measure(nowNanos);
+        packetSize.check();
         credit.check();
     }
 

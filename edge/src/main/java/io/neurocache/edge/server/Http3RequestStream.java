@@ -173,6 +173,7 @@ final class Http3RequestStream extends RequestStream {
 
     @Override
     void reset(End why) {
+        QuicCork.remove(channel);
         Http3ErrorCode error =
                 switch (why) {
                     case UNWANTED -> Http3ErrorCode.H3_NO_ERROR;

@@ -67,7 +67,8 @@ public final class HttpServer implements AutoCloseable {
     /** The listening sockets. The group of UDP sockets is null if HTTP/3 is disabled. */
     private record Bound(Channel tcp, @Nullable ChannelGroup udp) {}
 
-    private HttpServer(ServerContext serverContext, IoThreads threads) throws IOException {
+    private HttpServer(ServerContext serverContext, IoThreads threads, int maxPacketBytes)
+            throws IOException {
         this.options = serverContext.options;
         this.threads = threads;
         this.serverContext = serverContext;
@@ -76,7 +77,7 @@ public final class HttpServer implements AutoCloseable {
                 serverContext.tls =
                         TlsContexts.of(options.certificates(), options.listener().http3());
             }
-            Bound bound = bind();
+            Bound bound = bind(maxPacketBytes);
             this.tcp = bound.tcp();
             this.udp = bound.udp();
         } catch (IOException e) {
@@ -91,7 +92,8 @@ public final class HttpServer implements AutoCloseable {
 
     /**
      * Binds the port and starts serving requests. If the native QUIC library cannot be loaded, the
-     * server logs a warning and listens only on TCP.
+     * server logs a warning and listens only on TCP. This is the port that peers use, so its QUIC
+     * connections probe for larger packets.
      *
      * @throws IOException if the port cannot be bound or a certificate cannot be used
      */
@@ -105,7 +107,9 @@ public final class HttpServer implements AutoCloseable {
                         counters,
                         OpenFiles.ofProcess().httpClients());
         return new HttpServer(
-                new ServerContext(options, threads.turns(), handler, counters, memory), threads);
+                new ServerContext(options, threads.turns(), handler, counters, memory),
+                threads,
+                QuicPacketSize.ETHERNET_BYTES);
     }
 
     /**
@@ -118,7 +122,9 @@ public final class HttpServer implements AutoCloseable {
     public HttpServer startAnother(ServerOptions other, ExchangeHandler handler)
             throws IOException {
         return new HttpServer(
-                new ServerContext(other, threads.turns(), handler, counters(), memory()), threads);
+                new ServerContext(other, threads.turns(), handler, counters(), memory()),
+                threads,
+                QuicPacketSize.SAFE_BYTES);
     }
 
     private static ChannelGroup group() {
@@ -130,7 +136,7 @@ public final class HttpServer implements AutoCloseable {
      * the port chosen for TCP may already be in use for UDP, in which case a different port is
      * tried.
      */
-    private Bound bind() throws IOException {
+    private Bound bind(int maxPacketBytes) throws IOException {
         for (int attempt = 1; ; attempt++) {
             Channel listener = bindTcp();
             if (!wantsHttp3()) {
@@ -142,7 +148,8 @@ public final class HttpServer implements AutoCloseable {
                                 serverContext,
                                 threads,
                                 quicConnections,
-                                new QuicStreamCredit.Internals());
+                                new QuicStreamCredit.Internals(),
+                                maxPacketBytes);
                 return new Bound(listener, quic.bind((InetSocketAddress) listener.localAddress()));
             } catch (IOException e) {
                 listener.close().awaitUninterruptibly();

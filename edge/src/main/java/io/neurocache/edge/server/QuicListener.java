@@ -3,6 +3,7 @@ package io.neurocache.edge.server;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelException;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelOption;
@@ -12,6 +13,7 @@ import io.netty.channel.WriteBufferWaterMark;
 import io.netty.channel.group.ChannelGroup;
 import io.netty.channel.group.DefaultChannelGroup;
 import io.netty.channel.socket.DatagramPacket;
+import io.netty.channel.unix.IntegerUnixChannelOption;
 import io.netty.channel.unix.UnixChannelOption;
 import io.netty.handler.codec.http3.Http3;
 import io.netty.handler.codec.quic.EpollQuicUtils;
@@ -41,12 +43,16 @@ import org.slf4j.LoggerFactory;
  * Binds the UDP sockets for HTTP/3 and accepts QUIC connections on them. With epoll, each event
  * loop gets its own socket. Other platforms use a single socket, because they do not distribute
  * datagrams across sockets that share a port.
+ *
+ * @param maxPacketBytes the maximum size of an outgoing packet. Packets exceed {@link
+ *     QuicPacketSize#SAFE_BYTES} only after a probe of their size has reached the client.
  */
 record QuicListener(
         ServerContext serverContext,
         IoThreads threads,
         ChannelGroup connections,
-        QuicStreamCredit.Internals internals) {
+        QuicStreamCredit.Internals internals,
+        int maxPacketBytes) {
     private static final Logger LOG = LoggerFactory.getLogger(QuicListener.class);
 
     private static final int RECEIVE_BUFFER_BYTES = 2 << 20;
@@ -62,16 +68,23 @@ record QuicListener(
     private static final int DATAGRAMS_PER_READ = 256;
 
     /**
-     * The maximum size of an outgoing packet. It fits the minimum IPv6 MTU, which some VPNs use,
-     * because packets sent with segmentation offload are never fragmented.
+     * The size of the largest UDP datagram, which limits the packets that one system call sends.
      */
-    private static final int MAX_PACKET_BYTES = 1232;
+    private static final int MAX_BATCH_BYTES = 65_507;
+
+    private static final ChannelOption<Integer> IP_MTU_DISCOVER =
+            new IntegerUnixChannelOption("IP_MTU_DISCOVER", 0, 10);
+    private static final ChannelOption<Integer> IPV6_MTU_DISCOVER =
+            new IntegerUnixChannelOption("IPV6_MTU_DISCOVER", 41, 23);
 
     /**
-     * The number of packets to pass to the kernel in one call. Their combined size must fit in the
-     * largest possible UDP datagram.
+     * The value of those two Linux options that forbids fragmentation and ignores ICMP messages.
      */
-    private static final int SEGMENTS = 65_507 / MAX_PACKET_BYTES;
+    private static final int PMTUDISC_PROBE = 3;
+
+    private static final ChannelOption<Integer> SO_DOMAIN =
+            new IntegerUnixChannelOption("SO_DOMAIN", 1, 39);
+    private static final int AF_INET6 = 10;
 
     /**
      * The socket's write buffer limits. They are set above the size of a single flush, because
@@ -136,7 +149,12 @@ record QuicListener(
         QuicMemory.Part memory = serverContext.memory.quic(channel.eventLoop());
         var traffic =
                 Handlers.onRead(datagram -> memory.received(bytesOf(datagram), System.nanoTime()));
-        ChannelHandler codec = codec(unproven).connectionIdAddressGenerator(socket).build();
+        int packetBytes =
+                maxPacketBytes > QuicPacketSize.SAFE_BYTES && forbidFragments(channel)
+                        ? maxPacketBytes
+                        : QuicPacketSize.SAFE_BYTES;
+        ChannelHandler codec =
+                codec(unproven, packetBytes).connectionIdAddressGenerator(socket).build();
         channel.pipeline()
                 .addLast(
                         socket,
@@ -148,11 +166,27 @@ record QuicListener(
                 .addLast(Handlers.onError(cause -> LOG.debug("cannot process a datagram", cause)));
     }
 
+    /**
+     * Forbids the fragmentation of a socket's packets, and returns whether that succeeded. An
+     * oversized probe would otherwise arrive in fragments, while the data that follows it would be
+     * lost, because packets sent with segmentation offload are never fragmented.
+     */
+    private static boolean forbidFragments(Channel socket) {
+        try {
+            return socket.config().setOption(IP_MTU_DISCOVER, PMTUDISC_PROBE)
+                    && (socket.config().getOption(SO_DOMAIN) != AF_INET6
+                            || socket.config().setOption(IPV6_MTU_DISCOVER, PMTUDISC_PROBE));
+        } catch (ChannelException e) {
+            LOG.debug("cannot forbid fragmentation, so QUIC packets stay small", e);
+            return false;
+        }
+    }
+
     private static int bytesOf(Object datagram) {
         return ((DatagramPacket) datagram).content().readableBytes();
     }
 
-    private QuicServerCodecBuilder codec(UnprovenClients unproven) {
+    private QuicServerCodecBuilder codec(UnprovenClients unproven, int packetBytes) {
         // Skip address validation only while memory is plentiful, so that packets with forged
         // addresses cannot cause real clients to be shed.
         BiPredicate<ByteBuf, InetSocketAddress> needsNoRetry =
@@ -173,7 +207,8 @@ record QuicListener(
                         .initialMaxStreamDataUnidirectional(CONTROL_STREAM_WINDOW_BYTES)
                         .initialMaxStreamsBidirectional(serverContext.limits.streams())
                         .initialMaxStreamsUnidirectional(CONTROL_STREAMS)
-                        .maxSendUdpPayloadSize(MAX_PACKET_BYTES)
+                        .maxSendUdpPayloadSize(packetBytes)
+                        .discoverPmtu(packetBytes > QuicPacketSize.SAFE_BYTES)
                         .maxRecvUdpPayloadSize(1500)
                         // Ask clients not to change their address; see QuicAddressGuard.
                         .activeMigration(false)
@@ -184,7 +219,7 @@ record QuicListener(
         if (threads.epoll()) {
             codec.option(
                     QuicChannelOption.SEGMENTED_DATAGRAM_PACKET_ALLOCATOR,
-                    EpollQuicUtils.newSegmentedAllocator(SEGMENTS));
+                    EpollQuicUtils.newSegmentedAllocator(MAX_BATCH_BYTES / packetBytes));
         }
         return codec;
     }

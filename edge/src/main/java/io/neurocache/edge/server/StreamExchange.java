@@ -168,6 +168,10 @@ final class StreamExchange extends BaseExchange {
             fields = fields.toBuilder().add("content-length", "0").build();
         }
         endSent = kind == BodyKind.EMPTY || kind == BodyKind.NONE || hasEmptyBody();
+        if (channel != null && hasTrailers && source() == Outcome.TO_PEER) {
+            // The object is still being stored, so its body and checksum follow in a later task.
+            channel.pipeline().addFirst(new QuicCork());
+        }
         stream.head(head.status(), fields, storedFields, endSent);
         storedFields.release();
         stream.flushLater();

@@ -22,6 +22,7 @@ import java.util.concurrent.atomic.AtomicLong;
  *   <li>{@code /open/N}: the same without Content-Length, with a trailer
  *   <li>{@code /break/N}: half of N bytes, then a reset of the stream; without Content-Length
  *   <li>{@code /stall/N}: N of a million bytes, then nothing
+ *   <li>{@code /filled/N}: N bytes each of headers, body and trailers, written in a later task
  *   <li>{@code /held}: responds after {@link #release}
  *   <li>anything else: 404 that repeats authority, target and the field {@code x-asked}
  * </ul>
@@ -48,11 +49,24 @@ final class PeerSite implements ExchangeHandler {
             Fields length = Fields.of("Content-Length", "1000000");
             exchange.respond(new ResponseHead(200, length), Unpooled.EMPTY_BUFFER, true);
             exchange.writeBody(Pattern.buffer(0, (int) number(target)));
+        } else if (target.startsWith("/filled/")) {
+            exchange.eventLoop().execute(() -> filled(exchange, (int) number(target)));
         } else if (target.equals("/held")) {
             held.add(exchange);
         } else {
             notFound(exchange);
         }
+    }
+
+    private static void filled(Exchange exchange, int bytes) {
+        // The Huffman code of this letter has eight bits.
+        String text = "X".repeat(bytes);
+        exchange.respond(
+                new ResponseHead(200, Fields.of("Trailer", "last", "first", text)),
+                Unpooled.EMPTY_BUFFER,
+                true);
+        exchange.writeBody(Pattern.buffer(0, bytes));
+        exchange.finish(Fields.of("last", text));
     }
 
     private static long number(String target) {

@@ -9,6 +9,7 @@ import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * Forwards datagrams to a port that can change, as if the process behind an address was killed and
@@ -21,6 +22,8 @@ final class UdpRelay implements AutoCloseable {
     private final DatagramSocket front;
     private final Map<SocketAddress, DatagramSocket> sockets = new ConcurrentHashMap<>();
     private volatile int port;
+    private volatile int maxReplyBytes = MAX_PACKET_BYTES;
+    private final AtomicInteger largestReplyBytes = new AtomicInteger();
 
     UdpRelay(int port) {
         this.port = port;
@@ -40,6 +43,16 @@ final class UdpRelay implements AutoCloseable {
     /** Forwards everything to another port from now on; 0 drops it. */
     void to(int other) {
         port = other;
+    }
+
+    /** Silently drops the server's larger datagrams from now on. */
+    void limitReplies(int bytes) {
+        maxReplyBytes = bytes;
+    }
+
+    /** Returns the size of the largest datagram forwarded to a client since the last call. */
+    int takeLargestReplyBytes() {
+        return largestReplyBytes.getAndSet(0);
     }
 
     private void forwards() {
@@ -71,7 +84,8 @@ final class UdpRelay implements AutoCloseable {
     private void backwards(DatagramSocket socket, SocketAddress client) {
         DatagramPacket packet = new DatagramPacket(new byte[MAX_PACKET_BYTES], MAX_PACKET_BYTES);
         while (receive(socket, packet)) {
-            if (packet.getPort() == port) {
+            if (packet.getPort() == port && packet.getLength() <= maxReplyBytes) {
+                largestReplyBytes.accumulateAndGet(packet.getLength(), Math::max);
                 send(front, packet, client);
             }
         }
