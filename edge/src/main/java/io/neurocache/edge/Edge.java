@@ -13,6 +13,7 @@ import io.neurocache.edge.client.PoolCounters;
 import io.neurocache.edge.client.Purpose;
 import io.neurocache.edge.client.pool.OriginPool;
 import io.neurocache.edge.client.pool.PeerPool;
+import io.neurocache.edge.client.pool.PeerSockets;
 import io.neurocache.edge.http.address.OriginAddress;
 import io.neurocache.edge.http.rules.CacheKey;
 import io.neurocache.edge.model.coherence.Cluster;
@@ -78,24 +79,6 @@ public final class Edge extends EdgeCore {
             SlabConfig slab,
             Function<ObjectWords, EvictionPolicy> policy,
             OriginOptions origins,
-            Cluster cluster,
-            ObjectCatalog objectCatalog,
-            EdgeObservers observers)
-            throws IOException {
-        PeerOptions peers = PeerOptions.defaults();
-        return open(config, slab, policy, origins, peers, cluster, objectCatalog, observers);
-    }
-
-    /**
-     * Opens an edge with custom limits and timeouts for its calls to peers.
-     *
-     * @throws IOException if the slab cannot be opened
-     */
-    public static Edge open(
-            EdgeConfig config,
-            SlabConfig slab,
-            Function<ObjectWords, EvictionPolicy> policy,
-            OriginOptions origins,
             PeerOptions peers,
             Cluster cluster,
             ObjectCatalog objectCatalog,
@@ -135,19 +118,19 @@ public final class Edge extends EdgeCore {
                     IoThreads.start(
                             IoThreads.Transport.BEST,
                             count == 0 ? Runtime.getRuntime().availableProcessors() : count);
-            return new Sockets(
-                    new WatchedEnvironment(EdgeEnvironment.real()),
-                    threads,
+            var tcp = new ReflectiveChannelFactory<>(threads.clientChannel());
+            var udp = new ReflectiveChannelFactory<>(threads.datagramChannel());
+            var origins =
                     new OriginPool(
-                            threads.group(),
-                            new ReflectiveChannelFactory<>(threads.clientChannel()),
-                            OpenFiles.ofProcess().originSockets(),
-                            options),
+                            threads.group(), tcp, OpenFiles.ofProcess().originSockets(), options);
+            var peers =
                     new PeerPool(
                             threads.group(),
-                            new ReflectiveChannelFactory<>(threads.datagramChannel()),
+                            new PeerSockets(udp, tcp, origins.freeSockets()),
                             peerOptions,
-                            EdgeEnvironment.real().clock()));
+                            EdgeEnvironment.real().clock());
+            return new Sockets(
+                    new WatchedEnvironment(EdgeEnvironment.real()), threads, origins, peers);
         }
 
         Outside outside() {

@@ -10,6 +10,7 @@ import io.neurocache.edge.EdgeConfig;
 import io.neurocache.edge.EdgeObservers;
 import io.neurocache.edge.cache.upstream.PeerSet;
 import io.neurocache.edge.client.OriginOptions;
+import io.neurocache.edge.client.PeerOptions;
 import io.neurocache.edge.model.environment.EdgeEnvironment;
 import io.neurocache.edge.model.exchange.Outcome;
 import io.neurocache.edge.model.exchange.RequestRecord;
@@ -205,6 +206,7 @@ final class Startup {
                                 slab,
                                 foundation.eviction()::open,
                                 origins,
+                                PeerOptions.defaults().withTransport(settings.peerTransport()),
                                 foundation.cluster(),
                                 catalog,
                                 observers);

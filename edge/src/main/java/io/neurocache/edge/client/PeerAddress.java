@@ -12,7 +12,7 @@ import java.util.Set;
  * <p>Two addresses with different keys are treated as different peers and never share a connection.
  *
  * @param host a lowercase host name or an IP address. IPv6 addresses are written without brackets.
- * @param port the UDP port, from 1 to 65535
+ * @param port the TCP and UDP port, from 1 to 65535
  * @param accepted the fingerprints of the keys that the peer may present. There is always at least
  *     one, and there are two during key rotation.
  */

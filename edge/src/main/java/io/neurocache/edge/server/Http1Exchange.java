@@ -4,12 +4,15 @@ import io.netty.buffer.ByteBuf;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.HttpVersion;
+import io.neurocache.edge.http.PeerFraming;
 import io.neurocache.edge.http.ResponseHead;
 import io.neurocache.edge.http.Tokens;
 import io.neurocache.edge.model.exchange.HeadBuffer;
+import io.neurocache.edge.model.exchange.Outcome;
 import io.neurocache.edge.server.codec.Http1Decoder.Request;
 import java.util.Objects;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * An exchange (one request and its response) on an HTTP/1.0 or HTTP/1.1 connection.
@@ -100,18 +103,13 @@ final class Http1Exchange extends BaseExchange {
     @Override
     void sendHead(ResponseHead head, ByteBuf storedFields, BodyKind kind) {
         tunnel = kind == BodyKind.TUNNEL;
-        chunked = kind == BodyKind.OPEN && protocol() == HttpVersion.HTTP_1_1;
+        chunked = needsChunks(head, kind) && protocol() == HttpVersion.HTTP_1_1;
         endsWithConnection = tunnel || (kind == BodyKind.OPEN && !chunked);
         // If the client expected a 100 response and did not get one, it may or may not send the
         // body (RFC 9110 §10.1.1). Disable keep-alive in that case, because the start of the next
         // request is unknown.
         keepAlive &= !endsWithConnection && !continuePending && !client.server().drainAnnounced;
-        HeadBuffer bytes = head(head.status()).add(head.fields());
-        if (chunked) {
-            bytes.add("Transfer-Encoding", "chunked");
-        } else if (kind == BodyKind.EMPTY) {
-            bytes.add("Content-Length", "0");
-        }
+        HeadBuffer bytes = framedHead(head, kind);
         if (tunnel) {
             String chosen = Objects.requireNonNullElse(head.fields().combined("Upgrade"), upgrade);
             bytes.add("Connection", "Upgrade").add("Upgrade", Tokens.oneLine(chosen));
@@ -120,7 +118,7 @@ final class Http1Exchange extends BaseExchange {
         } else if (protocol() == HttpVersion.HTTP_1_0) {
             bytes.add("Connection", "keep-alive");
         }
-        String altSvc = secure() ? client.server().altSvc(connection()) : null;
+        String altSvc = altSvc();
         if (altSvc != null) {
             bytes.add("Alt-Svc", altSvc);
         }
@@ -129,6 +127,41 @@ final class Http1Exchange extends BaseExchange {
         if (tunnel) {
             connection.startTunnel();
         }
+    }
+
+    /** Returns whether the body has no known length, or is followed by a checksum for a peer. */
+    private boolean needsChunks(ResponseHead head, BodyKind kind) {
+        return kind == BodyKind.OPEN
+                || (source() == Outcome.TO_PEER
+                        && kind == BodyKind.LENGTH
+                        && !hasEmptyBody()
+                        && head.fields().contains("Trailer"));
+    }
+
+    /** Encodes the status line, the handler's headers and the headers that frame the body. */
+    private HeadBuffer framedHead(ResponseHead head, BodyKind kind) {
+        HeadBuffer bytes = head(head.status());
+        if (chunked && kind == BodyKind.LENGTH) {
+            bytes.add(PeerFraming.forChunks(head.fields())).add("Connection", PeerFraming.LENGTH);
+        } else {
+            bytes.add(head.fields());
+        }
+        if (chunked) {
+            bytes.add("Transfer-Encoding", "chunked");
+        } else if (kind == BodyKind.EMPTY) {
+            bytes.add("Content-Length", "0");
+        }
+        return bytes;
+    }
+
+    /**
+     * Returns the advertisement for HTTP/3, if any. A peer gets none, because it would pass the
+     * header on to its own clients.
+     */
+    private @Nullable String altSvc() {
+        return secure() && source() != Outcome.TO_PEER
+                ? client.server().altSvc(connection())
+                : null;
     }
 
     @Override

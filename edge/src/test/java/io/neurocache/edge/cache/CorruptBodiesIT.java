@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.neurocache.edge.cache.upstream.PeerSet;
+import io.neurocache.edge.client.PeerTransport;
 import io.neurocache.edge.http.glob.Glob;
 import io.neurocache.edge.model.config.Limits;
 import io.neurocache.edge.model.config.RouteKey;
@@ -16,10 +17,11 @@ import io.neurocache.edge.server.limits.ServerCounters;
 import io.neurocache.edge.testing.Await;
 import io.neurocache.edge.testing.Conversation;
 import io.neurocache.edge.testing.EdgeRig;
-import io.neurocache.edge.testing.FakeCluster;
 import io.neurocache.edge.testing.FakeOrigin;
+import io.neurocache.edge.testing.LocalCatalog;
 import io.neurocache.edge.testing.PeerSets;
 import io.neurocache.edge.testing.Rules;
+import io.neurocache.edge.testing.Unobserved;
 import java.io.IOException;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
@@ -37,17 +39,24 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests what happens when an object is corrupted in the slab of the edge that fetched it. */
 @SuppressWarnings("NullAway.Init") // Initialized by start().
 @Tag("long")
+@ParameterizedClass
+@EnumSource(PeerTransport.class)
 class CorruptBodiesIT {
     private static final String MARK = "the start of the body;";
     private static final int LARGE = 1 << 20;
 
     @TempDir Path folder;
+
+    @Parameter PeerTransport transport = PeerTransport.HTTP3;
     private final CompletableFuture<Void> rest = new CompletableFuture<>();
     private volatile String body;
     private volatile String field = "Content-Type: image/png";
@@ -80,12 +89,14 @@ class CorruptBodiesIT {
     private EdgeRig startEdge(String name) throws IOException {
         Rule rule =
                 Rules.of(Glob.of("**"), List.of(origin.address())).with(RouteKey.COMPRESS, true);
-        return EdgeRig.start(
+        return EdgeRig.startPeer(
+                transport,
                 Files.createDirectories(folder.resolve(name)),
                 new Routes(List.of(rule)),
                 Limits.DEFAULTS,
                 16 << 20,
-                edge -> new FakeCluster(edge::apply));
+                LocalCatalog::new,
+                Unobserved.CACHE);
     }
 
     @AfterEach

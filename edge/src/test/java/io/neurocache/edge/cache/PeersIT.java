@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.neurocache.edge.cache.upstream.PeerSet;
+import io.neurocache.edge.client.PeerTransport;
 import io.neurocache.edge.http.address.AddressRange;
 import io.neurocache.edge.http.address.HostMap;
 import io.neurocache.edge.http.glob.Glob;
@@ -30,6 +31,7 @@ import io.neurocache.edge.testing.PeerSets;
 import io.neurocache.edge.testing.Purges;
 import io.neurocache.edge.testing.Rules;
 import io.neurocache.edge.testing.SharedCatalog;
+import io.neurocache.edge.testing.Unobserved;
 import java.io.IOException;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
@@ -53,17 +55,24 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests edges that fetch objects from each other. */
 @Tag("long")
+@ParameterizedClass
+@EnumSource(PeerTransport.class)
 class PeersIT {
     private static final int EDGES = 3;
     private static final String ERROR = "error";
 
     @TempDir Path folder;
+
+    @Parameter PeerTransport transport = PeerTransport.HTTP3;
 
     private final SharedCatalog directory = new SharedCatalog();
     private final FileOrigin film = new FileOrigin(9 << 20);
@@ -83,13 +92,14 @@ class PeersIT {
             int self = member;
             Path own = Files.createDirectory(folder.resolve("edge-" + member));
             rigs.add(
-                    EdgeRig.start(
+                    EdgeRig.startPeer(
+                            transport,
                             own,
                             new Routes(List.of(route(origin))),
                             Limits.DEFAULTS,
                             EdgeRig.SLAB_BYTES,
-                            edge -> new FakeCluster(edge::apply),
-                            cluster -> directory.of(self, cluster)));
+                            cluster -> directory.of(self, cluster),
+                            Unobserved.CACHE));
             peers.add(new PeerSet.Peer(member, edge(member).peerAddress(), PeerSet.Place.DEFAULT));
         }
         for (int member = 1; member <= EDGES; member++) {

@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.neurocache.edge.cache.upstream.PeerSet;
 import io.neurocache.edge.cache.upstream.PeerSet.Peer;
 import io.neurocache.edge.cache.upstream.PeerSet.Place;
+import io.neurocache.edge.client.PeerTransport;
 import io.neurocache.edge.http.address.AddressRange;
 import io.neurocache.edge.http.address.HostMap;
 import io.neurocache.edge.http.address.HostPort;
@@ -29,7 +30,6 @@ import io.neurocache.edge.model.tls.ServerCertificates;
 import io.neurocache.edge.testing.Await;
 import io.neurocache.edge.testing.Conversation;
 import io.neurocache.edge.testing.EdgeRig;
-import io.neurocache.edge.testing.FakeCluster;
 import io.neurocache.edge.testing.FakeOrigin;
 import io.neurocache.edge.testing.PeerSets;
 import io.neurocache.edge.testing.Purges;
@@ -62,7 +62,10 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
@@ -72,12 +75,16 @@ import org.junit.jupiter.params.provider.ValueSource;
 @SuppressWarnings("NullAway.Init") // Initialized by start().
 @Order(5)
 @Tag("long")
+@ParameterizedClass
+@EnumSource(PeerTransport.class)
 class ShieldIT {
     private static final List<Place> PLACES =
             List.of(new Place("syd", 1), new Place("syd", 1L << 50), new Place("fra", 1));
     private static final int OWNERS_MAX_BODY = 64 << 10;
 
     @TempDir Path folder;
+
+    @Parameter PeerTransport transport = PeerTransport.HTTP3;
 
     private final List<EdgeRig> rigs = new ArrayList<>();
     private final SharedCatalog catalog = new SharedCatalog();
@@ -139,11 +146,12 @@ class ShieldIT {
                             ? new Limits(Map.of(Limit.MAX_BODY, (long) OWNERS_MAX_BODY))
                             : Limits.DEFAULTS;
             rigs.add(
-                    EdgeRig.start(
+                    EdgeRig.startPeer(
+                            transport,
                             Files.createDirectory(folder.resolve("n" + id)),
                             routes,
                             limits,
-                            edge -> new FakeCluster(edge::apply),
+                            EdgeRig.SLAB_BYTES,
                             cluster -> catalog.of(member, cluster),
                             new Reports(member)));
             peers.add(new Peer(id, rigs.getLast().peerAddress(), PLACES.get(id - 1)));

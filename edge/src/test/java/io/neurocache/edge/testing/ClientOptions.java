@@ -43,6 +43,7 @@ public final class ClientOptions {
                         old.idleTimeout(),
                         old.maxAge());
         return new PeerOptions(
+                base.transport(),
                 pooling,
                 limits.maxPeers,
                 base.connect(),
@@ -64,6 +65,7 @@ public final class ClientOptions {
                         times.idle,
                         old.maxAge());
         return new PeerOptions(
+                base.transport(),
                 pooling,
                 base.maxPeers(),
                 times.connect,
@@ -76,6 +78,7 @@ public final class ClientOptions {
 
     public static PeerOptions with(PeerOptions base, BackOff backOff) {
         return new PeerOptions(
+                base.transport(),
                 base.pooling(),
                 base.maxPeers(),
                 base.connect(),

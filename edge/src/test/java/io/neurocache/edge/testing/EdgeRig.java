@@ -12,6 +12,7 @@ import io.neurocache.edge.cache.upstream.PeerSet;
 import io.neurocache.edge.client.OriginOptions;
 import io.neurocache.edge.client.PeerAddress;
 import io.neurocache.edge.client.PeerOptions;
+import io.neurocache.edge.client.PeerTransport;
 import io.neurocache.edge.handler.access.AccessToken;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.PeerRequestInfo;
@@ -127,7 +128,31 @@ public final class EdgeRig implements AutoCloseable {
                 directoryOf,
                 LruPolicy::new,
                 Unobserved.CACHE,
-                OriginOptions.defaults());
+                OriginOptions.defaults(),
+                PeerTransport.HTTP3);
+    }
+
+    /** Starts an edge in a {@link FakeCluster} that reaches its peers over the given transport. */
+    public static EdgeRig startPeer(
+            PeerTransport transport,
+            Path folder,
+            Routes routes,
+            Limits limits,
+            long slabBytes,
+            Function<Cluster, ObjectCatalog> directoryOf,
+            CacheObserver observer)
+            throws IOException {
+        return start(
+                folder,
+                routes,
+                limits,
+                slabBytes,
+                edge -> new FakeCluster(edge::apply),
+                directoryOf,
+                LruPolicy::new,
+                observer,
+                OriginOptions.defaults(),
+                transport);
     }
 
     /** Starts an edge with an observer. */
@@ -148,7 +173,8 @@ public final class EdgeRig implements AutoCloseable {
                 directoryOf,
                 LruPolicy::new,
                 observer,
-                OriginOptions.defaults());
+                OriginOptions.defaults(),
+                PeerTransport.HTTP3);
     }
 
     /** Starts a standalone edge with the given options for its connections to origins. */
@@ -163,7 +189,8 @@ public final class EdgeRig implements AutoCloseable {
                 LocalCatalog::new,
                 LruPolicy::new,
                 Unobserved.CACHE,
-                origins);
+                origins,
+                PeerTransport.HTTP3);
     }
 
     /** Starts a standalone edge with an eviction policy. */
@@ -179,7 +206,8 @@ public final class EdgeRig implements AutoCloseable {
                 LocalCatalog::new,
                 policy,
                 Unobserved.CACHE,
-                OriginOptions.defaults());
+                OriginOptions.defaults(),
+                PeerTransport.HTTP3);
     }
 
     private static EdgeRig start(
@@ -191,7 +219,8 @@ public final class EdgeRig implements AutoCloseable {
             Function<Cluster, ObjectCatalog> directoryOf,
             Function<ObjectWords, EvictionPolicy> policy,
             CacheObserver observer,
-            OriginOptions origins)
+            OriginOptions origins,
+            PeerTransport transport)
             throws IOException {
         EdgeConfig config = config(limits);
         SlabConfig slab = SlabConfig.of(folder.resolve("slab"), slabBytes);
@@ -203,7 +232,7 @@ public final class EdgeRig implements AutoCloseable {
                         slab,
                         policy,
                         origins,
-                        patientWithPeers(),
+                        patientWithPeers().withTransport(transport),
                         cluster,
                         directoryOf.apply(cluster),
                         new EdgeObservers(

@@ -45,8 +45,8 @@ final class ConnectionPools {
             EventLoopGroup group,
             OriginOptions.Pooling pooling,
             Duration pingAfter,
-            int maxSockets) {
-        this.freeSockets = new Semaphore(maxSockets);
+            Semaphore freeSockets) {
+        this.freeSockets = freeSockets;
         this.pooling = pooling;
         this.pingNanos = pingAfter.toNanos();
         for (EventExecutor each : group) {
@@ -55,6 +55,10 @@ final class ConnectionPools {
             }
         }
         Check.argument(!loops.isEmpty(), "the event loop group is empty");
+    }
+
+    Semaphore freeSockets() {
+        return freeSockets;
     }
 
     HostResolver names() {

@@ -107,7 +107,7 @@ final class Http2OriginConnection extends SharedConnection {
             Channel channel,
             boolean tls,
             Semaphore readAhead) {
-        super(owner, context, MAX_RESETS);
+        super(owner, context, MAX_RESETS, /* probePeriods= */ 1);
         this.channel = channel;
         this.tls = tls;
         this.readAhead = readAhead;
@@ -213,17 +213,20 @@ final class Http2OriginConnection extends SharedConnection {
     }
 
     @Override
-    void probe(long silentNanos) {
+    public void probe() {
         if (count(transfer -> !transfer.head().isGrpc()) == 0) {
             // Do not probe a connection that carries only gRPC calls, because gRPC servers
             // disconnect after three PINGs without data.
-            silentPeriods = 0;
-        } else if (silentPeriods == 1) {
-            var _ = channel.writeAndFlush(new DefaultHttp2PingFrame(0));
+            silence.received();
         } else {
-            long millis = TimeUnit.NANOSECONDS.toMillis(silentNanos);
-            close("the origin sent nothing for " + millis + " ms and did not respond to a PING");
+            var _ = channel.writeAndFlush(new DefaultHttp2PingFrame(0));
         }
+    }
+
+    @Override
+    public void giveUp(long silentNanos) {
+        long millis = TimeUnit.NANOSECONDS.toMillis(silentNanos);
+        close("the origin sent nothing for " + millis + " ms and did not respond to a PING");
     }
 
     /** Handles connection-level frames, such as SETTINGS and GOAWAY. */

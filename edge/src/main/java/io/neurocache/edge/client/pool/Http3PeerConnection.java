@@ -19,6 +19,7 @@ import io.netty.handler.codec.quic.QuicStreamLimitChangedEvent;
 import io.netty.handler.codec.quic.QuicStreamType;
 import io.neurocache.edge.client.OriginFailure;
 import io.neurocache.edge.client.transport.PeerSocketMonitor;
+import io.neurocache.edge.client.transport.SilenceDetector;
 import io.neurocache.edge.model.config.Limit;
 import java.util.List;
 import java.util.Objects;
@@ -27,10 +28,8 @@ import java.util.Objects;
  * An HTTP/3 connection to a peer (another node in the cluster).
  *
  * <p>A peer that is killed sends no GOAWAY, and a restarted peer silently drops packets for
- * connections that it does not recognize. To detect both cases, the connection sends a probe frame
- * whenever a call is waiting and nothing has arrived for one ping interval. If nothing arrives for
- * two more intervals, the connection is closed. A live peer acknowledges the probe within about 25
- * ms, no matter how long its response takes.
+ * connections that it does not recognize. The {@link SilenceDetector} notices both cases. A live
+ * peer acknowledges the probe within about 25 ms, no matter how long its response takes.
  */
 final class Http3PeerConnection extends SharedConnection {
     private static final int MAX_FIELD_SECTION_BYTES = 512 << 10;
@@ -56,7 +55,7 @@ final class Http3PeerConnection extends SharedConnection {
 
     /** Creates a connection and adds its handlers to a channel that is about to connect. */
     Http3PeerConnection(ConnectionOwner owner, ConnectionContext context, QuicChannel channel) {
-        super(owner, context, MAX_BROKEN_STREAMS);
+        super(owner, context, MAX_BROKEN_STREAMS, SilenceDetector.PEER_PERIODS);
         this.channel = channel;
         var settings =
                 new Http3Settings()
@@ -98,17 +97,20 @@ final class Http3PeerConnection extends SharedConnection {
     SharedStream createStream() {
         if (streams.isEmpty()) {
             // The peer must acknowledge the request, so no separate probe is needed.
-            silentPeriods = 1;
+            silence.probed();
         }
         return new Http3PeerStream(this, channel);
     }
 
     @Override
-    void probe(long silentNanos) {
+    public void giveUp(long silentNanos) {
+        close(silence.describeTimeout());
+    }
+
+    @Override
+    public void probe() {
         QuicStreamChannel control = Http3.getLocalControlStream(channel);
-        if (silentPeriods > 2) {
-            close("no packet received within " + 2 * context.pingNanos() / 1_000_000 + " ms");
-        } else if (silentPeriods == 1 && control != null) {
+        if (control != null) {
             var _ =
                     control.writeAndFlush(
                             new DefaultHttp3UnknownFrame(RESERVED_TYPE, Unpooled.EMPTY_BUFFER));

@@ -74,7 +74,8 @@ public final class OriginPool implements OriginClient, AutoCloseable {
             OriginOptions options) {
         OriginOptions.Health rules = options.health();
         this.connections =
-                new ConnectionPools(group, options.pooling(), rules.pingAfter(), maxSockets);
+                new ConnectionPools(
+                        group, options.pooling(), rules.pingAfter(), new Semaphore(maxSockets));
         this.tls = new OriginTls(options.authorities());
         this.ticker = group.ticker();
         this.origins = new Origins(rules, names(), ticker, this::startSweeps);
@@ -218,6 +219,13 @@ public final class OriginPool implements OriginClient, AutoCloseable {
 
     public PoolCounters counters() {
         return connections.counters();
+    }
+
+    /**
+     * Returns the permits for opening sockets, so that connections to peers can share the limit.
+     */
+    public Semaphore freeSockets() {
+        return connections.freeSockets();
     }
 
     /**

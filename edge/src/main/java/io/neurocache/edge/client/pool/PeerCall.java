@@ -1,16 +1,16 @@
 package io.neurocache.edge.client.pool;
 
 import io.netty.channel.EventLoop;
+import io.netty.util.concurrent.Future;
 import io.neurocache.edge.client.Caller;
 import io.neurocache.edge.client.OriginFailure.Kind;
 import io.neurocache.edge.client.OriginListener;
 import io.neurocache.edge.client.PeerAddress;
 import io.neurocache.edge.client.PeerOptions;
-import io.neurocache.edge.client.message.RequestSection;
 import io.neurocache.edge.client.message.ResponseFraming;
+import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.ResponseHead;
-import io.neurocache.edge.model.config.Limit;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -19,102 +19,100 @@ import org.jspecify.annotations.Nullable;
  * A call to a peer (another node in the cluster). Rather than wait for a busy or failing peer, the
  * call fails immediately, so that the caller can try the next peer or the origin.
  */
-final class PeerCall extends PooledCall {
-    /**
-     * The number of paused streams at which a connection accepts no new calls. The limit leaves
-     * room for the streams' flow-control windows to triple in size before the unread data stalls
-     * the connection.
-     */
-    private static final int MAX_PAUSED_STREAMS = 16;
+abstract class PeerCall extends PooledCall {
+    /** The size of the largest remainder of a canceled response that is still read. */
+    private static final int MAX_DRAINED_BYTES = 64 << 10;
 
-    private final PeerConnections peers;
-    private final PeerTracker tracker;
-    private final PeerOptions options;
-    private final PeerAddress peer;
+    final PeerTracker tracker;
+    final PeerOptions options;
+    final PeerAddress peer;
+    private final Transfer.Destination destination;
+
+    /** The number of body bytes that have yet to arrive, or -1 if it is unknown. */
+    private long remainingBytes = -1;
+
+    private @Nullable Future<?> drainTimeout;
 
     PeerCall(
             PeerConnections peers,
-            PeerTracker tracker,
-            PeerOptions options,
             EventLoop loop,
             PeerAddress peer,
             RequestHead head,
             Object client,
             OriginListener listener) {
         super(loop, head, 0, new Caller(client, null), listener);
-        this.peers = peers;
-        this.tracker = tracker;
-        this.options = options;
+        this.tracker = peers.tracker;
+        this.options = peers.options;
+        this.destination = peers.destination;
         this.peer = peer;
     }
 
-    @Override
-    void acquire(boolean fresh) {
-        PeerLane lane = selectLane();
-        ConnectionPool connections = peers.at(loop, peer, lane);
-        if (fresh) {
-            connections.counters().repeats.increment();
-        }
-        SharedConnection connection = connections.accepting();
-        boolean isServed = connection != null || peers.connect(loop, peer, lane);
-        if (connection == null && tracker.isSuspect(peer)) {
-            long millis = TimeUnit.NANOSECONDS.toMillis(tracker.leftNanos(peer));
-            String next = millis > 0 ? "next attempt in " + millis + " ms" : "reconnecting";
-            reject(Kind.UNREACHABLE, "the peer failed recently; " + next);
-        } else if (!isServed) {
-            int max = options.maxPeers();
-            reject(Kind.OVERLOADED, "all " + max + " peer connections are in use");
-        } else if (connection != null && isBlocked(connection)) {
-            reject(
-                    Kind.OVERLOADED,
-                    "the connection to this peer is blocked by slow clients or long-running"
-                            + " responses");
-        } else if (isTooLarge(connection)) {
-            reject(Kind.MALFORMED, "the request headers are too large for this peer");
-        } else if (connections.isQueueFull()) {
+    /** Fails the call because it would have to wait for a connection to a failing peer. */
+    void rejectSuspect() {
+        long millis = TimeUnit.NANOSECONDS.toMillis(tracker.leftNanos(peer));
+        String next = millis > 0 ? "next attempt in " + millis + " ms" : "reconnecting";
+        reject(Kind.UNREACHABLE, "the peer failed recently; " + next);
+    }
+
+    void enterUnlessFull(ConnectionPool pool, boolean fresh) {
+        if (pool.isQueueFull()) {
             reject(Kind.OVERLOADED, "too many requests are waiting for this peer");
+            return;
+        }
+        if (fresh) {
+            pool.counters().repeats.increment();
+        }
+        enter(pool, destination, fresh);
+    }
+
+    @Override
+    public void onResponse(ResponseHead response, long bodyLength) {
+        remainingBytes = bodyLength;
+        super.onResponse(response, bodyLength);
+    }
+
+    @Override
+    public void onData(int bytes) {
+        if (remainingBytes >= bytes) {
+            remainingBytes -= bytes;
+        } else if (remainingBytes >= 0) {
+            interrupt(Kind.MALFORMED, "the response body exceeds its declared length");
+        }
+    }
+
+    @Override
+    public void onComplete(Fields trailers) {
+        if (remainingBytes > 0) {
+            fail(Kind.TRUNCATED, "the response body is shorter than its declared length");
         } else {
-            enter(connections, peers.destination(), fresh);
+            super.onComplete(trailers);
         }
     }
 
     /**
-     * Selects the connection to use. The main connection counts as crowded as soon as it has enough
-     * streams to become blocked, because it takes some time to detect slow readers.
+     * Cancels the call, but reads a short response to its end. Callers routinely cancel such
+     * responses, for example if the peer does not have an object. Aborting them would close a TCP
+     * connection, and would count toward an HTTP/3 connection's limit on resets.
      */
-    private PeerLane selectLane() {
-        SharedConnection main = peers.at(loop, peer, PeerLane.MAIN).accepting();
-        boolean isCrowded =
-                main != null
-                        && (main.streams.size() >= MAX_PAUSED_STREAMS || !main.mayOpenStream());
-        PeerLane lane = PeerLane.of(transfer.head(), transfer.client(), isCrowded);
-        return lane != PeerLane.MAIN && peers.connect(loop, peer, lane) ? lane : PeerLane.MAIN;
+    @Override
+    public void cancel() {
+        if (transfer.isWanted() && remainingBytes >= 0 && remainingBytes <= MAX_DRAINED_BYTES) {
+            drainTimeout =
+                    loop.schedule(
+                            this::close,
+                            options.pooling().waitTimeout().toNanos(),
+                            TimeUnit.NANOSECONDS);
+            transfer.abandon();
+        } else {
+            super.cancel();
+        }
     }
 
-    /**
-     * Returns whether a new call would probably be delayed on this connection. That is the case if
-     * too many responses are paused, or if all streams are in use and most of them are
-     * long-running.
-     */
-    private boolean isBlocked(SharedConnection connection) {
-        long nanos = options.pooling().waitTimeout().toNanos();
-        return connection.count(other -> other.isHeldUp(nanos)) >= MAX_PAUSED_STREAMS
-                || (!connection.mayOpenStream()
-                        && connection.count(
-                                        other -> other.waitsForClient() && other.hasLasted(nanos))
-                                > connection.streams.size() / 2);
-    }
-
-    /**
-     * Returns whether the request may exceed the peer's header limit. The peer would respond by
-     * closing the connection, which would abort the calls of all other clients.
-     */
-    private boolean isTooLarge(@Nullable SharedConnection connection) {
-        long maxBytes =
-                connection instanceof Http3PeerConnection open
-                        ? open.maxRequestBytes()
-                        : Limit.MAX_HEADER.defaultValue();
-        return RequestSection.maxHttp3Bytes(addressedHead()) > maxBytes;
+    @Override
+    void finished() {
+        if (drainTimeout != null) {
+            drainTimeout.cancel(false);
+        }
     }
 
     @Override

@@ -1,34 +1,41 @@
 package io.neurocache.edge.client.pool;
 
 import io.netty.channel.EventLoop;
+import io.netty.channel.EventLoopGroup;
 import io.neurocache.edge.client.PeerAddress;
 import io.neurocache.edge.client.PeerOptions;
+import io.neurocache.edge.client.transport.SilenceDetector;
 import io.neurocache.edge.model.config.OriginSite;
-import java.util.List;
+import java.time.Duration;
+import java.util.Set;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Predicate;
 
 /**
- * Manages the connections to all peers. Each event loop has at most one non-draining connection to
- * each peer in each {@link PeerLane}, and the total number of connections per loop is limited.
+ * The base class that manages the connections to all peers over one transport.
  *
  * <p>This class is thread-safe, but a method that takes an event loop must be called on that loop.
  */
-final class PeerConnections {
-    private final ConnectionPools pools;
-    private final QuicConnector.Resources quic;
-    private final PeerOptions options;
-    private final PeerTracker tracker;
-    private final Transfer.Destination destination;
+abstract class PeerConnections {
+    final ConnectionPools pools;
+    final PeerOptions options;
+    final PeerTracker tracker;
 
-    PeerConnections(
-            ConnectionPools pools,
-            QuicConnector.Resources quic,
-            PeerOptions options,
-            PeerTracker tracker) {
-        this.pools = pools;
-        this.quic = quic;
+    /** How long a peer with calls in progress may be silent before it is probed. */
+    final Duration probeAfter;
+
+    /**
+     * The destination of all calls. It has no TLS server name, because peers are identified by
+     * their keys.
+     */
+    final Transfer.Destination destination;
+
+    PeerConnections(EventLoopGroup group, Semaphore freeSockets, PeerOptions options) {
         this.options = options;
-        this.tracker = tracker;
+        this.probeAfter = options.silence().dividedBy(SilenceDetector.PEER_PERIODS);
+        this.pools = new ConnectionPools(group, options.pooling(), probeAfter, freeSockets);
+        this.tracker = new PeerTracker(options, System::nanoTime);
         long silenceNanos = Math.min(options.head().toNanos(), options.stall().toNanos());
         this.destination =
                 new Transfer.Destination(
@@ -39,37 +46,18 @@ final class PeerConnections {
                         silenceNanos);
     }
 
-    /**
-     * Returns the destination settings that all calls to peers use. They contain no TLS server
-     * name, because peers are identified by their keys.
-     */
-    Transfer.Destination destination() {
-        return destination;
+    /** Opens a connection in the background, unless one exists or the peer is in backoff. */
+    abstract void prepare(EventLoop loop, PeerAddress peer);
+
+    /** Drops the state of all other peers, and closes their connections once they are idle. */
+    void retain(Set<PeerAddress> members) {
+        tracker.retain(members);
+        disconnect(peer -> !members.contains(peer));
     }
 
-    /** Returns the pool for a peer, which may not have a connection yet. */
-    ConnectionPool at(EventLoop loop, PeerAddress peer, PeerLane lane) {
-        return pools.at(loop, new QuicConnector(quic, peer, lane));
-    }
-
-    /**
-     * Opens a connection to a peer unless one already exists. Returns false if the peer is in
-     * backoff, or if the event loop has reached its connection limit and has no idle connection to
-     * close.
-     */
-    boolean connect(EventLoop loop, PeerAddress peer, PeerLane lane) {
-        ConnectionPool pool = at(loop, peer, lane);
-        if (pool.isServed()) {
-            return true;
-        }
-        List<ConnectionPool> all = pools.on(loop);
-        int open = all.stream().mapToInt(ConnectionPool::connections).sum();
-        if (tracker.leftNanos(peer) > 0
-                || (open >= options.maxPeers()
-                        && all.stream().noneMatch(ConnectionPool::closeIdle))) {
-            return false;
-        }
-        pool.connect(destination.connectNanos());
-        return true;
+    /** Closes the current connections to the matching peers once they are idle. */
+    void disconnect(Predicate<PeerAddress> isAffected) {
+        pools.close(
+                connector -> connector instanceof PeerConnector to && isAffected.test(to.peer()));
     }
 }

@@ -5,7 +5,8 @@ import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.UploadStep;
 
 /**
- * Identifies one of an event loop's connections to a peer.
+ * Identifies one of an event loop's HTTP/3 connections to a peer, or one of its pools of TCP
+ * connections.
  *
  * <p>Most calls share the main connection, and fall back to the origin if slow visitors block it.
  * Uploaded objects have no origin, and a running call cannot move to another connection, so they
@@ -22,7 +23,10 @@ enum PeerLane {
      * The connection for replication. It also carries the edge's short messages, such as health
      * checks, while the main connection is crowded.
      */
-    INTERNAL;
+    INTERNAL,
+
+    /** The TCP connection that probes a silent peer while the other lanes may be full. */
+    PROBES;
 
     /** Returns the lane that a call should use. */
     static PeerLane of(RequestHead request, Object client, boolean isMainCrowded) {

@@ -1,30 +1,26 @@
 package io.neurocache.edge.client.pool;
 
-import io.netty.channel.ChannelFactory;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
-import io.netty.channel.socket.DatagramChannel;
-import io.netty.handler.codec.quic.Quic;
 import io.neurocache.base.Check;
 import io.neurocache.edge.client.OriginCall;
 import io.neurocache.edge.client.OriginListener;
 import io.neurocache.edge.client.PeerAddress;
 import io.neurocache.edge.client.PeerClient;
 import io.neurocache.edge.client.PeerOptions;
+import io.neurocache.edge.client.PeerTransport;
 import io.neurocache.edge.client.PoolCounters;
-import io.neurocache.edge.client.transport.PeerTls;
 import io.neurocache.edge.http.RequestHead;
-import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Collection;
 import java.util.List;
 import java.util.Set;
 
 /**
- * Fetches objects from peers (the other nodes in the cluster) over pooled HTTP/3 connections.
+ * Fetches objects from peers (the other nodes in the cluster) over pooled connections.
  *
- * <p>Peers use the same {@link ConnectionPool} as origins, but with a single connection per event
- * loop and {@link PeerLane}. Fetching a cached response from a peer is only an optimization,
+ * <p>Peers use the same {@link ConnectionPool} as origins, over either HTTP/3 ({@link Http3Peers})
+ * or TCP ({@link TcpPeers}). Fetching a cached response from a peer is only an optimization,
  * because the origin can also provide the response. Timeouts are therefore short, and after a
  * connection failure, all calls to the peer fail immediately for a backoff period.
  *
@@ -32,31 +28,46 @@ import java.util.Set;
  */
 public final class PeerPool implements PeerClient, AutoCloseable {
 
+    /** Creates the calls of one transport. */
+    private interface Calls {
+        PeerCall create(
+                EventLoop loop,
+                PeerAddress peer,
+                RequestHead head,
+                Object client,
+                OriginListener listener);
+    }
+
+    private final Calls calls;
+
     private final ConnectionPools pools;
     private final PeerConnections connections;
-    private final PeerOptions options;
+
     private final PeerTracker tracker;
 
     /**
      * Creates a pool that serves all event loops in a group. The caller remains responsible for
-     * shutting down the group. If the native QUIC library cannot be loaded, every call fails as
-     * {@code UNREACHABLE}.
+     * shutting down the group. If the native QUIC library cannot be loaded, every HTTP/3 call fails
+     * as {@code UNREACHABLE}.
      *
-     * @param sockets creates UDP sockets for these event loops
+     * @param sockets creates sockets for these event loops
      * @param clock the clock used to check the validity period of certificates
      */
     public PeerPool(
-            EventLoopGroup group,
-            ChannelFactory<? extends DatagramChannel> sockets,
-            PeerOptions options,
-            InstantSource clock) {
-        Duration ping = options.silence().dividedBy(2);
-        this.pools = new ConnectionPools(group, options.pooling(), ping, Integer.MAX_VALUE);
-        this.options = options;
-        this.tracker = new PeerTracker(options, System::nanoTime);
-        PeerTls trust = Quic.isAvailable() ? new PeerTls(clock) : null;
-        var quic = new QuicConnector.Resources(sockets, trust, options, tracker);
-        this.connections = new PeerConnections(pools, quic, options, tracker);
+            EventLoopGroup group, PeerSockets sockets, PeerOptions options, InstantSource clock) {
+        if (options.transport() == PeerTransport.TCP) {
+            var tcp = new TcpPeers(group, sockets, options, clock);
+            this.connections = tcp;
+            this.calls = tcp::newCall;
+        } else {
+            var http3 = new Http3Peers(group, sockets, options, clock);
+            this.connections = http3;
+            this.calls =
+                    (loop, peer, head, client, listener) ->
+                            new Http3PeerCall(http3, loop, peer, head, client, listener);
+        }
+        this.pools = connections.pools;
+        this.tracker = connections.tracker;
     }
 
     @Override
@@ -68,8 +79,7 @@ public final class PeerPool implements PeerClient, AutoCloseable {
             OriginListener listener) {
         pools.check(loop);
         Check.argument(request.isRead(), "only GET and HEAD can be sent to a peer");
-        return new PeerCall(connections, tracker, options, loop, peer, request, client, listener)
-                .start();
+        return calls.create(loop, peer, request, client, listener).start();
     }
 
     @Override
@@ -84,10 +94,7 @@ public final class PeerPool implements PeerClient, AutoCloseable {
 
     @Override
     public void retain(Collection<PeerAddress> members) {
-        Set<PeerAddress> kept = Set.copyOf(members);
-        tracker.retain(kept);
-        pools.close(connector ->
-                connector instanceof QuicConnector quic && !kept.contains(quic.peer()));
+        connections.retain(Set.copyOf(members));
     }
 
     /**
@@ -96,7 +103,7 @@ public final class PeerPool implements PeerClient, AutoCloseable {
      */
     public void connect(Collection<PeerAddress> members) {
         for (PeerAddress member : members) {
-            pools.onEachLoop(loop -> connections.connect(loop, member, PeerLane.MAIN));
+            pools.onEachLoop(loop -> connections.prepare(loop, member));
         }
     }
 

@@ -1,5 +1,6 @@
 package io.neurocache.edge.client.pool;
 
+import io.neurocache.edge.client.OriginFailure;
 import io.neurocache.edge.client.PeerAddress;
 import io.neurocache.edge.client.PeerOptions;
 import java.util.ArrayList;
@@ -10,6 +11,8 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Tracks the latency and backoff state of each peer, so that the fastest available peer can be
@@ -45,6 +48,7 @@ final class PeerTracker {
     /** The latency assumed for a failed peer once its backoff has ended. */
     static final long FAILED_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
+    private static final Logger LOG = LoggerFactory.getLogger(PeerTracker.class);
     private static final int HALF_LIFE_SECONDS = 10;
     private static final double HALF_LIFE_NANOS = TimeUnit.SECONDS.toNanos(HALF_LIFE_SECONDS);
 
@@ -94,6 +98,20 @@ final class PeerTracker {
                         peer, _ -> new Backoff(options.firstBackOff(), options.maxBackOff()));
         backoff.failed(nanoTime.getAsLong());
         return backoff.failures();
+    }
+
+    /**
+     * Records and logs a failure to reach a peer. Connections that fail together cause one warning,
+     * and so does an outage. A wrong key causes a warning for each backoff period.
+     */
+    void report(PeerAddress peer, FailedAttempt failure) {
+        boolean isNew = leftNanos(peer) == 0;
+        int failures = failed(peer);
+        if (isNew && (failures == 1 || failure.kind() == OriginFailure.Kind.UNTRUSTED)) {
+            LOG.warn("peer {}: {}", peer, failure.detail());
+        } else {
+            LOG.debug("peer {}: {} ({} consecutive failures)", peer, failure.detail(), failures);
+        }
     }
 
     /** Returns whether the last connection attempt failed and no response has arrived since. */

@@ -92,6 +92,9 @@ abstract class PooledCall implements OriginCall, Transfer.Owner {
      */
     void attemptEnded(OriginStats.Result result) {}
 
+    /** Called once when the call has ended, before the listener is notified. */
+    void finished() {}
+
     /** Logs a failure that ends the call. */
     void log(OriginFailure failure) {}
 
@@ -196,13 +199,20 @@ abstract class PooledCall implements OriginCall, Transfer.Owner {
 
     @Override
     public void onRevoked() {
+        interrupt(
+                Kind.OVERLOADED,
+                "the request was dropped because the server is busy and this client has the"
+                        + " most requests in progress");
+    }
+
+    /**
+     * Stops the current attempt and fails the call without a retry, unless it has already ended.
+     */
+    void interrupt(Kind kind, String detail) {
         if (!transfer.isOver()) {
-            attemptEnded(OriginStats.Result.of(Kind.OVERLOADED));
+            attemptEnded(OriginStats.Result.of(kind));
             stopAttempt();
-            fail(
-                    Kind.OVERLOADED,
-                    "the request was dropped because the server is busy and this client has the"
-                            + " most requests in progress");
+            fail(kind, detail);
         }
     }
 
@@ -280,7 +290,8 @@ abstract class PooledCall implements OriginCall, Transfer.Owner {
         loop.execute(() -> transfer.passFailure(failure));
     }
 
-    private void fail(Kind kind, String detail) {
+    /** Fails the call after its last attempt has ended. */
+    void fail(Kind kind, String detail) {
         finish();
         OriginFailure failure = new OriginFailure(kind, upstream(), detail);
         log(failure);
@@ -288,7 +299,7 @@ abstract class PooledCall implements OriginCall, Transfer.Owner {
     }
 
     /** Ends the call without notifying its listener. */
-    private void close() {
+    void close() {
         if (!transfer.isOver()) {
             attemptEnded(OriginStats.Result.of(transfer.status()));
             stopAttempt();
@@ -306,6 +317,7 @@ abstract class PooledCall implements OriginCall, Transfer.Owner {
     private void finish() {
         transfer.finish();
         leavePool();
+        finished();
     }
 
     private void leavePool() {

@@ -16,15 +16,12 @@ import io.neurocache.edge.client.PeerAddress;
 import io.neurocache.edge.client.PeerOptions;
 import io.neurocache.edge.client.transport.PeerSocketMonitor;
 import io.neurocache.edge.client.transport.PeerTls;
-import io.neurocache.edge.http.address.HostPort;
 import io.neurocache.edge.http.rules.CacheStatus.Sharing;
 import io.neurocache.loops.Handlers;
 import java.net.InetSocketAddress;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Connects to a peer over QUIC, using a dedicated UDP socket for each connection. The socket is
@@ -32,8 +29,7 @@ import org.slf4j.LoggerFactory;
  * divided among the host's IP addresses, so an unresponsive address consumes the entire timeout.
  */
 record QuicConnector(QuicConnector.Resources resources, PeerAddress peer, PeerLane lane)
-        implements Connector {
-    private static final Logger LOG = LoggerFactory.getLogger(QuicConnector.class);
+        implements PeerConnector {
 
     private static final int RECEIVE_BUFFER_BYTES = 1 << 20;
     private static final int MAX_RECEIVED_PACKET_BYTES = 1500;
@@ -78,8 +74,8 @@ record QuicConnector(QuicConnector.Resources resources, PeerAddress peer, PeerLa
     }
 
     @Override
-    public HostPort address() {
-        return new HostPort(peer.host(), peer.port());
+    public PeerTracker tracker() {
+        return resources.tracker;
     }
 
     @Override
@@ -101,7 +97,7 @@ record QuicConnector(QuicConnector.Resources resources, PeerAddress peer, PeerLa
         long idleMillis =
                 Math.max(options.pooling().idleTimeout().toMillis(), options.stall().toMillis());
         return Http3.newQuicClientCodecBuilder()
-                .sslEngineProvider(channel -> trust.begin(channel.alloc(), begun))
+                .sslEngineProvider(channel -> trust.beginQuic(channel.alloc(), begun))
                 // Make QUIC's idle timeout longer than our own timeouts, which produce more
                 // specific errors.
                 .maxIdleTimeout(2 * idleMillis, TimeUnit.MILLISECONDS)
@@ -116,8 +112,7 @@ record QuicConnector(QuicConnector.Resources resources, PeerAddress peer, PeerLa
     }
 
     /** A connection attempt that opens a UDP socket and performs the QUIC handshake. */
-    private final class Attempt extends ConnectAttempt {
-        private final PeerTls.Handshake handshake = new PeerTls.Handshake(peer.accepted());
+    private final class Attempt extends PeerAttempt {
 
         /** The monitor for the socket to the IP address that is currently being tried. */
         private PeerSocketMonitor monitor = new PeerSocketMonitor();
@@ -127,7 +122,7 @@ record QuicConnector(QuicConnector.Resources resources, PeerAddress peer, PeerLa
                 ConnectionContext context,
                 @Nullable Transfer transfer,
                 long timeoutNanos) {
-            super(owner, context, transfer, timeoutNanos);
+            super(QuicConnector.this, owner, context, transfer, timeoutNanos);
         }
 
         @Override
@@ -184,24 +179,9 @@ record QuicConnector(QuicConnector.Resources resources, PeerAddress peer, PeerLa
                 finish();
                 connection.opened(socket, monitor);
                 owner.opened(transfer, connection);
-            } else if (handshake.refusal() != null) {
-                // Do not try the host's other IP addresses, because they belong to the same peer.
-                fail(Kind.UNTRUSTED, "TLS: " + handshake.refusal());
             } else {
-                next(socket, "the QUIC handshake failed: " + reason(done.cause()));
+                handshakeFailed(socket, "the QUIC handshake failed: " + reason(done.cause()));
             }
-        }
-
-        @Override
-        void failed(FailedAttempt failure) {
-            int failures = resources.tracker.failed(peer);
-            if (failures == 1 || failure.kind() == Kind.UNTRUSTED) {
-                LOG.warn("peer {}: {}", peer, failure.detail());
-            } else {
-                LOG.debug(
-                        "peer {}: {} ({} consecutive failures)", peer, failure.detail(), failures);
-            }
-            super.failed(failure);
         }
     }
 }

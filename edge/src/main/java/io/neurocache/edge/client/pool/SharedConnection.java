@@ -1,6 +1,7 @@
 package io.neurocache.edge.client.pool;
 
 import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.neurocache.edge.client.transport.SilenceDetector;
 import io.neurocache.edge.client.transport.SilenceTimer;
 import java.util.LinkedHashSet;
 import java.util.Set;
@@ -22,23 +23,20 @@ import org.slf4j.LoggerFactory;
  *   any       CLOSED    a transport or protocol error, or an unresponsive server
  * </pre>
  */
-abstract class SharedConnection extends ChannelInboundHandlerAdapter {
+abstract class SharedConnection extends ChannelInboundHandlerAdapter
+        implements SilenceDetector.Target {
     private static final Logger LOG = LoggerFactory.getLogger(SharedConnection.class);
 
     final ConnectionOwner owner;
     final ConnectionContext context;
     final Set<SharedStream> streams = new LinkedHashSet<>();
 
-    /**
-     * The number of consecutive {@link ConnectionContext#pingNanos} intervals in which nothing has
-     * arrived.
-     */
-    int silentPeriods;
+    final SilenceDetector silence;
 
     /** The TLS server name with which the connection was opened. */
     String serverName = "";
 
-    private final SilenceTimer silence;
+    private final SilenceTimer idle;
     private final long createdNanos;
     private int resetsLeft;
     private boolean isReused;
@@ -48,25 +46,23 @@ abstract class SharedConnection extends ChannelInboundHandlerAdapter {
     /**
      * Creates a connection that stops accepting requests once {@code maxResets} of its streams have
      * been reset.
+     *
+     * @param probePeriods the number of ping intervals that the server has to react to a probe
      */
-    SharedConnection(ConnectionOwner owner, ConnectionContext context, int maxResets) {
+    SharedConnection(
+            ConnectionOwner owner, ConnectionContext context, int maxResets, int probePeriods) {
         this.owner = owner;
         this.context = context;
         this.resetsLeft = maxResets;
         this.createdNanos = context.nanoTime();
-        this.silence = new SilenceTimer(context.loop(), this::silent);
+        this.idle = new SilenceTimer(context.loop(), this::closeIdle);
+        this.silence = new SilenceDetector(context.loop(), context.pingNanos(), probePeriods, this);
     }
 
     /** Returns whether the server and the transport allow another stream now. */
     abstract boolean mayOpenStream();
 
     abstract SharedStream createStream();
-
-    /**
-     * Probes the server, or closes the connection if the server has been silent for too long.
-     * Called after each interval of silence while requests are active.
-     */
-    abstract void probe(long silentNanos);
 
     /** Closes the channel immediately. */
     abstract void shutDown(String reason);
@@ -107,7 +103,8 @@ abstract class SharedConnection extends ChannelInboundHandlerAdapter {
     /** Creates and registers a new stream. The caller must attach a transfer to it. */
     SharedStream newStream() {
         if (streams.isEmpty()) {
-            silence.start(context.pingNanos());
+            idle.pause();
+            silence.start();
         }
         SharedStream stream = createStream();
         streams.add(stream);
@@ -116,8 +113,8 @@ abstract class SharedConnection extends ChannelInboundHandlerAdapter {
 
     /** Called when bytes have arrived, before they are decoded. */
     void received() {
-        silentPeriods = 0;
-        silence.progressed();
+        silence.received();
+        idle.progressed();
     }
 
     /**
@@ -143,7 +140,8 @@ abstract class SharedConnection extends ChannelInboundHandlerAdapter {
         if (streams.isEmpty() && isDraining) {
             close("the connection has finished draining");
         } else if (streams.isEmpty()) {
-            silence.start(context.limits().idleTimeout().toNanos());
+            silence.stop();
+            idle.start(context.limits().idleTimeout().toNanos());
         }
     }
 
@@ -163,20 +161,13 @@ abstract class SharedConnection extends ChannelInboundHandlerAdapter {
             closeReason = reason;
             isDraining = true;
             silence.stop();
+            idle.stop();
             owner.closed(this);
             shutDown(reason);
         }
     }
 
-    private void silent(long silentNanos) {
-        if (streams.isEmpty()) {
-            close(
-                    "the connection was idle for "
-                            + TimeUnit.NANOSECONDS.toMillis(silentNanos)
-                            + " ms");
-        } else {
-            silentPeriods++;
-            probe(silentNanos);
-        }
+    private void closeIdle(long idleNanos) {
+        close("the connection was idle for " + TimeUnit.NANOSECONDS.toMillis(idleNanos) + " ms");
     }
 }

@@ -107,6 +107,29 @@ record TcpConnector(
         return new Attempt(owner, context, Objects.requireNonNull(transfer), timeoutNanos);
     }
 
+    /** Returns a bootstrap with the options that connections to origins and peers share. */
+    static Bootstrap bootstrap(ConnectionContext context, long timeoutNanos) {
+        return new Bootstrap()
+                .group(context.loop())
+                .disableResolver()
+                // Keep the channel open after a failed write, because the response may already have
+                // arrived.
+                .option(ChannelOption.AUTO_CLOSE, false)
+                .option(
+                        ChannelOption.CONNECT_TIMEOUT_MILLIS,
+                        (int) Math.min(Integer.MAX_VALUE, timeoutNanos / 1_000_000));
+    }
+
+    /**
+     * Enables TCP keepalive. With epoll, it detects a lost connection within two minutes and keeps
+     * NAT mappings alive.
+     */
+    static void keepAlive(Channel socket) {
+        socket.config().setOption(ChannelOption.SO_KEEPALIVE, true);
+        socket.config().setOption(EpollChannelOption.TCP_KEEPIDLE, 30);
+        socket.config().setOption(EpollChannelOption.TCP_KEEPINTVL, 10);
+    }
+
     /**
      * A connection attempt that opens the socket and, if the origin uses TLS, performs the
      * handshake and verifies the certificate.
@@ -137,16 +160,7 @@ record TcpConnector(
         @Override
         ChannelFuture open(InetSocketAddress target, long shareNanos) {
             Bootstrap bootstrap =
-                    new Bootstrap()
-                            .group(context.loop())
-                            .disableResolver()
-                            // Keep the channel open after a failed write, because the response may
-                            // already have arrived.
-                            .option(ChannelOption.AUTO_CLOSE, false)
-                            .option(
-                                    ChannelOption.CONNECT_TIMEOUT_MILLIS,
-                                    (int) Math.min(Integer.MAX_VALUE, shareNanos / 1_000_000))
-                            .handler(Handlers.onInit(this::setUp));
+                    bootstrap(context, shareNanos).handler(Handlers.onInit(this::setUp));
             if (!origin.isSocket()) {
                 return bootstrap
                         .channelFactory(resources.sockets)
@@ -163,11 +177,7 @@ record TcpConnector(
         }
 
         private void setUp(Channel made) throws SSLException {
-            // With epoll, these TCP keepalive settings detect a dead origin within two minutes and
-            // keep NAT mappings alive.
-            made.config().setOption(ChannelOption.SO_KEEPALIVE, true);
-            made.config().setOption(EpollChannelOption.TCP_KEEPIDLE, 30);
-            made.config().setOption(EpollChannelOption.TCP_KEEPINTVL, 10);
+            keepAlive(made);
             if (origin.tls()) {
                 var server = new HostPort(first.serverName(), origin.port());
                 SslHandler tls = resources.tls.handler(made.alloc(), server, settings, http2);

@@ -66,6 +66,9 @@ final class Transfer implements Slots.Holder {
          */
         void onResponse(ResponseHead response, long bodyLength);
 
+        /** Called before the listener receives part of the body. The owner may end the call. */
+        default void onData(int bytes) {}
+
         /** Called when the response is complete. */
         void onComplete(Fields trailers);
 
@@ -544,7 +547,8 @@ final class Transfer implements Slots.Holder {
 
     /** Passes part of the response body to the listener, taking ownership of the buffer. */
     void passData(ByteBuf bytes) {
-        if (listener == null) {
+        owner.onData(bytes.readableBytes());
+        if (over || listener == null) {
             bytes.release();
         } else {
             listener.data(bytes);
@@ -574,11 +578,16 @@ final class Transfer implements Slots.Holder {
      * discarded, because their memory is no longer charged to any client.
      */
     void abandon() {
-        setPaused(false);
         waitsForClient = false;
         listener = null;
         head = new RequestHead(head.method(), head.scheme(), "", "/", Fields.EMPTY);
         dropSentBody();
+        // Resume last, because a stream may deliver its buffered data immediately.
+        boolean wasPaused = paused;
+        paused = false;
+        if (wasPaused && exchange != null) {
+            exchange.setReading(true);
+        }
     }
 
     /**

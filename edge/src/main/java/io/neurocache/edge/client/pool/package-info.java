@@ -1,6 +1,6 @@
 /**
- * Sends requests to origins (over HTTP/1.1 and HTTP/2) and to peers (over HTTP/3) on pooled
- * connections, with failover, timeouts and backpressure in both directions.
+ * Sends requests to origins (over HTTP/1.1 and HTTP/2) and to peers (over HTTP/3 or HTTP/1.1) on
+ * pooled connections, with failover, timeouts and backpressure in both directions.
  *
  * <h2>Ownership</h2>
  *

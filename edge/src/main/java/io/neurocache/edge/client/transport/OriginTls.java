@@ -271,17 +271,22 @@ public final class OriginTls {
             TlsSettings settings, TrustManager trusted, ApplicationProtocolConfig protocols)
             throws SSLException {
         SslContextBuilder builder =
-                SslContextBuilder.forClient()
-                        .sslProvider(OpenSsl.isAvailable() ? SslProvider.OPENSSL : SslProvider.JDK)
+                builder(trusted)
                         .protocols("TLSv1.3", "TLSv1.2")
-                        .applicationProtocolConfig(protocols)
-                        .trustManager(trusted)
-                        .option(OpenSslContextOption.MAX_CERTIFICATE_LIST_BYTES, MAX_CHAIN_BYTES)
-                        .endpointIdentificationAlgorithm(null);
+                        .applicationProtocolConfig(protocols);
         if (settings.key() != null && !OpenSsl.isAvailable()) {
             builder.keyManager(settings.key(), settings.chain());
         }
         return builder.build();
+    }
+
+    /** Returns a builder for a client context that leaves all checks to the trust manager. */
+    static SslContextBuilder builder(TrustManager trusted) {
+        return SslContextBuilder.forClient()
+                .sslProvider(OpenSsl.isAvailable() ? SslProvider.OPENSSL : SslProvider.JDK)
+                .trustManager(trusted)
+                .option(OpenSslContextOption.MAX_CERTIFICATE_LIST_BYTES, MAX_CHAIN_BYTES)
+                .endpointIdentificationAlgorithm(null);
     }
 
     /** Returns a trust manager that accepts any certificate for one of the pinned keys. */

@@ -2,10 +2,12 @@ package io.neurocache.edge.client.transport;
 
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.handler.codec.http3.Http3;
-import io.netty.handler.codec.quic.QuicSslContext;
 import io.netty.handler.codec.quic.QuicSslContextBuilder;
 import io.netty.handler.codec.quic.QuicSslEngine;
+import io.netty.handler.ssl.SslContext;
+import io.netty.handler.ssl.SslHandler;
 import io.neurocache.base.x509.RejectingTrustManager;
+import io.neurocache.edge.client.PeerTransport;
 import io.neurocache.edge.model.tls.KeyFingerprint;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateExpiredException;
@@ -19,6 +21,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.WeakHashMap;
 import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -67,26 +70,49 @@ public final class PeerTls {
             Collections.synchronizedMap(new WeakHashMap<>());
 
     private final InstantSource clock;
-    private final QuicSslContext context;
+    private final SslContext context;
 
-    /** Creates the TLS context. The native QUIC library must be available. */
-    public PeerTls(InstantSource clock) {
+    /** Creates the TLS context for one transport. HTTP/3 requires the native QUIC library. */
+    public PeerTls(PeerTransport transport, InstantSource clock) {
         this.clock = clock;
         this.context =
-                QuicSslContextBuilder.forClient()
-                        .trustManager(new Keys())
-                        .applicationProtocols(Http3.supportedApplicationProtocols())
-                        .build();
+                transport == PeerTransport.TCP ? tcpContext(new Keys()) : quicContext(new Keys());
+    }
+
+    private static SslContext quicContext(Keys keys) {
+        return QuicSslContextBuilder.forClient()
+                .trustManager(keys)
+                .applicationProtocols(Http3.supportedApplicationProtocols())
+                .build();
+    }
+
+    private static SslContext tcpContext(Keys keys) {
+        try {
+            return OriginTls.builder(keys).protocols("TLSv1.3").build();
+        } catch (SSLException e) {
+            throw new IllegalStateException("cannot set up TLS 1.3 for peers", e);
+        }
     }
 
     /**
-     * Creates the TLS engine for a new connection. The engine accepts only the keys in {@code
+     * Creates the TLS engine for a new QUIC connection. The engine accepts only the keys in {@code
      * handshake}. If it rejects the peer's certificate, it records the reason in {@code handshake}.
      */
-    public QuicSslEngine begin(ByteBufAllocator allocator, Handshake handshake) {
-        QuicSslEngine engine = context.newEngine(allocator);
+    public QuicSslEngine beginQuic(ByteBufAllocator allocator, Handshake handshake) {
+        QuicSslEngine engine = (QuicSslEngine) context.newEngine(allocator);
         handshakes.put(engine, handshake);
         return engine;
+    }
+
+    /**
+     * Creates the TLS handler for a new TCP connection, which checks the peer's key as described in
+     * {@link #beginQuic}. The caller must limit the duration of the handshake.
+     */
+    public SslHandler beginTcp(ByteBufAllocator allocator, Handshake handshake) {
+        SslHandler handler = context.newHandler(allocator);
+        handler.setHandshakeTimeoutMillis(0);
+        handshakes.put(handler.engine(), handshake);
+        return handler;
     }
 
     private void check(X509Certificate[] chain, @Nullable Handshake handshake)

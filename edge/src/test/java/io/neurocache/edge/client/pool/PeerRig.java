@@ -10,6 +10,7 @@ import io.neurocache.edge.server.IoThreads;
 import io.neurocache.edge.testing.ClientOptions;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
@@ -18,6 +19,7 @@ import java.util.function.BooleanSupplier;
 public final class PeerRig implements AutoCloseable {
     private static final long TIMEOUT_SECONDS = 60;
 
+    final Semaphore freeSockets = new Semaphore(10_000);
     private final IoThreads threads;
     private final PeerPool pool;
 
@@ -26,7 +28,10 @@ public final class PeerRig implements AutoCloseable {
         pool =
                 new PeerPool(
                         threads.group(),
-                        new ReflectiveChannelFactory<>(threads.datagramChannel()),
+                        new PeerSockets(
+                                new ReflectiveChannelFactory<>(threads.datagramChannel()),
+                                new ReflectiveChannelFactory<>(threads.clientChannel()),
+                                freeSockets),
                         options,
                         clock);
     }

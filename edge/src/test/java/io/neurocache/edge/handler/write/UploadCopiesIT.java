@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.neurocache.edge.cache.upstream.PeerSet;
 import io.neurocache.edge.cache.upstream.PeerSet.Peer;
+import io.neurocache.edge.client.PeerTransport;
 import io.neurocache.edge.http.address.AddressRange;
 import io.neurocache.edge.http.glob.Glob;
 import io.neurocache.edge.model.coherence.Cluster;
@@ -15,11 +16,11 @@ import io.neurocache.edge.model.config.Routes;
 import io.neurocache.edge.model.config.Rule;
 import io.neurocache.edge.testing.Await;
 import io.neurocache.edge.testing.EdgeRig;
-import io.neurocache.edge.testing.FakeCluster;
 import io.neurocache.edge.testing.FakeOrigin;
 import io.neurocache.edge.testing.PeerSets;
 import io.neurocache.edge.testing.Rules;
 import io.neurocache.edge.testing.SharedCatalog;
+import io.neurocache.edge.testing.Unobserved;
 import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
@@ -31,9 +32,14 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Tests how uploads are replicated to a second edge, and how other edges locate them. */
 @Tag("long")
+@ParameterizedClass
+@EnumSource(PeerTransport.class)
 class UploadCopiesIT {
     private static final String PATH = "/cache/k";
     private static final long SMALL = 8L << 20;
@@ -43,6 +49,8 @@ class UploadCopiesIT {
     private static final String LONG = "x".repeat(3 << 20);
 
     @TempDir Path folder;
+
+    @Parameter PeerTransport transport = PeerTransport.HTTP3;
     private final SharedCatalog catalog = new SharedCatalog();
     private final List<EdgeRig> running = new ArrayList<>();
     private final List<EdgeRig> edges = new ArrayList<>();
@@ -52,13 +60,14 @@ class UploadCopiesIT {
         for (long bytes : slabBytes) {
             int member = edges.size() + 1;
             EdgeRig rig =
-                    EdgeRig.start(
+                    EdgeRig.startPeer(
+                            transport,
                             Files.createDirectory(folder.resolve("edge-" + member)),
                             Routes.NONE,
                             Limits.DEFAULTS,
                             bytes,
-                            edge -> new FakeCluster(edge::apply),
-                            cluster -> catalog.of(member, cluster));
+                            cluster -> catalog.of(member, cluster),
+                            Unobserved.CACHE);
             edges.add(rig);
             running.add(rig);
             peers.add(new Peer(member, rig.peerAddress(), PeerSet.Place.DEFAULT));

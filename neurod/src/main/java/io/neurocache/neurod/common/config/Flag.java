@@ -53,6 +53,8 @@ enum Flag {
             "NAME",
             "Zone that this node belongs to, such as its data center. By default, all nodes share"
                     + " one zone."),
+    PEER_TRANSPORT(
+            "NAME", "How this node sends requests to other nodes: http3 or tcp. Default: http3."),
     JOIN("NAME[:PORT]", "Join a cluster, using this DNS name to discover its nodes."),
     EXPECT("N", "With --join, the number of new nodes needed to form a cluster."),
     RAFT_SECRET_FILE(

@@ -1,5 +1,6 @@
 package io.neurocache.neurod.common.config;
 
+import io.neurocache.edge.client.PeerTransport;
 import io.neurocache.edge.http.address.HostPort;
 import io.neurocache.edge.model.config.Limits;
 import io.neurocache.edge.model.config.RouteKey;
@@ -54,6 +55,7 @@ public record Settings(
         Path dataDirectory,
         List<SlabConfig.Disk> disks,
         Eviction eviction,
+        PeerTransport peerTransport,
         PrefetchBudget prefetchBudget,
         HostPort raftListen,
         SecurityFiles raftSecurity,

@@ -5,6 +5,8 @@ import static java.util.stream.Collectors.joining;
 import io.neurocache.base.Check;
 import io.neurocache.base.Suggestion;
 import io.neurocache.cluster.client.ClientConfig;
+import io.neurocache.edge.client.PeerOptions;
+import io.neurocache.edge.client.PeerTransport;
 import io.neurocache.edge.http.address.HostPort;
 import io.neurocache.edge.model.config.Limit;
 import io.neurocache.edge.model.config.Limits;
@@ -90,6 +92,8 @@ final class SettingsReader {
         Origins origins = hasOrigins || !isShared ? parsed : Origins.NONE;
         List<Disk> disks = disks(dataDirectory);
         Eviction eviction = choice(Flag.EVICTION, Eviction.DEFAULT);
+        PeerTransport peerTransport =
+                choice(Flag.PEER_TRANSPORT, PeerOptions.defaults().transport());
         SecurityFiles raftSecurity = raftSecurity();
         Nodes.Member listed = nodes.find(id);
         OwnPort edgePort = edgePort(listed, sites);
@@ -106,6 +110,7 @@ final class SettingsReader {
                         dataDirectory,
                         disks,
                         eviction,
+                        peerTransport,
                         value(Flag.PREFETCH_BUDGET, PrefetchBudget::parse, PrefetchBudget.DEFAULT),
                         ports.raft(),
                         raftSecurity,

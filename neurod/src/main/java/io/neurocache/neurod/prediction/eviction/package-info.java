@@ -3,7 +3,7 @@
  *
  * <pre>{@code
  * EvictionManager eviction = new EvictionManager(Eviction.PPO, slabBytes, file);
- * Edge edge = Edge.open(config, slab, eviction::open, origins, cluster, catalog, observers);
+ * Edge edge = Edge.open(config, slab, eviction::open, origins, peers, cluster, catalog, observers);
  * }</pre>
  */
 @NullMarked

@@ -5,6 +5,7 @@ import io.neurocache.cluster.admin.AdminJson;
 import io.neurocache.edge.Edge;
 import io.neurocache.edge.EdgeConfig;
 import io.neurocache.edge.client.OriginOptions;
+import io.neurocache.edge.client.PeerOptions;
 import io.neurocache.edge.handler.access.AccessToken;
 import io.neurocache.edge.http.address.HostPort;
 import io.neurocache.edge.model.coherence.Cluster;
@@ -38,6 +39,7 @@ final class TestEdge {
                 slab,
                 eviction::open,
                 OriginOptions.defaults(),
+                PeerOptions.defaults(),
                 cluster,
                 new LocalCatalog(cluster),
                 Unobserved.EDGE);
