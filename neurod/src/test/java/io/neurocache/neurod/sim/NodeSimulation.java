@@ -83,6 +83,7 @@ final class NodeSimulation implements Edges {
     private @Nullable LeaseTroubles troubles;
     private @Nullable Downloads downloads;
     private boolean isCalm;
+    private boolean hasStartupReads = true;
     private boolean hasChecks;
     private boolean hasCopies;
     private boolean hasLinks;
@@ -572,6 +573,16 @@ origins:
     NodeSimulation withCopies() {
         hasCopies = true;
         return this;
+    }
+
+    /** Omits the requests that each node otherwise gets as soon as it starts. */
+    NodeSimulation withoutStartupReads() {
+        hasStartupReads = false;
+        return this;
+    }
+
+    boolean hasStartupReads() {
+        return hasStartupReads;
     }
 
     boolean hasCopies() {

@@ -143,7 +143,8 @@ class PeerCopiesSimulationTest {
                         simulation ->
                                 nodes =
                                         NodeSimulation.scripted(simulation, seed, directory)
-                                                .withSites(SITES, _ -> respond()))) {
+                                                .withSites(SITES, _ -> respond())
+                                                .withoutStartupReads())) {
             cluster = started;
             cluster.runFor(5);
             scenario.run();

@@ -319,6 +319,7 @@ class PopularObjectsSimulationTest {
                 () -> {
                     get(4, "/a");
                     get(4, "/a");
+                    get(4, "/a");
                     cluster.runFor(SETTLE_SECONDS);
                     cluster.kill(4);
                     restartEmpty(1);

@@ -272,7 +272,9 @@ final class SimEdge implements EdgeEnvironment, EdgeClock {
         reporter.start();
         membership.announce(address(), Set.of(key.fingerprint()));
         writeBackLater();
-        simulation.traffic().readAll(id);
+        if (simulation.hasStartupReads()) {
+            simulation.traffic().readAll(id);
+        }
         if (simulation.hasCopies()) {
             copyLater();
         }

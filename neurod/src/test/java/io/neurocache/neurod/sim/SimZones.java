@@ -216,6 +216,9 @@ final class SimZones {
                         prefetched,
                         id -> Objects.requireNonNull(simulation.edge(id)).prefetch(prefetched));
         round(members, refreshed, id -> read(id, refreshed));
+        // The second request makes every member store its own copy.
+        round(members, refreshed, id -> read(id, refreshed));
+        round(members, restricted, id -> read(id, restricted));
         skip(10_000);
         failure += once("a refresh", members, refreshed, id -> read(id, refreshed));
         skip(HOURS_MILLIS);
