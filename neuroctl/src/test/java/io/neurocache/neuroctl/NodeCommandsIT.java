@@ -850,6 +850,15 @@ class NodeCommandsIT {
     }
 
     @Test
+    void theDoctorDoesNotRequireUdpIfPeersUseTcp() {
+        pages.put("/health", "{\"status\":\"ok\"}");
+        pages.put("/admin/host", "{\"time_ms\":1,\"peer_transport\":\"tcp\"}");
+        pages.put("/metrics.json", "{}");
+        assertEquals(0, run("doctor"), err::toString);
+        assertThat(out.toString(UTF_8)).contains("clock").doesNotContain("udp port");
+    }
+
+    @Test
     void theDoctorNamesProblemsAndBundlesNoSecrets() throws IOException {
         pages.put("/health", "{\"status\":\"ok\"}");
         long nodeMillis = System.currentTimeMillis() - 60_000;

@@ -379,7 +379,8 @@ final class Startup {
                         membership,
                         probes,
                         EdgeEnvironment.real().clock(),
-                        RaftSettings.expectsPeers(settings));
+                        RaftSettings.expectsPeers(settings),
+                        settings.peerTransport());
         return new Monitoring(new NodeMetrics(measured, health, data.path()), health);
     }
 

@@ -82,9 +82,7 @@ public final class DoctorCommand implements Action {
                         + " now, run neuroctl cluster finalize"),
         RAFT_PORT("start neurod on that node and open the TCP port in its firewall"),
         HTTP_PORT("run neuroctl logs --level warn for details"),
-        UDP_PORT(
-                "open the UDP port in the firewall; otherwise browsers and other nodes cannot use"
-                        + " HTTP/3"),
+        UDP_PORT("open the UDP port in the firewall, or start the nodes with --peer-transport tcp"),
         CLOCK("synchronize the clocks, for example with chrony"),
         OPEN_FILES("set LimitNOFILE=65536 in the systemd unit, or raise the limit with ulimit -n"),
         FREE_DISK("free up disk space, because a node cannot write its log to a full disk"),
@@ -235,15 +233,19 @@ public final class DoctorCommand implements Action {
             add(name, "http port", Result.FAIL, String.valueOf(e.getMessage()), hint);
             return;
         }
-        add(name, Topic.UDP_PORT, speaksQuic(Endpoint.parse(address)), address);
+        boolean needsUdp = true;
         try {
-            host(name, edge);
+            needsUdp = !"tcp".equals(host(name, edge).peerTransport());
         } catch (CommandException e) {
             add(name, "host", Result.WARN, String.valueOf(e.getMessage()), e.hint());
         }
+        if (needsUdp) {
+            add(name, Topic.UDP_PORT, speaksQuic(Endpoint.parse(address)), address);
+        }
     }
 
-    private void host(String name, EdgeClient edge) throws IOException {
+    /** Checks a node's host, and returns the node's description of it. */
+    private AdminReply.Host host(String name, EdgeClient edge) throws IOException {
         long before = System.currentTimeMillis();
         AdminReply.Host host = edge.json("/admin/host", AdminReply.Host.class);
         long after = System.currentTimeMillis();
@@ -265,6 +267,7 @@ public final class DoctorCommand implements Action {
             String left = "%s: %.0f days left".formatted(site.getKey(), seconds / 86_400);
             add(name, Topic.CERTIFICATE, seconds > MIN_CERTIFICATE_SECONDS, left);
         }
+        return host;
     }
 
     private void freeBytes(String node, Topic topic, @Nullable Long bytes, double min) {

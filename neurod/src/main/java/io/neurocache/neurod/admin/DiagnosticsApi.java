@@ -9,6 +9,8 @@ import ch.qos.logback.classic.spi.ThrowableProxyUtil;
 import ch.qos.logback.core.read.CyclicBufferAppender;
 import io.neurocache.base.DiskSpace;
 import io.neurocache.cluster.admin.AdminReply;
+import io.neurocache.edge.client.PeerTransport;
+import io.neurocache.edge.model.config.Units;
 import io.neurocache.edge.model.exchange.Exchange;
 import io.neurocache.neurod.common.http.BlockingRequests;
 import io.neurocache.neurod.common.http.Query;
@@ -70,9 +72,11 @@ final class DiagnosticsApi {
 
     private final BlockingRequests recordings = new BlockingRequests("profile", 1);
     private final Path data;
+    private final PeerTransport peerTransport;
 
-    DiagnosticsApi(Path data) {
+    DiagnosticsApi(Path data, PeerTransport peerTransport) {
         this.data = data;
+        this.peerTransport = peerTransport;
     }
 
     /**
@@ -91,7 +95,8 @@ final class DiagnosticsApi {
                 ProcessStatus.openFiles(),
                 ProcessStatus.maxFiles(),
                 disk,
-                ProcessStatus.availableBytes());
+                ProcessStatus.availableBytes(),
+                Units.label(peerTransport));
     }
 
     /**

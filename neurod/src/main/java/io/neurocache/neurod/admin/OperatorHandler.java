@@ -159,7 +159,8 @@ public final class OperatorHandler implements ExchangeHandler {
         this.reloads = new ReloadApi(configApi::confirmReload);
         this.catalogApi = new CatalogApi(edge, cluster, relayApi, this::checkedScope);
         this.trafficApi = new TrafficApi(parts, metrics::sites, relayApi, () -> origins);
-        this.diagnosticsApi = new DiagnosticsApi(settings.dataDirectory());
+        this.diagnosticsApi =
+                new DiagnosticsApi(settings.dataDirectory(), settings.peerTransport());
     }
 
     /**

@@ -13,6 +13,7 @@ import ch.qos.logback.core.spi.BasicSequenceNumberGenerator;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.neurocache.cluster.admin.AdminJson;
 import io.neurocache.cluster.admin.AdminReply;
+import io.neurocache.edge.client.PeerTransport;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -60,7 +61,8 @@ class DiagnosticsApiTest {
             recent.doAppend(event);
         }
 
-        List<String> lines = new DiagnosticsApi(folder).logs(7, 0, Level.INFO).lines();
+        List<String> lines =
+                new DiagnosticsApi(folder, PeerTransport.TCP).logs(7, 0, Level.INFO).lines();
 
         assertEquals(
                 List.of(
@@ -71,7 +73,7 @@ class DiagnosticsApiTest {
 
     @Test
     void logsAreSelectedByNumberAndLevel() throws IOException {
-        DiagnosticsApi api = new DiagnosticsApi(folder);
+        DiagnosticsApi api = new DiagnosticsApi(folder, PeerTransport.TCP);
         LOG.info("first\nforged");
         LOG.warn("second", new IOException("the cause"));
         String all = text(api.logs(7, 0, Level.INFO));
@@ -87,10 +89,13 @@ class DiagnosticsApiTest {
 
     @Test
     void theHostIsDescribed() throws IOException {
-        JsonNode host = AdminJson.read(text(new DiagnosticsApi(folder).host()), JsonNode.class);
+        JsonNode host =
+                AdminJson.read(
+                        text(new DiagnosticsApi(folder, PeerTransport.TCP).host()), JsonNode.class);
         for (String name : new String[] {"time_ms", "open_files", "max_files", "disk_free_bytes"}) {
             assertTrue(host.path(name).asLong() > 0, name);
         }
-        assertEquals("{\"time_ms\":1}", text(new AdminReply.Host(1, null, null, null, null)));
+        assertEquals("tcp", host.path("peer_transport").asText());
+        assertEquals("{\"time_ms\":1}", text(new AdminReply.Host(1, null, null, null, null, null)));
     }
 }

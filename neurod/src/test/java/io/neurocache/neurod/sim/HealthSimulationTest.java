@@ -74,7 +74,7 @@ class HealthSimulationTest {
                 case STUCK_LOOP -> host.blockLoop();
                 case RAFT_PORT_BLOCKED -> cluster.servers.network().blockRaftPort(victim);
                 case ONE_WAY_LINK -> cluster.servers.network().cut(victim, neighbor(victim), true);
-                case UDP_BLOCKED -> cluster.firewalls.put(victim, Set.of(Probe.Transport.QUIC));
+                case UDP_BLOCKED -> cluster.firewalls.put(victim, Set.of(Probe.Transport.POOLED));
                 case EDGE_BLOCKED ->
                         cluster.firewalls.put(victim, Set.of(Probe.Transport.values()));
                 case CLOCK_FAST -> host.setWallError(Duration.ofMinutes(10));

@@ -19,6 +19,7 @@ import io.neurocache.edge.cache.request.CacheRequest;
 import io.neurocache.edge.cache.response.Responder;
 import io.neurocache.edge.cache.slices.SlicedBody;
 import io.neurocache.edge.cache.upstream.PeerSet;
+import io.neurocache.edge.client.PeerTransport;
 import io.neurocache.edge.handler.access.AccessToken;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.PeerRequestInfo;
@@ -382,7 +383,8 @@ final class SimEdge implements EdgeEnvironment, EdgeClock {
     /** Starts the production health checks on a simulated thread. */
     SimulatedWatchdog startWatchdog(Probe.Sender probes) {
         return new SimulatedWatchdog(
-                new ClusterHealth(server, cluster, membership, probes, this, true),
+                new ClusterHealth(
+                        server, cluster, membership, probes, this, true, PeerTransport.HTTP3),
                 worker("watchdog"));
     }
 

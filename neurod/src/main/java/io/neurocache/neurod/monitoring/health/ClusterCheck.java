@@ -1,6 +1,7 @@
 package io.neurocache.neurod.monitoring.health;
 
 import io.neurocache.cluster.protocol.NodeStatus;
+import io.neurocache.edge.client.PeerTransport;
 import io.neurocache.edge.model.coherence.Cluster;
 import io.neurocache.neurod.monitoring.health.Finding.Kind;
 import java.util.List;
@@ -27,9 +28,11 @@ final class ClusterCheck {
 
     private final Cluster cluster;
     private final boolean expectsPeers;
+    private final PeerTransport transport;
     private final ReplicaLag replicaLag = new ReplicaLag();
 
-    ClusterCheck(Cluster cluster, boolean expectsPeers) {
+    ClusterCheck(Cluster cluster, boolean expectsPeers, PeerTransport transport) {
+        this.transport = transport;
         this.cluster = cluster;
         this.expectsPeers = expectsPeers;
     }
@@ -137,7 +140,7 @@ final class ClusterCheck {
         }
     }
 
-    private static Optional<Finding> diagnose(PeerWatch.View other, NodeStatus status) {
+    private Optional<Finding> diagnose(PeerWatch.View other, NodeStatus status) {
         String name = "n" + other.member();
         String self = "n" + status.node();
         String noFetches =
@@ -168,19 +171,26 @@ final class ClusterCheck {
                                                     .formatted(name, other.stall()),
                                             "Repair that node or power off its host. Purges stay"
                                                     + " pending until you do.");
-                    case QUIC_SILENT ->
+                    case POOL_SILENT, EDGE_SILENT ->
                             Kind.PEER_UNREACHABLE.about(
-                                    name,
-                                    noFetches,
-                                    "%s responds over TCP but not over QUIC. A firewall is probably dropping UDP traffic to or from that port; the log has the exact error."
-                                            .formatted(other.address()));
-                    case EDGE_SILENT ->
-                            Kind.PEER_UNREACHABLE.about(
-                                    name,
-                                    noFetches,
-                                    "Check that %s is the right address for its edge and that firewalls allow TCP and UDP traffic to it."
-                                            .formatted(other.address()));
+                                    name, noFetches, unreachableEdgeHint(other));
                 });
+    }
+
+    private String unreachableEdgeHint(PeerWatch.View other) {
+        boolean usesUdp = transport == PeerTransport.HTTP3;
+        if (other.state() == PeerWatch.State.EDGE_SILENT) {
+            return "Check that %s is the right address for its edge and that firewalls allow %s traffic to it."
+                    .formatted(other.address(), usesUdp ? "TCP and UDP" : "TCP");
+        }
+        return other.address()
+                + (usesUdp
+                        ? " responds over TCP but not over QUIC. A firewall is probably dropping"
+                                + " UDP traffic to or from that port; the log has the exact error."
+                                + " Allow that traffic, or restart the nodes one at a time with"
+                                + " --peer-transport tcp."
+                        : " accepts connections, but this node's requests to it fail. The log has"
+                                + " the exact error.");
     }
 
     private static Finding down(PeerWatch.View other, boolean hasLeader) {

@@ -3,6 +3,7 @@ package io.neurocache.neurod.monitoring.health;
 import io.neurocache.base.Heartbeat;
 import io.neurocache.cluster.protocol.NodeStatus;
 import io.neurocache.cluster.server.ClusterServer;
+import io.neurocache.edge.client.PeerTransport;
 import io.neurocache.edge.model.environment.EdgeClock;
 import io.neurocache.neurod.cluster.EdgeMembership;
 import io.neurocache.neurod.cluster.RaftCluster;
@@ -57,6 +58,7 @@ public final class ClusterHealth {
      * it (declaring it dead).
      *
      * @param expectsPeers whether the configuration lists other members
+     * @param transport how this node fetches from its peers
      */
     public ClusterHealth(
             ClusterServer raft,
@@ -64,13 +66,14 @@ public final class ClusterHealth {
             EdgeMembership membership,
             Probe.Sender probes,
             EdgeClock clock,
-            boolean expectsPeers) {
+            boolean expectsPeers,
+            PeerTransport transport) {
         this.raft = raft;
         this.cluster = cluster;
         this.clock = clock;
         this.startNanos = clock.nanoTime();
         this.peers = new PeerWatch(raft, membership, probes, this::uptimeMillis);
-        this.members = new ClusterCheck(cluster, expectsPeers);
+        this.members = new ClusterCheck(cluster, expectsPeers, transport);
         watch(raft.vitals()::heartbeats);
         raft.fences().probeWith(peers::inquire);
     }

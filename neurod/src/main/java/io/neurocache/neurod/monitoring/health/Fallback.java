@@ -24,7 +24,7 @@ public enum Fallback {
             Kind.DISK_SLOW,
             "is forwarding responses without storing them",
             "Check the load on the cache disks, or use faster disks."),
-    NO_QUIC(Kind.LIBRARY_MISSING, "cannot serve HTTP/3 or fetch from peers", Hints.LIBRARY),
+    NO_QUIC(Kind.LIBRARY_MISSING, "cannot use HTTP/3 with visitors or peers", Hints.LIBRARY),
     NO_BROTLI(Kind.LIBRARY_MISSING, "is compressing with gzip only", Hints.LIBRARY),
     NO_MODELS(
             Kind.MODELS_FAILED,

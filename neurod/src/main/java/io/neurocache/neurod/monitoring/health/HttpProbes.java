@@ -35,9 +35,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sends health {@linkplain Probe probes} to other nodes as HTTP requests over TCP or QUIC. A
- * response is attributed to a member only if the server proves that it holds one of that member's
- * announced keys. This check is skipped if the keys are unknown. This class is thread-safe.
+ * Sends health {@linkplain Probe probes} to other nodes as HTTP requests. A response is attributed
+ * to a member only if the server proves that it holds one of that member's announced keys. This
+ * check is skipped if the keys are unknown. This class is thread-safe.
  */
 public final class HttpProbes implements Probe.Sender {
     private static final Logger LOG = LoggerFactory.getLogger(HttpProbes.class);
@@ -79,7 +79,7 @@ public final class HttpProbes implements Probe.Sender {
                     Thread.ofVirtual()
                             .name("probe")
                             .start(() -> callback.accept(overTcp(address, probe)));
-            case QUIC ->
+            case POOLED ->
                     edge.askPeer(
                             new PeerAddress(
                                     address.socket().host(),
@@ -87,7 +87,7 @@ public final class HttpProbes implements Probe.Sender {
                                     address.keys()),
                             new RequestHead(
                                     "GET", "https", HOST, probe.target(secret.get()), Fields.EMPTY),
-                            new QuicResponse(callback));
+                            new PooledResponse(callback));
         }
     }
 
@@ -171,13 +171,16 @@ public final class HttpProbes implements Probe.Sender {
         }
     }
 
-    /** Collects the response to a probe sent over QUIC and passes the result to the callback. */
-    private static final class QuicResponse implements OriginListener {
+    /**
+     * Collects the response to a probe on a pooled connection and passes the result to the
+     * callback.
+     */
+    private static final class PooledResponse implements OriginListener {
         private final Consumer<Probe.Result> callback;
         private final ByteArrayOutputStream body = new ByteArrayOutputStream();
         private int status;
 
-        QuicResponse(Consumer<Probe.Result> callback) {
+        PooledResponse(Consumer<Probe.Result> callback) {
             this.callback = callback;
         }
 

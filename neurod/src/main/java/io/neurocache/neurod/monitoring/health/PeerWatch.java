@@ -35,9 +35,9 @@ import org.slf4j.LoggerFactory;
  *
  * <p>A healthy Raft connection is never idle, because nodes poll each other for events twice a
  * second and the watchdog sends keep-alives if the polls stop. A node's Raft port is therefore
- * considered silent if no message has arrived for two checks. Each edge is probed over QUIC every
- * few seconds. If either port fails to respond, the edge is also probed over TCP to distinguish a
- * dead node from a blocked port.
+ * considered silent if no message has arrived for two checks. Each edge is probed every few seconds
+ * on the pooled connections that also fetch objects. If either port fails to respond, the edge is
+ * also probed on a new TCP connection to distinguish a dead node from a blocked port.
  *
  * <p>Durations are measured in checks, which run once a second. This class is thread-safe and does
  * not block.
@@ -111,8 +111,10 @@ final class PeerWatch {
         LINK_BROKEN,
         /** The member's edge responds, but its Raft port does not. */
         RAFT_SILENT,
-        /** The member's edge responds over TCP, but not over QUIC. */
-        QUIC_SILENT,
+        /**
+         * The member's edge responds on a new TCP connection, but not on the pooled connections.
+         */
+        POOL_SILENT,
         /** The member's Raft port responds, but its edge does not. */
         EDGE_SILENT
     }
@@ -136,7 +138,7 @@ final class PeerWatch {
             OptionalLong clockBaseMillis,
             boolean holdsLease) {
         boolean isRaftSilent() {
-            return state != State.WELL && state != State.QUIC_SILENT && state != State.EDGE_SILENT;
+            return state != State.WELL && state != State.POOL_SILENT && state != State.EDGE_SILENT;
         }
     }
 
@@ -176,11 +178,11 @@ final class PeerWatch {
         }
 
         /**
-         * Returns whether the latest probe over QUIC, which peers fetch with, found no edge or no
-         * lease.
+         * Returns whether the latest probe on the connections that fetch objects found no edge or
+         * no lease.
          */
         boolean isUnableToServe() {
-            Probed last = results.get(Transport.QUIC);
+            Probed last = results.get(Transport.POOLED);
             return last != null
                     && (!isSignOfLife(last.result())
                             || (last.result() instanceof Probe.Answer answer && !answer.leased()));
@@ -351,9 +353,9 @@ final class PeerWatch {
         for (Peer peer : due) {
             peer.probedCheck = checks;
             if (peer.listedCheck == checks) {
-                probeUnlessBusy(peer, Transport.QUIC);
+                probeUnlessBusy(peer, Transport.POOLED);
             }
-            if (isSilent(peer) || peer.hasFailedSince(Transport.QUIC, 0)) {
+            if (isSilent(peer) || peer.hasFailedSince(Transport.POOLED, 0)) {
                 probeUnlessBusy(peer, Transport.TCP);
             }
         }
@@ -372,7 +374,7 @@ final class PeerWatch {
 
     private void send(Peer peer, Transport transport, Consumer<Probe.Result> callback) {
         if (peer.address == null
-                || (transport == Transport.QUIC && peer.address.keys().isEmpty())) {
+                || (transport == Transport.POOLED && peer.address.keys().isEmpty())) {
             callback.accept(new Probe.Silence("the node's address is not known"));
         } else {
             Recovery recovery = raft.vitals().recovery();
@@ -430,10 +432,10 @@ final class PeerWatch {
     }
 
     private static State stateOfEdge(Peer peer) {
-        if (!peer.isInService || !peer.hasFailedSince(Transport.QUIC, 0)) {
+        if (!peer.isInService || !peer.hasFailedSince(Transport.POOLED, 0)) {
             return State.WELL;
         }
-        return peer.hasFailedSince(Transport.TCP, 0) ? State.EDGE_SILENT : State.QUIC_SILENT;
+        return peer.hasFailedSince(Transport.TCP, 0) ? State.EDGE_SILENT : State.POOL_SILENT;
     }
 
     private State stateWithoutRaft(Peer peer) {

@@ -102,13 +102,13 @@ public record Probe(
         return secret.keys("probe " + query()).stream().map(HexFormat.of()::formatHex).toList();
     }
 
-    /**
-     * The transports over which an edge can be reached. Clients use both, but peers fetch objects
-     * only over QUIC.
-     */
+    /** The ways in which a probe can reach an edge. */
     public enum Transport {
+        /** A new TCP connection, which does not depend on this node's event loops or backoff. */
         TCP,
-        QUIC
+
+        /** The connections that fetch objects, over the node's {@code --peer-transport}. */
+        POOLED
     }
 
     /**

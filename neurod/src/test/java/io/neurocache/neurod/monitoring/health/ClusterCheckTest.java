@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.neurocache.cluster.protocol.NodeStatus;
+import io.neurocache.edge.client.PeerTransport;
 import io.neurocache.edge.testing.StandaloneCluster;
 import java.util.ArrayList;
 import java.util.List;
@@ -11,6 +12,8 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class ClusterCheckTest {
     private static List<String> found(String role, int leader) {
@@ -46,7 +49,7 @@ class ClusterCheckTest {
                                         true))
                         .toList();
         List<Finding> findings = new ArrayList<>();
-        new ClusterCheck(new StandaloneCluster((_, _) -> 0, 0), expectsPeers)
+        new ClusterCheck(new StandaloneCluster((_, _) -> 0, 0), expectsPeers, PeerTransport.HTTP3)
                 .run(findings, status, others, rejections, 0);
         return findings;
     }
@@ -120,5 +123,21 @@ class ClusterCheckTest {
         return findings(role, leader, 9, List.of(3)).stream()
                 .map(found -> found.kind().name().toLowerCase(Locale.ROOT).replace('_', '-'))
                 .toList();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "HTTP3, POOL_SILENT, --peer-transport tcp",
+        "HTTP3, EDGE_SILENT, allow TCP and UDP traffic",
+        "TCP, POOL_SILENT, accepts connections",
+        "TCP, EDGE_SILENT, allow TCP traffic"
+    })
+    void theHintForAnUnreachablePeerDependsOnTheTransport(
+            PeerTransport transport, PeerWatch.State state, String hint) {
+        List<Finding> findings = new ArrayList<>();
+        var other = new PeerWatch.View(2, state, "10.0.0.2:8080", "", OptionalLong.empty(), true);
+        new ClusterCheck(new StandaloneCluster((_, _) -> 0, 0), false, transport)
+                .run(findings, leaderOf(), List.of(other), Map.of(), 0);
+        assertThat(findings).singleElement().extracting(Finding::hint).asString().contains(hint);
     }
 }

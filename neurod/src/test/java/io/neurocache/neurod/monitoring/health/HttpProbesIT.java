@@ -21,7 +21,7 @@ class HttpProbesIT {
     private static final String ONLY_TLS_13 = "002b0003020304";
 
     @Test
-    @SuppressWarnings("NullAway") // The edge is needed only for probes over QUIC.
+    @SuppressWarnings("NullAway") // The edge is needed only for pooled probes.
     void doesNotOfferTls12() throws Exception {
         var secret = SharedSecret.of(List.of("0123456789abcdef".repeat(2)));
         var probes = new HttpProbes(null, () -> secret, _ -> false);

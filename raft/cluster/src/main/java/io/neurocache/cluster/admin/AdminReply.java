@@ -286,6 +286,8 @@ public interface AdminReply {
     /**
      * The response from {@code /admin/host}, which reports the host's resource limits. Unknown
      * values are omitted.
+     *
+     * @param peerTransport the value of the node's {@code --peer-transport} option
      */
     @JsonInclude(JsonInclude.Include.NON_NULL)
     record Host(
@@ -293,7 +295,8 @@ public interface AdminReply {
             @Nullable Long openFiles,
             @Nullable Long maxFiles,
             @Nullable Long diskFreeBytes,
-            @Nullable Long memoryAvailableBytes) {}
+            @Nullable Long memoryAvailableBytes,
+            @Nullable String peerTransport) {}
 
     /**
      * The response from {@code /admin/logs}, which contains the most recent lines of the service
