@@ -108,6 +108,13 @@ final class NetworkNamespaces implements Ground, AutoCloseable {
         ip(entry);
     }
 
+    /** Discards all UDP datagrams that any node sends. */
+    void blockUdp() throws IOException {
+        for (int node = 0; node < nodes; node++) {
+            ip("-n", namespace(node), "rule", "add", "ipproto", "udp", "blackhole");
+        }
+    }
+
     /** Undoes {@link #cut}. */
     void heal(int from, int to) throws IOException {
         List<String> entry = new ArrayList<>(peer(from, "del", to));

@@ -9,6 +9,8 @@ import io.neurocache.cluster.client.Endpoint;
 import io.neurocache.cluster.client.RaftClient;
 import io.neurocache.cluster.client.Relay;
 import io.neurocache.cluster.protocol.NodeStatus;
+import io.neurocache.edge.client.PeerTransport;
+import io.neurocache.edge.model.config.Units;
 import io.neurocache.edge.testing.EdgeRig;
 import io.neurocache.raft.auth.PortSecurity;
 import io.neurocache.raft.auth.SharedSecret;
@@ -117,6 +119,11 @@ final class NeurodCluster implements AutoCloseable {
         }
     }
 
+    /** Returns the option that selects a transport. */
+    static String option(PeerTransport transport) {
+        return "--peer-transport=" + Units.label(transport);
+    }
+
     private void choosePorts(List<String> roles) throws IOException {
         StringBuilder yaml = new StringBuilder("nodes:\n");
         for (int id = 1; id <= roles.size(); id++) {
@@ -129,7 +136,7 @@ final class NeurodCluster implements AutoCloseable {
         Files.writeString(folder.resolve("nodes.yaml"), yaml.append(ground.settings()));
     }
 
-    private NeurodProcess launched(int index) throws IOException {
+    private NeurodProcess launched(int index, String... more) throws IOException {
         String id = Integer.toString(index + 1);
         List<String> all =
                 new ArrayList<>(
@@ -145,6 +152,7 @@ final class NeurodCluster implements AutoCloseable {
                                 "--slab-size",
                                 "16m"));
         all.addAll(options);
+        all.addAll(List.of(more));
         NeurodProcess node =
                 NeurodProcess.launchWith(ground.command(index), all.toArray(String[]::new));
         allEver.add(node);
@@ -174,8 +182,8 @@ final class NeurodCluster implements AutoCloseable {
     }
 
     /** Restarts a node that has stopped. Does not wait until it is ready. */
-    NeurodProcess restart(int index) throws IOException {
-        NeurodProcess node = launched(index);
+    NeurodProcess restart(int index, String... moreOptions) throws IOException {
+        NeurodProcess node = launched(index, moreOptions);
         nodes.set(index, node);
         return node;
     }

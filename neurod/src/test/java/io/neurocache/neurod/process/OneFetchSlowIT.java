@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
+import io.neurocache.edge.client.PeerTransport;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -32,8 +33,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /**
  * Clients of three edges request the same uncached objects in different orders, each order on all
@@ -62,8 +64,9 @@ class OneFetchSlowIT {
 
     @TempDir Path folder = Path.of("");
 
-    @Test
-    void theOriginGetsOneRequestPerObject() throws Exception {
+    @ParameterizedTest
+    @EnumSource
+    void theOriginGetsOneRequestPerObject(PeerTransport transport) throws Exception {
         HttpServer origin = HttpServer.create(new InetSocketAddress(loopback(), 0), 1024);
         try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
             origin.setExecutor(threads);
@@ -75,7 +78,12 @@ class OneFetchSlowIT {
                             folder.resolve("origins.yaml"),
                             "origins:\n  - { pattern: \"**\", origin: \"" + address + "\" }\n");
             try (NeurodCluster cluster =
-                    NeurodCluster.start(folder, NODES, "--origins", routes.toString())) {
+                    NeurodCluster.start(
+                            folder,
+                            NODES,
+                            NeurodCluster.option(transport),
+                            "--origins",
+                            routes.toString())) {
                 cluster.connectPeers();
                 fetches.clear();
                 ask(cluster, "/cold/");

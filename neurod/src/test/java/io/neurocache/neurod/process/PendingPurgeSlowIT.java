@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.neurocache.cluster.client.RaftClient;
+import io.neurocache.edge.client.PeerTransport;
 import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
@@ -13,6 +14,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Tests hits and purges while real nodes are paused, dead or stopped. */
 class PendingPurgeSlowIT {
@@ -21,10 +24,12 @@ class PendingPurgeSlowIT {
 
     @TempDir Path folder;
 
-    private NeurodCluster start(VersionedOrigin origin) throws IOException {
+    private NeurodCluster start(VersionedOrigin origin, PeerTransport transport)
+            throws IOException {
         String route = "origins: [{ pattern: \"g/**\", origin: \"" + origin.address() + "\" }]\n";
         Path file = Files.writeString(folder.resolve("origins.yaml"), route);
-        return NeurodCluster.start(folder, 3, "--origins", file.toString());
+        return NeurodCluster.start(
+                folder, 3, NeurodCluster.option(transport), "--origins", file.toString());
     }
 
     private static String text(HttpResponse<byte[]> response) {
@@ -42,10 +47,11 @@ class PendingPurgeSlowIT {
         return purge.headers().firstValue("Location").orElseThrow();
     }
 
-    @Test
-    void purgeWaitsForPausedButNotFencedOrStoppedNodes() throws Exception {
+    @ParameterizedTest
+    @EnumSource
+    void purgeWaitsForPausedButNotFencedOrStoppedNodes(PeerTransport transport) throws Exception {
         try (VersionedOrigin origin = new VersionedOrigin();
-                NeurodCluster cluster = start(origin);
+                NeurodCluster cluster = start(origin, transport);
                 RaftClient client = cluster.client(Duration.ofSeconds(30))) {
             NeurodProcess leader = cluster.node(cluster.awaitLeader());
             int away = (cluster.awaitLeader() + 1) % 3;
@@ -82,7 +88,7 @@ class PendingPurgeSlowIT {
     void restartWithoutQuorumServesHitsAndHonorsPurges() throws Exception {
         assumeTrue(Files.exists(Path.of("/proc/sys/kernel/random/boot_id")), "requires Linux");
         try (VersionedOrigin origin = new VersionedOrigin();
-                NeurodCluster cluster = start(origin)) {
+                NeurodCluster cluster = start(origin, PeerTransport.HTTP3)) {
             NeurodProcess last = cluster.node(2);
             last.awaitMetric("held", 1);
             origin.publish(KEY, 1);

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assumptions.abort;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.neurocache.edge.client.PeerTransport;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,6 +15,8 @@ import java.util.SplittableRandom;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /**
  * Publishers update objects at an origin and purge them, or replace them with PUT, while readers
@@ -23,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
  *
  * <p>{@code -Dpurge.seconds=600} runs longer, {@code -Dpurge.seed=N} repeats the faults of a run.
  * {@code -Dpurge.faults=REGEX} selects the {@link SimulatedFaults} by name, so {@code .*} runs all
- * of them.
+ * of them. Under those faults, peers use TCP if the seed is even, and HTTP/3 otherwise.
  */
 class PurgeTortureSlowIT {
     private static final int NODES = 3;
@@ -43,14 +46,17 @@ class PurgeTortureSlowIT {
         System.out.println("purges: seed " + seed + ", " + seconds + " s");
     }
 
-    @Test
-    void servesNoPurgedVersionWhileNodesAreKilledAndPaused() throws Exception {
+    @ParameterizedTest
+    @EnumSource
+    void servesNoPurgedVersionWhileNodesAreKilledAndPaused(PeerTransport transport)
+            throws Exception {
         try (VersionedOrigin origin = new VersionedOrigin();
                 NeurodCluster cluster =
                         NeurodCluster.start(
                                 folder,
                                 NODES,
                                 NeurodProcess.ALL_COMPILERS,
+                                NeurodCluster.option(transport),
                                 "--origins",
                                 routes(origin, "1h"),
                                 "--prefetch-budget",
@@ -60,8 +66,9 @@ class PurgeTortureSlowIT {
         }
     }
 
-    @Test
-    void servesNoPurgedVersionWhileNodesAreDisconnected() throws Exception {
+    @ParameterizedTest
+    @EnumSource
+    void servesNoPurgedVersionWhileNodesAreDisconnected(PeerTransport transport) throws Exception {
         assumeTrue(NetworkNamespaces.areAllowed(), "requires network namespaces: Linux and root");
         Path secret = Files.writeString(folder.resolve("secret"), SECRET);
         try (NetworkNamespaces network = NetworkNamespaces.make(NODES);
@@ -72,6 +79,7 @@ class PurgeTortureSlowIT {
                                 network,
                                 NODES,
                                 NeurodProcess.ALL_COMPILERS,
+                                NeurodCluster.option(transport),
                                 "--origins",
                                 routes(origin, "1h"),
                                 "--prefetch-budget",
@@ -109,6 +117,8 @@ class PurgeTortureSlowIT {
                             folder,
                             hosts,
                             SimulatedFaults.ROLES,
+                            NeurodCluster.option(
+                                    seed % 2 == 0 ? PeerTransport.TCP : PeerTransport.HTTP3),
                             "--origins",
                             routes(origin, FaultyHosts.LEASE_MILLIS + "ms"),
                             "--prefetch-budget",

@@ -10,6 +10,7 @@ import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicLong;
@@ -29,6 +30,7 @@ final class VersionedOrigin implements AutoCloseable {
     private final Map<String, Integer> versions = new ConcurrentHashMap<>();
     private final AtomicLong requests = new AtomicLong();
     private volatile boolean isDown;
+    private volatile CompletableFuture<Void> gate = CompletableFuture.completedFuture(null);
 
     /** Starts an origin on the loopback interface. */
     VersionedOrigin() throws IOException {
@@ -61,12 +63,18 @@ final class VersionedOrigin implements AutoCloseable {
         isDown = down;
     }
 
+    /** Delays all responses until the given future completes. */
+    void holdUntil(CompletableFuture<Void> open) {
+        gate = open;
+    }
+
     long requests() {
         return requests.get();
     }
 
     private void respond(HttpExchange exchange) throws IOException {
         requests.incrementAndGet();
+        gate.join();
         if (isDown) {
             exchange.close();
             return;

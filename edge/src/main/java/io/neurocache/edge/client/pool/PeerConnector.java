@@ -46,7 +46,10 @@ interface PeerConnector extends Connector {
 
         @Override
         void failed(FailedAttempt failure) {
-            connector.tracker().report(connector.peer(), failure);
+            // A lack of sockets on this node says nothing about the peer.
+            if (failure.blamesAddress()) {
+                connector.tracker().report(connector.peer(), failure);
+            }
             super.failed(failure);
         }
     }

@@ -176,6 +176,7 @@ final class TcpPeers extends PeerConnections {
     /** A call on an HTTP/1.1 connection. */
     private final class Call extends PeerCall {
         private final Link link;
+        private boolean waitsForConnection;
 
         Call(Link link, RequestHead head, Object client, OriginListener listener) {
             super(TcpPeers.this, link.loop, link.peer, head, client, listener);
@@ -195,12 +196,23 @@ final class TcpPeers extends PeerConnections {
                             isProbe() && isCrowded
                                     ? PeerLane.PROBES
                                     : PeerLane.of(transfer.head(), transfer.client(), isCrowded));
-            if (!isProbe() && (fresh || !pool.hasIdle()) && tracker.isSuspect(peer)) {
+            waitsForConnection = fresh || !pool.hasIdle();
+            if (!isProbe() && waitsForConnection && tracker.isSuspect(peer)) {
                 prepare(loop, peer);
                 rejectSuspect();
             } else {
                 link.add(this);
                 enterUnlessFull(pool, fresh);
+            }
+        }
+
+        /**
+         * Counts a handshake as a sign of life, because a burst of handshakes can delay a probe.
+         */
+        @Override
+        public void onConnected() {
+            if (waitsForConnection) {
+                link.silence.received();
             }
         }
 

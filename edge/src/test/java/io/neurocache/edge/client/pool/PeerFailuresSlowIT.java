@@ -9,6 +9,7 @@ import io.neurocache.edge.client.OriginCall;
 import io.neurocache.edge.client.OriginFailure.Kind;
 import io.neurocache.edge.client.PeerAddress;
 import io.neurocache.edge.client.PeerOptions;
+import io.neurocache.edge.client.PeerTransport;
 import io.neurocache.edge.server.Leaks;
 import io.neurocache.edge.server.Pattern;
 import io.neurocache.edge.server.TestIdentity;
@@ -25,6 +26,8 @@ import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Tests how calls fail when a peer is down, dies or does not respond. */
 @ExtendWith(Leaks.class)
@@ -36,11 +39,12 @@ class PeerFailuresSlowIT {
     /** A timeout that is long enough for healthy calls to finish, even on a busy machine. */
     private static final Duration SURVIVABLE = Duration.ofSeconds(2);
 
-    @Test
-    void refusedConnectionFailsFastAndStartsBackoff() throws IOException {
+    @ParameterizedTest
+    @EnumSource
+    void refusedConnectionFailsFastAndStartsBackoff(PeerTransport transport) throws IOException {
         PeerOptions options =
                 ClientOptions.with(PeerRig.patient(), new ClientOptions.BackOff(LONG, LONG));
-        try (PeerRig rig = PeerRig.with(options)) {
+        try (PeerRig rig = PeerRig.over(transport, options)) {
             PeerAddress refusing = at(freePort());
             PeerFetch first = rig.fetch(refusing).get("/bytes/1").await();
             assertEquals(Kind.UNREACHABLE, first.failure().kind());
@@ -54,10 +58,11 @@ class PeerFailuresSlowIT {
         }
     }
 
-    @Test
-    void triesAllAddressesOfAName() {
+    @ParameterizedTest
+    @EnumSource
+    void triesAllAddressesOfAName(PeerTransport transport) {
         try (TestPeer peer = new TestPeer();
-                PeerRig rig = PeerRig.usual()) {
+                PeerRig rig = PeerRig.over(transport)) {
             PeerAddress named =
                     new PeerAddress("localhost", peer.port(), peer.address().accepted());
             assertEquals(200, rig.fetch(named).get("/bytes/1").await().status());
@@ -80,14 +85,15 @@ class PeerFailuresSlowIT {
         }
     }
 
-    @Test
-    void reconnectsToAPeerAfterTheBackoff() throws IOException {
+    @ParameterizedTest
+    @EnumSource
+    void reconnectsToAPeerAfterTheBackoff(PeerTransport transport) throws IOException {
         int port = freePort();
         PeerOptions options =
                 ClientOptions.with(
                         PeerRig.patient(),
                         new ClientOptions.BackOff(Duration.ofMillis(50), Duration.ofMillis(50)));
-        try (PeerRig rig = PeerRig.with(options)) {
+        try (PeerRig rig = PeerRig.over(transport, options)) {
             rig.fetch(at(port)).get("/bytes/1").await().failure();
             try (TestPeer back = new TestPeer(port, options1 -> options1)) {
                 PeerRig.await("the back-off", () -> !rig.pool().isBackingOff(at(port)));
@@ -128,10 +134,11 @@ class PeerFailuresSlowIT {
         }
     }
 
-    @Test
-    void timesOutIfAPeerSendsNoHeaders() {
+    @ParameterizedTest
+    @EnumSource
+    void timesOutIfAPeerSendsNoHeaders(PeerTransport transport) {
         try (TestPeer peer = new TestPeer();
-                PeerRig rig = PeerRig.with(waiting(SHORT, LONG))) {
+                PeerRig rig = PeerRig.over(transport, waiting(SHORT, LONG))) {
             PeerFetch fetch = rig.fetch(peer.address()).get("/held").await();
             assertEquals(Kind.TIMEOUT, fetch.failure().kind());
             assertEquals("no response within 300 ms", fetch.failure().detail());
@@ -140,10 +147,11 @@ class PeerFailuresSlowIT {
         }
     }
 
-    @Test
-    void aStalledBodyTimesOutButAPausedOneDoesNot() {
+    @ParameterizedTest
+    @EnumSource
+    void aStalledBodyTimesOutButAPausedOneDoesNot(PeerTransport transport) {
         try (TestPeer peer = new TestPeer();
-                PeerRig rig = PeerRig.with(waiting(LONG, SURVIVABLE))) {
+                PeerRig rig = PeerRig.over(transport, waiting(LONG, SURVIVABLE))) {
             PeerFetch paused =
                     rig.fetch(peer.address()).onData(OriginCall::pause).get("/bytes/" + 4 * MIB);
             PeerRig.await("bytes", () -> paused.received() > 0);
@@ -267,9 +275,10 @@ class PeerFailuresSlowIT {
         }
     }
 
-    @Test
-    void drainingPeerStillServesCalls() {
-        try (PeerRig rig = PeerRig.with(connectingWithin(SURVIVABLE));
+    @ParameterizedTest
+    @EnumSource
+    void drainingPeerStillServesCalls(PeerTransport transport) {
+        try (PeerRig rig = PeerRig.over(transport, connectingWithin(SURVIVABLE));
                 TestPeer peer = new TestPeer()) {
             peer.server.announceDrain();
             PeerRig.await(
@@ -312,9 +321,10 @@ class PeerFailuresSlowIT {
         }
     }
 
-    @Test
-    void aSlowResponseDoesNotCountAsSilence() {
-        try (PeerRig rig = PeerRig.with(withSilenceTimeout(Duration.ofSeconds(1)));
+    @ParameterizedTest
+    @EnumSource
+    void aSlowResponseDoesNotCountAsSilence(PeerTransport transport) {
+        try (PeerRig rig = PeerRig.over(transport, withSilenceTimeout(Duration.ofSeconds(1)));
                 TestPeer peer = new TestPeer()) {
             PeerFetch held = rig.fetch(peer.address()).get("/held");
             PeerRig.await("the request", () -> peer.site.heldCount() == 1);
@@ -326,11 +336,13 @@ class PeerFailuresSlowIT {
         }
     }
 
-    @Test
-    void closesAnIdleConnection() {
+    @ParameterizedTest
+    @EnumSource
+    void closesAnIdleConnection(PeerTransport transport) {
         try (TestPeer peer = new TestPeer();
                 PeerRig rig =
-                        PeerRig.with(
+                        PeerRig.over(
+                                transport,
                                 ClientOptions.with(
                                         PeerRig.patient(),
                                         new ClientOptions.Times(
@@ -382,12 +394,13 @@ class PeerFailuresSlowIT {
         }
     }
 
-    @Test
-    void oneClientDoesNotKeepAllStreams() {
+    @ParameterizedTest
+    @EnumSource
+    void oneClientDoesNotKeepAllStreams(PeerTransport transport) {
         PeerOptions narrow =
                 ClientOptions.with(PeerRig.patient(), new ClientOptions.Limits(2, 10, 1));
         try (TestPeer peer = new TestPeer();
-                PeerRig rig = PeerRig.with(narrow)) {
+                PeerRig rig = PeerRig.over(transport, narrow)) {
             List<PeerFetch> held =
                     List.of(
                             rig.fetch(peer.address()).get("/held"),
@@ -400,12 +413,13 @@ class PeerFailuresSlowIT {
         }
     }
 
-    @Test
-    void rejectsCallsAboveTheQueueLimit() {
+    @ParameterizedTest
+    @EnumSource
+    void rejectsCallsAboveTheQueueLimit(PeerTransport transport) {
         PeerOptions narrow =
                 ClientOptions.with(PeerRig.patient(), new ClientOptions.Limits(1, 1, 1));
         try (TestPeer peer = new TestPeer();
-                PeerRig rig = PeerRig.with(narrow)) {
+                PeerRig rig = PeerRig.over(transport, narrow)) {
             PeerFetch held = rig.fetch(peer.address()).get("/held");
             PeerRig.await("the request", () -> peer.site.heldCount() == 1);
             PeerFetch waits = rig.fetch(peer.address()).get("/bytes/1");
@@ -414,6 +428,73 @@ class PeerFailuresSlowIT {
             peer.site.release();
             assertEquals(404, held.await().status(), held::toString);
             assertEquals(200, waits.await().status(), waits::toString);
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void failsAllCallsToAFrozenPeer(PeerTransport transport) {
+        // The two calls take all slots, which must not keep the peer from being probed.
+        PeerOptions options =
+                ClientOptions.with(
+                        ClientOptions.with(
+                                PeerRig.patient(),
+                                new ClientOptions.Times(
+                                        SURVIVABLE, LONG, LONG, LONG, Duration.ofSeconds(1), LONG)),
+                        new ClientOptions.Limits(2, 1, 1));
+        try (PeerRig rig = PeerRig.over(transport, options);
+                TestPeer peer = new TestPeer()) {
+            PeerRig.await(
+                    "a connection",
+                    () -> rig.fetch(peer.address()).get("/bytes/1").await().status() == 200);
+            PeerFetch begun = rig.fetch(peer.address()).get("/stall/10");
+            PeerFetch held = rig.fetch(peer.address()).get("/held");
+            PeerRig.await("both calls", () -> begun.received() > 0 && peer.site.heldCount() == 1);
+            PeerRig.await("three probes", () -> held.sinceNanos() > SURVIVABLE.toNanos());
+            assertFalse(begun.isOver() || held.isOver());
+
+            peer.freeze();
+
+            assertEquals(Kind.TRUNCATED, begun.await().failure().kind());
+            assertEquals("no packet received within 1000 ms", begun.failure().detail());
+            assertEquals(Kind.UNREACHABLE, held.await().failure().kind());
+            assertThat(rig.fetch(peer.address()).get("/bytes/1").await().failure().detail())
+                    .startsWith("the peer failed recently");
+
+            peer.thaw();
+            PeerRig.await(
+                    "a response",
+                    () -> rig.fetch(peer.address()).get("/bytes/1").await().status() == 200);
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void aPeerThatRejectsNewConnectionsMayFinishItsResponses(PeerTransport transport) {
+        try (PeerRig rig = PeerRig.over(transport, withSilenceTimeout(Duration.ofSeconds(1)));
+                TestPeer peer = new TestPeer()) {
+            PeerFetch held = rig.fetch(peer.address()).get("/held");
+            PeerRig.await("the request", () -> peer.site.heldCount() == 1);
+            assertFalse(peer.server.drain(SURVIVABLE));
+            peer.site.release();
+            assertEquals(404, held.await().status(), held::toString);
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void cancelingShortResponsesCostsNoConnection(PeerTransport transport) {
+        PeerOptions narrow =
+                ClientOptions.with(PeerRig.patient(), new ClientOptions.Limits(1, 1, 2));
+        try (PeerRig rig = PeerRig.over(transport, narrow);
+                TestPeer peer = new TestPeer()) {
+            for (int i = 0; i < 120; i++) {
+                PeerFetch canceled =
+                        rig.fetch(peer.address()).onData(OriginCall::cancel).get("/bytes/40000");
+                PeerRig.await("some bytes", () -> canceled.received() > 0);
+            }
+            assertEquals(5, rig.fetch(peer.address()).get("/bytes/5").await().received());
+            assertEquals(1, rig.pool().counters().connects.sum());
         }
     }
 

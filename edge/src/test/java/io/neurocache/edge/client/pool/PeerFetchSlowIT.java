@@ -1,12 +1,16 @@
 package io.neurocache.edge.client.pool;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.neurocache.edge.client.OriginCall;
 import io.neurocache.edge.client.PeerAddress;
+import io.neurocache.edge.client.PeerTransport;
 import io.neurocache.edge.http.Fields;
+import io.neurocache.edge.http.PeerFraming;
+import io.neurocache.edge.http.PeerRequestInfo;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.server.IoThreads;
 import io.neurocache.edge.server.Leaks;
@@ -18,6 +22,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests successful fetches from a peer over real sockets. */
@@ -44,10 +49,33 @@ class PeerFetchSlowIT {
         assertEquals(Pattern.sum(Pattern.of(length)), fetch.sum());
     }
 
-    @Test
-    void worksWithNio() {
+    @ParameterizedTest
+    @EnumSource
+    void aResponseCanHaveBothALengthAndATrailer(PeerTransport transport) {
+        try (PeerRig own = PeerRig.over(transport)) {
+            PeerFetch fetch =
+                    own.fetch(peer.address())
+                            .get("/checked/300000", PeerRequestInfo.NAME, "member=1")
+                            .await();
+            assertEquals(300_000, fetch.bodyLength());
+            assertEquals("300000", fetch.field("Content-Length"));
+            assertEquals(Pattern.sum(Pattern.of(300_000)), fetch.sum(), fetch::toString);
+            assertEquals("end", fetch.trailers().first("X-Trailer"));
+            for (String name :
+                    List.of("Alt-Svc", "Connection", "Transfer-Encoding", PeerFraming.LENGTH)) {
+                assertNull(fetch.field(name), name);
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void worksWithNio(PeerTransport transport) {
         try (PeerRig nio =
-                new PeerRig(PeerRig.patient(), InstantSource.system(), IoThreads.Transport.NIO)) {
+                new PeerRig(
+                        PeerRig.patient().withTransport(transport),
+                        InstantSource.system(),
+                        IoThreads.Transport.NIO)) {
             PeerFetch fetch = nio.fetch(peer.address()).get("/bytes/" + MIB).await();
             assertEquals(Pattern.sum(Pattern.of(MIB)), fetch.sum(), fetch::toString);
         }

@@ -4,6 +4,7 @@ import io.netty.channel.EventLoop;
 import io.netty.channel.ReflectiveChannelFactory;
 import io.neurocache.edge.client.PeerAddress;
 import io.neurocache.edge.client.PeerOptions;
+import io.neurocache.edge.client.PeerTransport;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.server.IoThreads;
@@ -38,6 +39,14 @@ public final class PeerRig implements AutoCloseable {
 
     static PeerRig usual() {
         return with(patient());
+    }
+
+    static PeerRig over(PeerTransport transport) {
+        return over(transport, patient());
+    }
+
+    static PeerRig over(PeerTransport transport, PeerOptions options) {
+        return with(options.withTransport(transport));
     }
 
     static PeerRig with(PeerOptions options) {

@@ -2,6 +2,7 @@ package io.neurocache.edge.client.pool;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
+import io.netty.channel.Channel;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.ResponseHead;
@@ -9,6 +10,7 @@ import io.neurocache.edge.http.rules.ByteRanges;
 import io.neurocache.edge.model.exchange.Exchange;
 import io.neurocache.edge.model.exchange.ExchangeHandler;
 import io.neurocache.edge.server.Pattern;
+import java.nio.charset.StandardCharsets;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -20,6 +22,7 @@ import java.util.concurrent.atomic.AtomicLong;
  * <ul>
  *   <li>{@code /bytes/N}: N bytes of {@link Pattern}, with ranges and an ETag
  *   <li>{@code /open/N}: the same without Content-Length, with a trailer
+ *   <li>{@code /checked/N}: the same with both Content-Length and a trailer
  *   <li>{@code /break/N}: half of N bytes, then a reset of the stream; without Content-Length
  *   <li>{@code /stall/N}: N of a million bytes, then nothing
  *   <li>{@code /filled/N}: N bytes each of headers, body and trailers, written in a later task
@@ -51,6 +54,9 @@ final class PeerSite implements ExchangeHandler {
             exchange.writeBody(Pattern.buffer(0, (int) number(target)));
         } else if (target.startsWith("/filled/")) {
             exchange.eventLoop().execute(() -> filled(exchange, (int) number(target)));
+        } else if (target.startsWith("/checked/")) {
+            Fields.Builder fields = Fields.builder().add("Trailer", "X-Trailer");
+            send(exchange, fields, 200, 0, number(target));
         } else if (target.equals("/held")) {
             held.add(exchange);
         } else {
@@ -119,6 +125,19 @@ final class PeerSite implements ExchangeHandler {
         return held.size();
     }
 
+    /** Aborts the oldest held request. */
+    void abortHeld() {
+        Exchange exchange = held.remove();
+        exchange.eventLoop().execute(exchange::abort);
+    }
+
+    /** Writes raw text to the connection of the oldest held request. */
+    void writeToHeld(String text) {
+        var _ =
+                ((Channel) held.remove().connection())
+                        .writeAndFlush(Unpooled.copiedBuffer(text, StandardCharsets.US_ASCII));
+    }
+
     /** Responds to all held requests. */
     void release() {
         for (Exchange one = held.poll(); one != null; one = held.poll()) {
@@ -173,8 +192,8 @@ final class PeerSite implements ExchangeHandler {
                 if (breaks) {
                     exchange.abort();
                 } else {
-                    boolean open = exchange.request().target().startsWith("/open/");
-                    exchange.finish(open ? Fields.of("X-Trailer", "end") : Fields.EMPTY);
+                    boolean hasTrailer = exchange.request().target().matches("/(open|checked)/.*");
+                    exchange.finish(hasTrailer ? Fields.of("X-Trailer", "end") : Fields.EMPTY);
                 }
             }
         }

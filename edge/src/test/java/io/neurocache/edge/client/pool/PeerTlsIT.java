@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.neurocache.edge.client.OriginFailure.Kind;
 import io.neurocache.edge.client.PeerAddress;
+import io.neurocache.edge.client.PeerTransport;
 import io.neurocache.edge.model.tls.KeyFingerprint;
 import io.neurocache.edge.server.IoThreads;
 import io.neurocache.edge.server.Leaks;
@@ -16,8 +17,9 @@ import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Tests which peers are trusted. */
 @ExtendWith(Leaks.class)
@@ -33,9 +35,10 @@ class PeerTlsIT {
         peer.close();
     }
 
-    @Test
-    void rejectsAnotherKey() {
-        try (PeerRig rig = PeerRig.usual()) {
+    @ParameterizedTest
+    @EnumSource
+    void rejectsAnotherKey(PeerTransport transport) {
+        try (PeerRig rig = PeerRig.over(transport)) {
             PeerFetch fetch = rig.fetch(accepting(Set.of(ANOTHER))).get("/bytes/1").await();
             assertEquals(Kind.UNTRUSTED, fetch.failure().kind());
             assertEquals(
@@ -45,51 +48,68 @@ class PeerTlsIT {
                             + " replaced",
                     fetch.failure().detail());
             assertEquals(0, peer.site.requests.get());
+            assertThat(
+                            rig.fetch(accepting(Set.of(ANOTHER)))
+                                    .get("/bytes/1")
+                                    .await()
+                                    .failure()
+                                    .detail())
+                    .startsWith("the peer failed recently");
         }
     }
 
-    @Test
-    void acceptsEitherOfTwoKeys() {
-        try (PeerRig rig = PeerRig.usual()) {
+    @ParameterizedTest
+    @EnumSource
+    void acceptsEitherOfTwoKeys(PeerTransport transport) {
+        try (PeerRig rig = PeerRig.over(transport)) {
             PeerFetch fetch = rig.fetch(accepting(Set.of(ANOTHER, OURS))).get("/bytes/1").await();
             assertEquals(200, fetch.status(), fetch::toString);
         }
     }
 
-    @Test
-    void checksTheKeyOnEachConnection() {
-        try (PeerRig rig = PeerRig.usual()) {
+    @ParameterizedTest
+    @EnumSource
+    void checksTheKeyOnEachConnection(PeerTransport transport) {
+        try (PeerRig rig = PeerRig.over(transport)) {
             rig.fetch(peer.address()).get("/bytes/1").await();
             PeerFetch fetch = rig.fetch(accepting(Set.of(ANOTHER))).get("/bytes/1").await();
             assertEquals(Kind.UNTRUSTED, fetch.failure().kind());
         }
     }
 
-    @Test
-    void rejectsAnExpiredCertificate() {
+    @ParameterizedTest
+    @EnumSource
+    void rejectsAnExpiredCertificate(PeerTransport transport) {
         Instant later = Instant.now().plus(Duration.ofDays(30));
-        String detail = refusal(InstantSource.fixed(later));
+        String detail = refusal(transport, InstantSource.fixed(later));
         assertThat(detail).startsWith("TLS: the peer's certificate expired at ");
     }
 
-    @Test
-    void rejectsACertificateThatIsNotValidYet() {
+    @ParameterizedTest
+    @EnumSource
+    void rejectsACertificateThatIsNotValidYet(PeerTransport transport) {
         Instant earlier = Instant.now().minus(Duration.ofDays(2));
-        String detail = refusal(InstantSource.fixed(earlier));
+        String detail = refusal(transport, InstantSource.fixed(earlier));
         assertThat(detail).startsWith("TLS: the peer's certificate is not valid before ");
     }
 
-    @Test
-    void acceptsANewCertificateWithAClockOneDayBehind() {
+    @ParameterizedTest
+    @EnumSource
+    void acceptsANewCertificateWithAClockOneDayBehind(PeerTransport transport) {
         InstantSource slow = InstantSource.offset(InstantSource.system(), Duration.ofDays(-1));
-        try (PeerRig rig = new PeerRig(PeerRig.patient(), slow, IoThreads.Transport.BEST)) {
+        try (PeerRig rig =
+                new PeerRig(
+                        PeerRig.patient().withTransport(transport),
+                        slow,
+                        IoThreads.Transport.BEST)) {
             assertThat(rig.fetch(peer.address()).get("/bytes/1").await().status()).isEqualTo(200);
         }
     }
 
-    @Test
-    void closesConnectionsToRemovedPeers() {
-        try (PeerRig rig = PeerRig.usual()) {
+    @ParameterizedTest
+    @EnumSource
+    void closesConnectionsToRemovedPeers(PeerTransport transport) {
+        try (PeerRig rig = PeerRig.over(transport)) {
             PeerAddress address = peer.address();
             rig.fetch(address).get("/bytes/1").await();
             PeerFetch held = rig.fetch(address).get("/held");
@@ -107,8 +127,12 @@ class PeerTlsIT {
         return new PeerAddress("127.0.0.1", peer.port(), keys);
     }
 
-    private String refusal(InstantSource clock) {
-        try (PeerRig rig = new PeerRig(PeerRig.patient(), clock, IoThreads.Transport.BEST)) {
+    private String refusal(PeerTransport transport, InstantSource clock) {
+        try (PeerRig rig =
+                new PeerRig(
+                        PeerRig.patient().withTransport(transport),
+                        clock,
+                        IoThreads.Transport.BEST)) {
             PeerFetch fetch = rig.fetch(peer.address()).get("/bytes/1").await();
             assertEquals(Kind.UNTRUSTED, fetch.failure().kind());
             return fetch.failure().detail();

@@ -9,6 +9,7 @@ import io.neurocache.edge.testing.TestOptions;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
 
 /** A peer: a server on a free port with a {@link PeerSite}. */
@@ -16,6 +17,7 @@ final class TestPeer implements AutoCloseable {
     final PeerSite site = new PeerSite();
     final IoThreads threads = IoThreads.start(IoThreads.Transport.BEST, 1);
     final HttpServer server;
+    private final CompletableFuture<Void> thawed = new CompletableFuture<>();
 
     TestPeer() {
         this(0, UnaryOperator.identity());
@@ -41,8 +43,21 @@ final class TestPeer implements AutoCloseable {
                 "127.0.0.1", port(), Set.of(TestIdentity.shared().certificate().fingerprint()));
     }
 
+    /**
+     * Blocks the peer's event loop. As after SIGSTOP, the kernel still accepts connections and
+     * data.
+     */
+    void freeze() {
+        threads.group().execute(thawed::join);
+    }
+
+    void thaw() {
+        thawed.complete(null);
+    }
+
     @Override
     public void close() {
+        thaw();
         server.close();
         threads.close();
     }

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.neurocache.base.FetchCost;
+import io.neurocache.edge.client.PeerTransport;
 import io.neurocache.edge.http.address.HostPort;
 import io.neurocache.edge.model.config.Limit;
 import io.neurocache.edge.model.config.RouteKey;
@@ -68,6 +69,15 @@ final class SettingsTest {
         assertEquals("fra", read().zone());
         environment.put("NEURO_ZONE", "syd");
         assertEquals("syd", read().zone());
+    }
+
+    @Test
+    void peersUseHttp3UnlessTcpIsSelected() throws Exception {
+        assertEquals(PeerTransport.HTTP3, read().peerTransport());
+        environment.put("NEURO_PEER_TRANSPORT", "tcp");
+        assertEquals(PeerTransport.TCP, read().peerTransport());
+        flag("--peer-transport", "udp");
+        assertEquals(List.of("--peer-transport: \"udp\": must be http3 or tcp"), errors());
     }
 
     @Test
