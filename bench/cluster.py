@@ -2,12 +2,17 @@
 """Compares the cost of misses and peer hits in NeuroCache and nginx clusters.
 
 Each nginx node accepts TLS connections and uses consistent hashing to forward every request to the
-node that caches its URL. Clients request new 4 KB objects from the first node, and then request the
-same objects twice from the last node. All nodes share one core, and their CPU times are added up.
-JIT compilation time is subtracted, because several JVMs on one core take a long time to warm up.
-Unlike in sites.py, the clusters alternate in whole rounds. Work between the steps is not counted.
-The clients, the origin and the required packages are the same as for sites.py. Build the project
-first. A full run takes about half an hour.
+node that caches its URL. NeuroCache runs one cluster for each peer transport. Clients request new
+objects of 4 KB and 1 MB from the first node, and then request the same objects three times from
+the last node. NeuroCache keeps a peer's object on the second of these requests, so the third is a
+local hit. The traffic column shows this: it is about 1 if a body crosses the network only once.
+
+All nodes share one core, and their CPU times are added up. JIT compilation time is subtracted,
+because several JVMs on one core take a long time to warm up. Unlike in sites.py, the clusters
+alternate in whole rounds. Work between the steps is not counted, and no cache fills up.
+
+The clients, the origin and the required packages are the same as for sites.py. A run takes about
+five minutes, and --before adds about three.
 """
 
 import argparse
@@ -27,20 +32,24 @@ from pathlib import Path
 
 sys.dont_write_bytecode = True
 import sites  # noqa: E402
-from sites import CPU, FORWARDED, ORIGIN_PORT, ROOT, URL_NUMBERS, Ratio, Row, Server  # noqa: E402
+from sites import CPU, FORWARDED, JIT, ORIGIN_PORT, ROOT, THROUGHPUT, URL_NUMBERS, Ratio, Row, Server  # noqa: E402
 
-LOAD = Row("cluster", "fill", "4k", 250, clients=16)
+SMALL = Row("4 KB", "fill", "4k", 100, clients=16)
+LARGE = Row("1 MB", "fill", "1m", 12, clients=4, measures_throughput=True)
+CACHE_MEBIBYTES_PER_ROUND = 100
 TIMED_REQUESTS = 50
+FIRST_BYTE = "first byte, µs"
+TRANSPORTS = {"http3": "HTTP/3", "tcp": "TCP"}
 # The name of each step, and the index of the node that receives its requests.
-STEPS = [("miss", 0), ("first hit", -1), ("second hit", -1)]
+STEPS = {"miss": 0, "first at another node": -1, "second": -1, "third": -1}
 
 
-def neurocache(nodes):
+def neurocache(nodes, name="NeuroCache", command=(ROOT / "bin/neurod",), cache_size="1g"):
     members = [{"id": number, "raft": f"127.0.0.1:{node.port + 100}", "edge": f"127.0.0.1:{node.port + 200}"}
                for number, node in enumerate(nodes, 1)]
     for number, node in enumerate(nodes, 1):
-        node.name = "NeuroCache"
-        node.run(ROOT / "bin/neurod", "--id", number, "--data-dir", node.home / "data", "--slab-size", "1g",
+        node.name = name
+        node.run(*command, "--id", number, "--data-dir", node.home / "data", "--slab-size", cache_size,
                  "--config", node.file("nodes.yaml", json.dumps({"nodes": members})),
                  "--origins", sites.origins_file(node), "--limit=io-threads=1")
     deadline = time.monotonic() + 120
@@ -61,16 +70,13 @@ def is_ready(node):
         return connection.getresponse().status == 200
 
 
-def nginx(nodes):
-    if len(nodes) == 1:
-        sites.nginx(nodes[0])
-        return
+def nginx(nodes, cache_size):
     caches = "".join(f"server 127.0.0.1:{node.port + 100};" for node in nodes)
     for node in nodes:
         node.name = "nginx " + sites.version("nginx", "-v")
         sites.run_nginx(node, f"""
             access_log {node.home}/access.log combined buffer=64k flush=1s;
-            {sites.nginx_cache(node, "1g")}
+            {sites.nginx_cache(node, cache_size)}
             proxy_http_version 1.1; proxy_set_header Connection ""; proxy_set_header Host $host;
             proxy_set_header X-Forwarded-For $proxy_add_x_forwarded_for;
             upstream origin {{ server 127.0.0.1:{ORIGIN_PORT}; keepalive 256; keepalive_requests 1000000; }}
@@ -100,63 +106,89 @@ def first_byte_micros(node, numbers):
             client.request("GET", f"/fill/4k?{number}", headers={"Host": "localhost"})
             response = client.getresponse()
             times.append((time.perf_counter() - began) * 1e6)
-            if response.status != 200 or len(response.read()) != sites.SIZES[LOAD.size]:
+            if response.status != 200 or len(response.read()) != sites.SIZES[SMALL.size]:
                 sys.exit(f"{node.name}: a request failed with status {response.status}")
     return statistics.median(times)
 
 
-def measure(nodes, source):
-    """Runs all steps with new objects. Returns the CPU time, time to first byte and origin requests of each step."""
-    load = replace(LOAD, batch=next(URL_NUMBERS))
-    timed = [next(URL_NUMBERS) for _ in range(TIMED_REQUESTS)]
-    results = []
-    for _, index in STEPS:
-        costs = sites.measure(load, nodes[index], source)
-        results.append((costs[CPU], first_byte_micros(nodes[index], timed), costs[FORWARDED]))
-        time.sleep(0.05)  # Let the origin log the timed requests, so that they do not count toward the next step.
+def measure(nodes, source, loads):
+    """Runs all steps with new objects, and returns the costs for each load and step."""
+    results = {}
+    for load in loads:
+        batch = replace(load, batch=next(URL_NUMBERS))
+        timed = [next(URL_NUMBERS) for _ in range(TIMED_REQUESTS)]
+        for step, index in STEPS.items():
+            results[load, step] = sites.measure(batch, nodes[index], source)
+            if not load.measures_throughput:
+                results[load, step][FIRST_BYTE] = first_byte_micros(nodes[index], timed)
+                time.sleep(0.05)  # Let the origin log these requests, so that they do not count toward the next step.
     return results
 
 
-def comparison(ours, theirs):
-    return f"{statistics.median(ours):,.0f} / {statistics.median(theirs):,.0f}", str(Ratio.of(ours, theirs))
+def print_table(load, results, subjects):
+    """Prints the costs of each cluster, and the ratios of the subjects' CPU times to those of the others."""
+    def values(name, step, figure):
+        return [each[load, step][figure] for each in results[name]]
+
+    def medians(step, figure):
+        return " / ".join(f"{statistics.median(values(name, step, figure)):,.0f}" for name in results)
+
+    def means(step, figure, unit=1):
+        return " / ".join(f"{statistics.mean(values(name, step, figure)) / unit:.2f}" for name in results)
+
+    pairs = [(ours, theirs) for theirs in results if theirs not in subjects for ours in subjects]
+    speed = THROUGHPUT if load.measures_throughput else FIRST_BYTE
+    sites.print_head(f"{load.name}: {' / '.join(results)}",
+                     [CPU, *map(" ÷ ".join, pairs), "plus JIT, µs", speed, "traffic ÷ body", FORWARDED])
+    for step in STEPS:
+        ratios = [str(Ratio.of(values(ours, step, CPU), values(theirs, step, CPU))) for ours, theirs in pairs]
+        sites.print_row(step, medians(step, CPU), *ratios, medians(step, JIT), medians(step, speed),
+                        means(step, "bytes sent", sites.SIZES[load.size]), means(step, FORWARDED))
+
+
+def setups(options):
+    """Returns the functions that start the clusters."""
+    commands = {TRANSPORTS[each]: [options.bin / "neurod", "--peer-transport", each] for each in options.transports}
+    if options.before:
+        commands["before"] = [options.before / "neurod"]
+    size = f"{(options.warm_up + options.rounds) * CACHE_MEBIBYTES_PER_ROUND}m"
+    return [*(partial(neurocache, name=name, command=command, cache_size=size) for name, command in commands.items()),
+            partial(nginx, cache_size=size)]
 
 
 def run(options, cleanup):
     work = Path(cleanup.enter_context(tempfile.TemporaryDirectory()))
     sites.prepare(work)
+    (work / "files" / LARGE.kind / LARGE.size).write_bytes(os.urandom(sites.SIZES[LARGE.size]))
     first, second, *_ = sites.CORES
     os.sched_setaffinity(0, {second})
     source = Server(cleanup, work, ORIGIN_PORT, second)
     sites.origin(source)
-    sites.print_head("nodes", ["request", "CPU µs, NeuroCache / nginx", "ratio", "first byte, µs", "ratio",
-                               "origin requests"])
-    ports = iter(range(8400, 8500))
-    for size in options.nodes:
-        with contextlib.ExitStack() as running:
-            clusters = [start(setup, running, work, [next(ports) for _ in range(size)], first)
-                        for setup in (neurocache, nginx)]
-            sites.warm_up(clusters[0][0], partial(measure, clusters[0], source), options.warm_up)
-            by_first_node = {nodes[0]: nodes for nodes in clusters}
-            results = sites.alternate(list(by_first_node), options.rounds,
-                                      lambda node: measure(by_first_node[node], source))
-        for step, (name, _) in enumerate(STEPS):
-            ours, theirs = (zip(*(each[step] for each in rounds)) for rounds in results.values())
-            cpu, first_byte, forwarded = zip(ours, theirs)
-            sites.print_row(str(size), name, *comparison(*cpu), *comparison(*first_byte),
-                            " / ".join(f"{statistics.mean(each):.2f}" for each in forwarded))
+    ports, clusters = iter(range(8400, 8500)), {}
+    # The code for large objects runs many times per request, so a few of them are enough to warm it up.
+    warm_up = [SMALL, replace(LARGE, requests=3)]
+    for setup in setups(options):
+        nodes = start(setup, cleanup, work, [next(ports) for _ in range(options.nodes)], first)
+        clusters[nodes[0]] = nodes
+        sites.warm_up(nodes[0], partial(measure, nodes, source, warm_up), options.warm_up)
+    results = sites.alternate(list(clusters), options.rounds,
+                              lambda node: measure(clusters[node], source, [SMALL, LARGE]))
+    for load in SMALL, LARGE:
+        print_table(load, results, [TRANSPORTS[each] for each in options.transports])
 
 
 def main():
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawTextHelpFormatter)
-    parser.add_argument("--nodes", type=int, nargs="+", default=[1, 3, 5], help="the cluster sizes (default: 1 3 5)")
-    parser.add_argument("--rounds", type=int, default=6, help="the number of rounds (default: 6)")
-    parser.add_argument("--warm-up", type=int, default=30, metavar="ROUNDS",
-                        help="the maximum number of warm-up rounds for NeuroCache (default: 30)")
-    options = parser.parse_args()
-    if options.rounds < sites.MIN_ROUNDS:
-        parser.error(f"--rounds must be at least {sites.MIN_ROUNDS}")
-    os.environ["PATH"] += ":/usr/sbin"
-    sites.run_isolated(partial(run, options))
+    parser.add_argument("--nodes", type=int, default=3, help="the number of nodes in each cluster (default: 3)")
+    parser.add_argument("--transports", nargs="+", default=list(TRANSPORTS), choices=TRANSPORTS,
+                        help="the peer transports to measure (default: both)")
+    parser.add_argument("--rounds", type=int, default=5, help="the number of rounds (default: 5)")
+    parser.add_argument("--warm-up", type=int, default=12, metavar="ROUNDS",
+                        help="the maximum number of warm-up rounds for each cluster (default: 12)")
+    options = sites.parse_options(parser)
+    if options.nodes < 2:
+        parser.error("--nodes must be at least 2; sites.py measures a single node")
+    sites.run_isolated(partial(run, options), [options.bin, options.before])
 
 
 if __name__ == "__main__":

@@ -10,7 +10,7 @@ The speed of a shared machine changes from second to second, so the servers take
 within each round. Each ratio is calculated from the pairs of measurements in the same round, with a
 95% confidence interval. The CPU times, the ratios and the chart exclude JIT compilation, because it
 happens in bursts that would hide small differences. A separate column shows NeuroCache's JIT time.
-Work that a server defers until after a round is not counted, and no cache ever fills up.
+Work that a server defers until after a round is not counted, and no cache fills up (see full.py).
 
 The results are printed as Markdown tables, along with counts per request, startup time, idle cost
 and latency. Counting system calls and instructions requires perf and root privileges. A full run
@@ -70,6 +70,7 @@ class Row:
     urls: int = 1  # the number of URLs, which clients pick from with a Zipf distribution
     uploads: bool = False
     reconnects: bool = False
+    measures_throughput: bool = False
     batch: int | None = None  # identifies a set of initially uncached URLs so that they can be requested again
 
 
@@ -95,6 +96,7 @@ LATENCY_SECONDS = 3
 CPU = "CPU µs"
 JIT = "JIT µs"
 FORWARDED = "origin requests"
+THROUGHPUT = "MB/s"
 COUNTS = ["system calls", "wake-ups", "packets", "native calls", "bytes allocated", "instructions"]
 PERF_EVENTS = {"raw_syscalls:sys_enter": "system calls", "instructions": "instructions"}
 MIN_ROUNDS = 3
@@ -225,7 +227,8 @@ def attach_agent(server):
                    check=True, stdout=subprocess.DEVNULL)
 
 
-def run_nginx(server, http):
+def run_nginx(server, http, evicts=False):
+    """Starts nginx. To evict objects, it needs a master process, which starts the cache manager."""
     home = server.home
     built = output("nginx", "-V")
     temporary = "".join(
@@ -234,7 +237,7 @@ def run_nginx(server, http):
         if f"without-http_{kind}" not in built)
     user = "user root root;" if os.geteuid() == 0 else ""
     config = server.file("nginx.conf", f"""
-        daemon off; master_process off; pid {home}/pid; {user}
+        daemon off; master_process {"on" if evicts else "off"}; pid {home}/pid; {user}
         events {{ worker_connections 4096; }}
         http {{
             {temporary} keepalive_requests 1000000; open_file_cache max=1000; client_max_body_size 0;
@@ -250,7 +253,8 @@ def nginx_cache(server, size):
     """
     for first, second in itertools.product(range(16), range(256)):
         (server.home / f"cache/{first:x}/{second:02x}").mkdir(parents=True)
-    return f"proxy_cache_path {server.home}/cache levels=1:2 keys_zone=all:64m max_size={size} use_temp_path=off;"
+    return (f"proxy_cache_path {server.home}/cache levels=1:2 keys_zone=all:64m max_size={size} inactive=1d"
+            " use_temp_path=off;")
 
 
 def origin(server):
@@ -283,21 +287,21 @@ def origins_file(server):
         listen: [{{ https: "0.0.0.0:{server.port}" }}]""")
 
 
-def neurocache(server, name="NeuroCache", command=("neurod",)):
+def neurocache(server, name="NeuroCache", command=("neurod",), cache_size="2g"):
     server.name, server.has_h3, server.has_jit = name, True, True
     nodes = server.file("nodes.yaml", f"""
         nodes: [{{ id: 1, raft: "127.0.0.1:{server.port + 100}", edge: "127.0.0.1:{server.port + 200}" }}]""")
     server.run(*command, "--id", 1, "--config", nodes, "--origins", origins_file(server),
-               "--data-dir", server.home / "data", "--slab-size", "2g", port=server.port)
+               "--data-dir", server.home / "data", "--slab-size", cache_size, port=server.port)
 
 
-def nginx(server):
+def nginx(server, cache_size="2g", evicts=False):
     server.name = "nginx " + version("nginx", "-v")
     server.has_h3 = "http_v3" in output("nginx", "-V")
     quic = f"listen {server.port} quic; quic_gso on;" if server.has_h3 else ""
     run_nginx(server, f"""
         access_log {server.home}/access.log combined buffer=64k flush=1s;
-        {nginx_cache(server, "2g")}
+        {nginx_cache(server, cache_size)}
         upstream origin {{ server 127.0.0.1:{ORIGIN_PORT}; keepalive 256; keepalive_requests 1000000; }}
         server {{
             listen {server.port} ssl http2; {quic}
@@ -307,7 +311,7 @@ def nginx(server):
             proxy_set_header Host $host; proxy_set_header X-Forwarded-For $remote_addr;
             location / {{ proxy_pass http://origin; proxy_cache all; }}
             location /off/ {{ proxy_pass http://origin; }}
-        }}""")
+        }}""", evicts)
 
 
 def netty(server):
@@ -399,6 +403,7 @@ def client(row, server, number):
             "--tls13-ciphers=TLS_AES_128_GCM_SHA256", *(["--h1"] if row.protocol == "h1" else []),
             *([f"--data={server.work}/files{path}"] if row.uploads else []),
             *([f"-c{row.requests}", "--rate=1", "--rate-period=20ms"] if row.reconnects else [f"-c{row.connections}"]),
+            *(["--log-file=/dev/stdout"] if row.measures_throughput else []),
             *(f"--header={field}" for field in BROWSER),
             *(f"https://{address}:{server.port}{path}{query}" for query in queries(row, number))]
 
@@ -426,11 +431,18 @@ class Clients:
         for each in self.processes:
             each.kill()
 
-    def check(self):
-        for each in self.processes:
-            report = each.communicate()[0]
+    def results(self):
+        """Checks that all requests succeeded, and returns the throughput if the row measures it."""
+        reports = [each.communicate()[0] for each in self.processes]
+        for report in reports:
             if self.row.protocol != "h3" and f" {self.row.requests} 2xx" not in report:
                 sys.exit(f"{self.server.name}, {self.row.name}: requests failed\n{report}")
+        if not self.row.measures_throughput:
+            return {}
+        # Use the clients' own times, which are in microseconds and leave out the start of their processes.
+        times = re.findall(r"(\d+)\t200\t(\d+)", "".join(reports))
+        micros = max(int(start) + int(duration) for start, duration in times) - min(int(start) for start, _ in times)
+        return {THROUGHPUT: len(times) * SIZES[self.row.size] / micros}
 
 
 def shared_counters():
@@ -469,8 +481,7 @@ def measure_together(row, servers, source):
         take_turns(groups)
         shared = increase(shared, shared_counters(), requests * len(servers))
         own = [increase(before, server.counters(), requests) for before, server in zip(own, servers)]
-        for group in groups:
-            group.check()
+        own = [costs | group.results() for costs, group in zip(own, groups)]
     # Check the number of bytes transferred too, because gtlsclient does not report whether its requests
     # succeeded.
     if shared["bytes sent"] < SIZES[row.size]:
@@ -732,6 +743,20 @@ def run_isolated(benchmark, bin_directories=()):
         benchmark(cleanup)
 
 
+def parse_options(parser):
+    """Adds the options that select the builds, parses the command line, and puts the servers on the PATH."""
+    parser.add_argument("--bin", type=Path, default=ROOT / "bin",
+                        help="the directory that contains neurod (default: this clone's bin)")
+    parser.add_argument("--before", type=Path, metavar="BIN", help="the bin directory of another build to compare with")
+    options = parser.parse_args()
+    if options.rounds < MIN_ROUNDS:
+        parser.error(f"--rounds must be at least {MIN_ROUNDS}")
+    if len(CORES) < 2:
+        sys.exit("this benchmark requires at least two CPU cores")
+    os.environ["PATH"] = f"{options.bin}:{os.environ['PATH']}:/usr/sbin"
+    return options
+
+
 def main():
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawTextHelpFormatter)
     peers = list(PEERS)
@@ -742,20 +767,13 @@ def main():
     parser.add_argument("--warm-up", type=int, default=10, metavar="ROUNDS",
                         help="the maximum number of warm-up rounds for a Java server (default: 10)")
     parser.add_argument("--chart", type=Path, metavar="FILE", help="write an SVG chart to FILE, such as docs/images/cpu.svg")
-    parser.add_argument("--bin", default=ROOT / "bin", help="the directory that contains neurod (default: this clone's bin)")
-    parser.add_argument("--before", type=Path, metavar="BIN", help="the bin directory of another build to compare with")
     parser.add_argument("--loops", action="store_true", help="compare one event loop with two, using both cores")
-    options = parser.parse_args()
-    if options.rounds < MIN_ROUNDS:
-        parser.error(f"--rounds must be at least {MIN_ROUNDS}")
-    os.environ["PATH"] = f"{options.bin}:{os.environ['PATH']}:/usr/sbin"
+    options = parse_options(parser)
     programs = {"varnish": ["varnishd", "varnishncsa", "hitch"], "caddy": ["caddy"]}
     for program in ["unshare", "taskset", "ip", "openssl", "nginx", "h2load", "gtlsclient",
                     *(each for peer in options.peers for each in programs.get(peer, []))]:
         if not shutil.which(program):
             sys.exit(f"{program} is not installed; run with --help to see the required packages")
-    if len(CORES) < 2:
-        sys.exit("this benchmark requires at least two CPU cores")
     run_isolated(partial(run, options), [options.bin, options.before])
 
 
