@@ -19,6 +19,14 @@ final class AccessHistories {
     static final int MAX_AGE = 1 << 30;
 
     static final int PATTERNS = 13;
+    private static final int POPULAR_COUNT = 3;
+
+    /**
+     * Log2 of the lowest ratio of the short-term to the long-term request count at which an
+     * object's popularity is new. Steady requests fall below it after about three eviction ages.
+     */
+    private static final float RECENT_SHARE_LOG = -1;
+
     private static final float MAX_INPUT = 3;
 
     /** The amount of traffic that costs as much as one request at the default prices. */
@@ -196,6 +204,21 @@ final class AccessHistories {
         float gap = gapLog(word, GAP, FastLog.log2(evictionAge));
         int gapClass = gap < -5 ? 0 : gap < -2 ? 1 : gap < 0 ? 2 : 3;
         return (count == 2 ? 1 : count <= 6 ? 5 : 9) + gapClass;
+    }
+
+    /**
+     * Returns whether an object is newly popular. It must have had at least three requests, LRU
+     * must have kept it since the last but one, and a large share of all its requests must be
+     * recent.
+     */
+    boolean isNewlyPopular(int node, int now, float evictionAge) {
+        long word = word(node);
+        int recentShare = field(word, SHORT_RATE, MAX_RATE) - field(word, LONG_RATE, MAX_RATE);
+        // Gaps are rounded down when they are stored, so compare the next larger value.
+        return field(word, COUNT, MAX_COUNT) >= POPULAR_COUNT
+                && recentShare / RATE_SCALE >= RECENT_SHARE_LOG
+                && (float) age(node, now) <= evictionAge
+                && gapLog(word, GAP, FastLog.log2(evictionAge)) + 1 / GAP_SCALE <= 0;
     }
 
     /** Writes the {@link Observation} of an object that has been requested at least once. */

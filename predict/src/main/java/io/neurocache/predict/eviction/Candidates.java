@@ -23,6 +23,13 @@ final class Candidates {
     /** The number of candidates that stand for everything that a large object would displace. */
     private static final int MAX_COMPARED = 7;
 
+    /**
+     * The score of a newly popular object that has just been requested, which is far above the
+     * agent's scores. It falls with the object's age, so that such objects leave last and in LRU
+     * order.
+     */
+    private static final float POPULAR_SCORE = 1_000;
+
     private final ObjectTable objects;
     private final Agent agent;
     private final Candidate[] ranked = new Candidate[MAX_SIZE];
@@ -135,7 +142,10 @@ final class Candidates {
     private void score(Candidate candidate, int node) {
         candidate.node = node;
         objects.observe(node, candidate.observation);
-        candidate.score = agent.weights().score(candidate.observation);
+        candidate.score =
+                objects.isNewlyPopular(node)
+                        ? POPULAR_SCORE - candidate.observation[Observation.AGE]
+                        : agent.weights().score(candidate.observation);
     }
 
     private int indexOf(int node) {

@@ -3,10 +3,14 @@ package io.neurocache.predict.eviction;
 import java.util.SplittableRandom;
 
 /**
- * An eviction policy that leaves every decision to an {@link Agent}. When a new object does not
- * fit, the agent scores it along with a few cached {@link Candidates}. The new object is rejected
- * if it scores lower than those that it would displace. Otherwise, the lowest candidates are
- * evicted. A sample of these decisions become {@link Episodes}, from which the agent learns.
+ * An eviction policy that leaves its decisions to an {@link Agent}. When a new object does not fit,
+ * the agent scores it along with a few cached {@link Candidates}. The new object is rejected if it
+ * scores lower than those that it would displace. Otherwise, the lowest candidates are evicted. A
+ * sample of these decisions become {@link Episodes}, from which the agent learns.
+ *
+ * <p>One rule overrides the agent, which needs time to notice that the traffic has changed: a
+ * {@linkplain AccessHistories#isNewlyPopular newly popular} object is always admitted, and is
+ * evicted only if all other candidates are newly popular too.
  *
  * <p>Scoring a sample of the objects by their request gaps and decayed counts follows Song, Berger,
  * Li and Lloyd, "Learning relaxed Belady for content distribution network caching", NSDI 2020.
@@ -39,7 +43,8 @@ final class LearnedPolicy implements Policy {
         if (needed <= 0 || objects.cached() == 0 || objects.isCached(node)) {
             return true;
         }
-        boolean isAdmitted = candidates.areOutrankedBy(node, needed);
+        boolean isAdmitted =
+                candidates.areOutrankedBy(node, needed) || objects.isNewlyPopular(node);
         if (random.nextFloat() < EPISODE_SHARE
                 && episodes.hasRoom(objects.now(), objects.evictionAge.requests())) {
             candidates.addTo(episodes);

@@ -99,6 +99,14 @@ final class ObjectTable {
                 observation);
     }
 
+    /**
+     * Returns whether an object is {@linkplain AccessHistories#isNewlyPopular newly popular} at the
+     * moment.
+     */
+    boolean isNewlyPopular(int node) {
+        return histories.isNewlyPopular(node, (int) now, evictionAge.requests());
+    }
+
     private int classOf(int node, int sizeGroup) {
         return sizeGroup * AccessHistories.PATTERNS
                 + histories.pattern(node, evictionAge.requests());

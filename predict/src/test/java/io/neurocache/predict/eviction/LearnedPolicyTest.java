@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.lang.reflect.Field;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -14,6 +15,8 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests how the policy treats individual objects. Other tests measure whole traces. */
 class LearnedPolicyTest {
@@ -43,6 +46,37 @@ class LearnedPolicyTest {
     @Tag("long")
     void popularDownloadsAreNotSacrificedForThumbnails() {
         assertThat(fetchedBytes(PolicyKind.LEARNED)).isLessThan(1.1 * fetchedBytes(PolicyKind.LRU));
+    }
+
+    /** The new objects compete with established ones, which may go on being requested. */
+    @ParameterizedTest
+    @CsvSource({
+        "40, 100000, 0",
+        "40, 100000, 3",
+        "2, 1500000, 20",
+        "300, 10000, 0",
+        "60, 100000, 0"
+    })
+    void aNewlyPopularObjectIsFetchedAtMostThreeTimes(int count, int bytes, int oldPerNew) {
+        var cache =
+                new ShadowCache(
+                        PolicyKind.LEARNED.create(new PolicyConfig(8_000_000, 1)), 8_000_000);
+        requestOldObjects(cache, 20_000);
+
+        int[] fetches = new int[count];
+        for (int i = 0; i < 12 * count; i++) {
+            fetches[i % count] += cache.request(hash(~(i % count)), bytes, 1) ? 0 : 1;
+            requestOldObjects(cache, oldPerNew);
+        }
+
+        assertThat(Arrays.stream(fetches).max().orElseThrow()).isLessThanOrEqualTo(3);
+    }
+
+    private void requestOldObjects(ShadowCache cache, int requests) {
+        for (int i = 0; i < requests; i++) {
+            int key = (int) (3_000 * Math.pow(random.nextDouble(), 3));
+            cache.request(hash(key), 1_000L << (key % 6), 1);
+        }
     }
 
     private static double fetchedBytes(PolicyKind kind) {
