@@ -31,7 +31,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -96,7 +95,7 @@ public final class Daemon {
 
     private final Starter starter;
     private final Clock clock;
-    private final Supplier<HeapTrim> newHeapTrim;
+
     private final Systemd systemd = Systemd.ofEnvironment();
 
     /**
@@ -149,14 +148,10 @@ public final class Daemon {
     }
 
     Daemon(Settings settings, Starter starter, Clock clock) {
-        this(settings, starter, clock, HeapTrim::new);
-    }
 
-    Daemon(Settings settings, Starter starter, Clock clock, Supplier<HeapTrim> newHeapTrim) {
         this.settings = settings;
         this.starter = starter;
         this.clock = clock;
-        this.newHeapTrim = newHeapTrim;
     }
 
     public void requestReload() {
@@ -392,7 +387,7 @@ public final class Daemon {
         Heartbeat heartbeat =
                 new Heartbeat("main", Heartbeat.Role.BACKGROUND, /* timeoutSeconds= */ 45);
         node.health.watch(() -> List.of(heartbeat));
-        HeapTrim heap = newHeapTrim.get();
+        HeapTrim heap = new HeapTrim();
         var observations =
                 new ObservationPrinter(
                         node.edge,
@@ -416,11 +411,11 @@ public final class Daemon {
             try {
                 if (System.nanoTime() - maintainedNanos >= MAINTENANCE_PERIOD.toNanos()) {
                     maintainedNanos = System.nanoTime();
-                    heap.trim();
+                    heap.trim(node.edge.traffic().total().requests(Outcome.OF_VISITORS));
                     node.checkpoint();
                     observations.printNews();
                 }
-                heap.limitGarbage();
+
                 reloader.update();
                 if (request == Request.RELOAD || node.operators.reloads().take()) {
                     systemd.reloading();

@@ -4,7 +4,6 @@ import java.lang.management.GarbageCollectorMXBean;
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryPoolMXBean;
 import java.lang.management.MemoryUsage;
-import java.time.Duration;
 import java.util.List;
 import java.util.function.ToLongFunction;
 
@@ -18,13 +17,12 @@ import java.util.function.ToLongFunction;
  * previous idle period. Measurements taken under load are not used as the baseline, because most of
  * the live data then belongs to in-flight requests.
  *
- * <p>On a node that is never idle, a collection is triggered immediately if there is a lot of
- * garbage. Smaller amounts are collected at most once every five minutes. Without these
- * collections, slowly accumulating garbage would look like a leak for hours.
+ * <p>A busy node is left to the JVM, because a full collection would stop all of its requests for
+ * hundreds of milliseconds.
  *
  * <p>This class is not thread-safe.
  */
-class HeapTrim {
+final class HeapTrim {
     /** The minimum amount of reclaimable memory that justifies a collection pause. */
     static final long MIN_BYTES = 8L << 20;
 
@@ -35,12 +33,10 @@ class HeapTrim {
     static final long IDLE_COLLECTIONS = 1;
 
     /**
-     * The minimum amount of reclaimable memory that justifies an immediate pause on a busy node,
-     * where a pause delays requests.
+     * An idle node also serves at most this many requests between two calls. Hits allocate so
+     * little that thousands of them fit between two young collections.
      */
-    private static final long MIN_BUSY_BYTES = 64L << 20;
-
-    private static final Duration BUSY_INTERVAL = Duration.ofMinutes(5);
+    static final long IDLE_REQUESTS = 100;
 
     /** The serial collector's old generation, or an empty list if another collector is in use. */
     private static final List<MemoryPoolMXBean> OLD_GENERATION =
@@ -48,61 +44,33 @@ class HeapTrim {
                     .filter(pool -> pool.getName().startsWith("Tenured"))
                     .toList();
 
-    private long collectedNanos = System.nanoTime();
     private long lastCollections = Long.MAX_VALUE;
+    private long lastRequests;
     private long idleLiveBytes;
 
     /**
      * Runs a full collection if the node has been idle since the previous call and the collection
      * would release enough memory.
+     *
+     * @param requests the number of requests that the node has served since it started
      */
-    void trim() {
+    @SuppressWarnings("DoNotCallSystemGC") // Triggering a collection is this class's purpose.
+    void trim(long requests) {
+        boolean isServing = requests - lastRequests > IDLE_REQUESTS;
+        lastRequests = requests;
         long collections = 0;
         for (GarbageCollectorMXBean bean : ManagementFactory.getGarbageCollectorMXBeans()) {
             collections += bean.getCollectionCount();
         }
         long idle = collections - lastCollections;
         lastCollections = collections;
-        if (idle >= 0 && isWorthwhile(old(MemoryUsage::getCommitted), idleLiveBytes, idle)) {
-            collect();
+        if (!isServing
+                && idle >= 0
+                && isWorthwhile(old(MemoryUsage::getCommitted), idleLiveBytes, idle)) {
+            System.gc();
             // The heap does not shrink below -Xms.
             idleLiveBytes = Math.max(liveBytes(), old(MemoryUsage::getInit) / 2);
         }
-    }
-
-    /**
-     * Runs a full collection if the old generation holds too much garbage, even if the node is
-     * busy. Call this method often, because an overloaded node promotes tens of megabytes per
-     * second.
-     */
-    void limitGarbage() {
-        if (isWorthwhileWhenBusy(
-                old(MemoryUsage::getUsed),
-                liveBytes(),
-                Duration.ofNanos(System.nanoTime() - collectedNanos))) {
-            collect();
-        }
-    }
-
-    @SuppressWarnings("DoNotCallSystemGC") // Triggering a collection is this class's purpose.
-    private void collect() {
-        System.gc();
-        collectedNanos = System.nanoTime();
-    }
-
-    /**
-     * Returns whether a full collection is worthwhile even though it would delay requests.
-     *
-     * @param usedBytes the size of the live data and garbage in the old generation
-     * @param liveBytes the size of the live data after the last full collection
-     * @param elapsed the time since this class last triggered a collection
-     */
-    static boolean isWorthwhileWhenBusy(long usedBytes, long liveBytes, Duration elapsed) {
-        long toleratedBytes =
-                elapsed.compareTo(BUSY_INTERVAL) < 0
-                        ? 2 * liveBytes + MIN_BUSY_BYTES
-                        : Math.max(MIN_BYTES, liveBytes / 4);
-        return usedBytes - liveBytes > toleratedBytes;
     }
 
     /**

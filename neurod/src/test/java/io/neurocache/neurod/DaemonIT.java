@@ -78,7 +78,6 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import java.util.zip.GZIPInputStream;
 import javax.net.ssl.SSLContext;
@@ -121,7 +120,6 @@ final class DaemonIT {
     private final Map<String, List<String>> options = new LinkedHashMap<>();
     private final ListAppender<ILoggingEvent> log = new ListAppender<>();
     private final Logger logger = (Logger) LoggerFactory.getLogger(Daemon.class.getPackageName());
-    private HeapTrim heap = new HeapTrim();
 
     @BeforeEach
     void captureLog() throws Exception {
@@ -209,7 +207,7 @@ final class DaemonIT {
                         started.complete(next);
                         return next;
                     };
-            daemon = new Daemon(settings(), watched, clock, () -> heap);
+            daemon = new Daemon(settings(), watched, clock);
             daemonTask =
                     new FutureTask<>(() -> {
                         daemon.run();
@@ -321,33 +319,6 @@ final class DaemonIT {
                             + " \"5\"");
             assertEquals(2, running.routes());
             assertEquals(2, settings().origins().routes().list().size());
-        }
-    }
-
-    /**
-     * The main thread wakes up at least once per watch period and has to check the garbage each
-     * time. This test wakes it with reloads instead of waiting.
-     */
-    @Test
-    void checksTheGarbageEveryTwoSeconds() throws Exception {
-        assertThat(Reloader.WATCH_PERIOD).hasSeconds(2);
-        var checks = new AtomicInteger();
-        heap =
-                new HeapTrim() {
-                    @Override
-                    void limitGarbage() {
-                        checks.incrementAndGet();
-                    }
-                };
-        try (Running running = start()) {
-            for (String origins : List.of(TWO_ROUTES, ONE_ROUTE, TWO_ROUTES)) {
-                int routesBefore = running.routes();
-                writeOrigins(origins);
-                running.daemon.requestReload();
-                Await.until(() -> running.routes() != routesBefore, log.list::toString);
-            }
-
-            assertThat(checks).hasValueGreaterThanOrEqualTo(3);
         }
     }
 

@@ -1,11 +1,9 @@
 package io.neurocache.neurod;
 
-import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.lang.ref.WeakReference;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -40,8 +38,8 @@ class HeapTrimTest {
         System.gc();
         assertTrue(HeapTrim.liveBytes() > inUse.size() * MIB);
         inUse.clear();
-        heapTrim.trim();
-        heapTrim.trim();
+        heapTrim.trim(0);
+        heapTrim.trim(0);
         assertTrue(HeapTrim.liveBytes() < ofOtherTests + 50 * MIB, "there was no collection");
     }
 
@@ -53,21 +51,17 @@ class HeapTrimTest {
     }
 
     @Test
-    void collectsLargeGarbageEvenIfNeverIdle() {
+    void waitsUntilTheRequestsHaveStopped() {
         System.gc();
         long tooLargeToBeYoung = Runtime.getRuntime().maxMemory() / 3;
-        long bytes = Math.max(tooLargeToBeYoung, 2 * HeapTrim.liveBytes() + 80 * MIB);
-        var garbage = new WeakReference<>(new byte[Math.toIntExact(bytes)]);
-        new HeapTrim().limitGarbage();
-        assertTrue(garbage.refersTo(null), "there was no collection");
-    }
+        var garbage = new WeakReference<>(new byte[Math.toIntExact(tooLargeToBeYoung)]);
+        var heapTrim = new HeapTrim();
 
-    @Test
-    void aBusyNodeCollectsALittleGarbageButRarely() {
-        assertThat(HeapTrim.isWorthwhileWhenBusy(41 * MIB, 32 * MIB, Duration.ofMinutes(5)))
-                .isTrue();
-        assertThat(HeapTrim.isWorthwhileWhenBusy(90 * MIB, 32 * MIB, Duration.ofMinutes(4)))
-                .isFalse();
-        assertThat(HeapTrim.isWorthwhileWhenBusy(39 * MIB, 32 * MIB, Duration.ofDays(1))).isFalse();
+        heapTrim.trim(0);
+        heapTrim.trim(HeapTrim.IDLE_REQUESTS + 1);
+        assertFalse(garbage.refersTo(null), "a busy node was paused");
+
+        heapTrim.trim(HeapTrim.IDLE_REQUESTS + 2);
+        assertTrue(garbage.refersTo(null), "there was no collection");
     }
 }
