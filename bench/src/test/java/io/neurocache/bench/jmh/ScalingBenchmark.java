@@ -118,6 +118,7 @@ public class ScalingBenchmark extends Measured {
         SlabWriter writer = store.slab().writer(key(object), meta, BODY_BYTES);
         if (writer.write(body.nioBuffer()) == WriteResult.OK
                 && store.admits(key.array(), meta, BODY_BYTES, FetchCost.DEFAULT)) {
+            store.evictFor(key.array(), meta, BODY_BYTES);
             long handle = writer.commit();
             Check.state(handle != Slab.NONE, "the slab did not take a complete object");
             store.slab().release(handle);

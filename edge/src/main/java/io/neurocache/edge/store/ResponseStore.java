@@ -320,8 +320,8 @@ public final class ResponseStore implements AutoCloseable {
     }
 
     /**
-     * Asks the eviction policy whether to store a fetched object and, if so, evicts the victims
-     * that the policy selects. This method blocks.
+     * Asks the eviction policy whether to store a fetched object. This method does no disk I/O, so
+     * an event loop may call it.
      *
      * @param key the object's slab key
      * @param meta the object's encoded metadata
@@ -329,27 +329,31 @@ public final class ResponseStore implements AutoCloseable {
      * @param cost the cost of fetching from the object's origins
      */
     public boolean admits(byte[] key, byte[] meta, long bodyBytes, FetchCost cost) {
-        judgeOverdue();
-        return admits(slab.keyHash(key), bodyBytes + key.length + meta.length, cost);
-    }
-
-    private boolean admits(long keyHash, long bytes, FetchCost cost) {
-        boolean isAdmitted = evictor.policy.admit(keyHash, bytes, cost);
-        if (isAdmitted) {
-            evictor.makeRoom(slab, () -> evictor.policy.surplus(keyHash, bytes));
-        }
-        return isAdmitted;
+        return evictor.policy.admit(slab.keyHash(key), bodyBytes + key.length + meta.length, cost);
     }
 
     /**
-     * Works like {@link #admits(byte[], byte[], long, FetchCost)}, but lets the object be stored
-     * now and asks the policy later; see {@link AdmissionWindow}.
+     * Evicts the victims that the policy selects for an {@linkplain #admits admitted} object that
+     * is about to be published. This method blocks.
+     */
+    public void evictFor(byte[] key, byte[] meta, long bodyBytes) {
+        judgeOverdue();
+        evictFor(slab.keyHash(key), bodyBytes + key.length + meta.length);
+    }
+
+    private void evictFor(long keyHash, long bytes) {
+        evictor.makeRoom(slab, () -> evictor.policy.surplus(keyHash, bytes));
+    }
+
+    /**
+     * Makes room for an object now, and asks the policy later; see {@link AdmissionWindow}. This
+     * method blocks.
      */
     public void postponeAdmission(byte[] key, byte[] meta, long bodyBytes, FetchCost cost) {
         long keyHash = slab.keyHash(key);
         evictor.window.open(keyHash, bodyBytes + key.length + meta.length, cost, evictor.policy);
         judgeOverdue();
-        evictor.makeRoom(slab, () -> evictor.policy.surplus(keyHash, 0));
+        evictFor(keyHash, 0);
     }
 
     /** Returns how many bytes can be stored before a postponed admission is decided. */
@@ -364,9 +368,12 @@ public final class ResponseStore implements AutoCloseable {
                 entry = window.pollOverdue(admissionWindowBytes)) {
             try {
                 evictor.policy.reserve(entry.keyHash(), -entry.bytes());
-                if (!window.ids(entry).isEmpty()
-                        && !admits(entry.keyHash(), entry.bytes(), entry.cost())
-                        && entry.repeatedHits() == 0) {
+                if (window.ids(entry).isEmpty()) {
+                    continue;
+                }
+                if (evictor.policy.admit(entry.keyHash(), entry.bytes(), entry.cost())) {
+                    evictFor(entry.keyHash(), entry.bytes());
+                } else if (entry.repeatedHits() == 0) {
                     evictor.counters.notAdmitted.increment();
                     window.ids(entry).stream()
                             .filter(id -> !Evictor.isSpared(slab, id))

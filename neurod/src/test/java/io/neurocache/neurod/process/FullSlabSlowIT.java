@@ -105,6 +105,7 @@ class FullSlabSlowIT {
             for (int i = 0; counters.evictions.sum() == 0; i++) {
                 byte[] key = ("o" + i).getBytes(US_ASCII);
                 if (store.admits(key, head, BODY.length(), FetchCost.DEFAULT)) {
+                    store.evictFor(key, head, BODY.length());
                     SlabWriter writer = store.slab().writer(key, head, BODY.length());
                     writer.write(body.nioBuffer());
                     long stored = writer.commit();

@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalInt;
 import java.util.concurrent.Semaphore;
+import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * of writing it to the cache.
  *
  * <p>Room for the whole body is reserved in advance. The upstream is therefore never paused, so a
- * slow client does not occupy a connection to a peer, and ranges can be read in any order. The last
+ * slow client does not occupy an upstream connection, and ranges can be read in any order. The last
  * byte is withheld until the upstream has ended, so that a body that fails its checksum never
  * appears complete.
  *
@@ -110,7 +111,12 @@ final class BufferedBody implements BodyReader, OriginListener {
 
     @Override
     public OptionalInt checksum() {
-        return OptionalInt.empty();
+        if (state != State.COMPLETE) {
+            return OptionalInt.empty();
+        }
+        var checksum = new CRC32C();
+        blocks.forEach(block -> checksum.update(block.nioBuffer()));
+        return OptionalInt.of((int) checksum.getValue());
     }
 
     @Override

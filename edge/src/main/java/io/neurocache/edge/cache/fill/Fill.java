@@ -90,6 +90,7 @@ import org.jspecify.annotations.Nullable;
  * ------------  -------------------------------------  ----------------------------------------
  * AwaitingHead  the response is cacheable              Streaming: sent to all waiting requests
  *               the first request for a peer's object  Passing: served from a {@link BufferedBody}
+ *               the eviction policy rejects it         Passing: served without being written
  *               the response is to be sliced           Flushing: only the metadata is stored
  *               304 for the stored validators          Freshening
  *               an error, and stale-if-error applies   Closed: stale responses are served
@@ -209,6 +210,9 @@ final class Fill implements OriginListener {
      * key.
      */
     private boolean isFirstFromOwner;
+
+    /** Whether the key's owner has responded. */
+    private boolean isFromOwner;
 
     /** The response to use instead of sending a request, or null for an ordinary fill. */
     private final @Nullable RecordedResponse recorded;
@@ -666,10 +670,8 @@ final class Fill implements OriginListener {
     public void head(ResponseHead sent, long bodyLength) {
         Received received = receive(sent, bodyLength);
         ResponseHead head = received.head();
-        isFirstFromOwner =
-                received.isCopy()
-                        && !path.hasReached(Hop.SHIELD)
-                        && hints.outlook(request.key()) == null;
+        isFromOwner = received.isCopy() && !path.hasReached(Hop.SHIELD);
+        isFirstFromOwner = isFromOwner && hints.outlook(request.key()) == null;
         switch (ResponseRules.decide(request, received, new CurrentFacts())) {
             case Store(var response, var decision) -> {
                 reportForwarded(true);
@@ -879,14 +881,21 @@ final class Fill implements OriginListener {
                                 ? ChangeRecord.NONE
                                 : changesOf(received, bodyLength, storable.freshness()));
         Variants.Placement placement = fillStore.place(request, choice.selecting());
+        StoredHead head = StoredHead.of(meta);
         if (provenance == Provenance.ORIGIN
                 && isRequestedOnce()
-                && tryServeUnstored(received, StoredHead.of(meta), placement, bodyLength)) {
+                && tryServeUnstored(received, head, placement, bodyLength, Reason.ON_PEER)) {
             return;
         }
         Reason obstacle = fillStore.makeRoom(client, placement.key(), meta, bodyLength);
         if (obstacle != null) {
             passOn(received, bodyLength, obstacle);
+            return;
+        }
+        var admission = new Admission(store, request, placement.key(), meta, isRequestedAgain());
+        if (!head.isSliced()
+                && admission.rejects(bodyLength)
+                && trySkipWriting(received, head, placement, bodyLength)) {
             return;
         }
         charge.storing(bodyLength);
@@ -902,6 +911,7 @@ final class Fill implements OriginListener {
                         reports,
                         purgeGuard,
                         placement,
+                        admission,
                         writer,
                         meta,
                         body);
@@ -928,10 +938,37 @@ final class Fill implements OriginListener {
     }
 
     /**
+     * Returns whether several requests have needed the response. The eviction policy sees only one
+     * of them, and would therefore underrate it.
+     */
+    private boolean isRequestedAgain() {
+        return waiting.hasOthers()
+                || (isFromOwner && !isFirstFromOwner && waiting.initiator() != null);
+    }
+
+    /**
+     * Delivers a response that the eviction policy has rejected. Returns false if the slab has to
+     * hold the body while it is being read, for example because the memory for bodies is used up.
+     */
+    private boolean trySkipWriting(
+            ResponseHead received, StoredHead head, Variants.Placement placement, long bodyLength) {
+        if (bodyLength > BufferedBody.MAX_TOTAL_BYTES) {
+            counters.notAdmitted.increment();
+            passOn(received, bodyLength, Reason.NOT_ADMITTED);
+            return true;
+        }
+        return tryServeUnstored(received, head, placement, bodyLength, Reason.NOT_ADMITTED);
+    }
+
+    /**
      * Serves the initiator from memory, and returns false if the response has to be stored instead.
      */
     private boolean tryServeUnstored(
-            ResponseHead received, StoredHead head, Variants.Placement placement, long bodyLength) {
+            ResponseHead received,
+            StoredHead head,
+            Variants.Placement placement,
+            long bodyLength,
+            Reason reason) {
         WaitingRequest initiator = waiting.initiator();
         if (initiator == null
                 || initiator.stale() != null
@@ -956,7 +993,7 @@ final class Fill implements OriginListener {
                 new SelectedResponse(head, body, bodyLength),
                 sourceOf(passing.call()),
                 placement.vary());
-        reports.notStored(request.key(), Reason.ON_PEER);
+        reports.notStored(request.key(), reason);
         return true;
     }
 
@@ -1071,7 +1108,7 @@ final class Fill implements OriginListener {
                 if (response.writer().isActive()) {
                     // The fill remains joinable until the response is published, so a new request
                     // always finds either the fill or the stored response.
-                    response.commit(delivery.startNanos(), request);
+                    response.commit(delivery.startNanos());
                 } else {
                     close(Fill::deliverNothing);
                 }
@@ -1090,6 +1127,7 @@ final class Fill implements OriginListener {
         // Later requests should not wait for a response that they probably cannot share.
         if (Storability.mayCollapse(request.head())
                 && reason != Reason.OVER_ALLOWANCE
+                && reason != Reason.NOT_ADMITTED
                 && reason != Reason.FIRST_VISIT) {
             hints.notStored(request, head.status());
         }

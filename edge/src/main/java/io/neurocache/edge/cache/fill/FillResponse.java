@@ -1,7 +1,6 @@
 package io.neurocache.edge.cache.fill;
 
 import io.netty.channel.EventLoop;
-import io.neurocache.base.FetchCost;
 import io.neurocache.edge.cache.fill.KeyHints.Hint;
 import io.neurocache.edge.http.rules.Slice;
 import io.neurocache.edge.http.rules.Storability;
@@ -40,6 +39,7 @@ final class FillResponse {
 
     private final PurgeGuard purgeGuard;
     private final Variants.Placement placement;
+    private final Admission admission;
 
     private final StoredHead head;
     private final byte[] meta;
@@ -71,6 +71,7 @@ final class FillResponse {
             FillReports reports,
             PurgeGuard purgeGuard,
             Variants.Placement placement,
+            Admission admission,
             BodyWriter writer,
             byte[] meta,
             FillBody body) {
@@ -81,6 +82,7 @@ final class FillResponse {
         this.reports = reports;
         this.purgeGuard = purgeGuard;
         this.placement = placement;
+        this.admission = admission;
         this.writer = writer;
         this.meta = meta;
         this.head = StoredHead.of(meta);
@@ -205,21 +207,14 @@ final class FillResponse {
      *
      * @param startNanos when the fill started
      */
-    void commit(long startNanos, FillRequest request) {
-        // The origin's cost applies even to a response from a peer, because the peer may evict the
-        // object before the next request.
-        FetchCost cost = request.cost();
+    void commit(long startNanos) {
+
         fetchNanos = Math.max(0, clock.nanoTime() - startNanos);
         writer.finish(object -> {
-            if (request.isReadAhead() && !head.isSliced()) {
-                store.postponeAdmission(placement.key(), meta, object.written(), cost);
-            }
+
             // Always admit the metadata of a sliced response, because its slices cannot be found
             // without it.
-            isAdmitted =
-                    head.isSliced()
-                            || request.isReadAhead()
-                            || store.admits(placement.key(), meta, object.written(), cost);
+            isAdmitted = head.isSliced() || admission.makeRoom(object.written());
             isPublished = isAdmitted && fillStore.publish(object, placement, purgeGuard);
         });
     }

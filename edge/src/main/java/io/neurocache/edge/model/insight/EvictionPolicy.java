@@ -19,7 +19,8 @@ public interface EvictionPolicy {
 
     /**
      * Returns whether a fetched object should be cached, considering what would have to be evicted
-     * to make room. This is called once per fetch, before {@link #added}.
+     * to make room. This is called once per fetch, before {@link #added}. It may run on an event
+     * loop, so it must not do I/O.
      *
      * @param bytes the combined size of the object's key, metadata and body, which is positive
      * @param cost the cost of fetching from the object's origin, which each hit would save

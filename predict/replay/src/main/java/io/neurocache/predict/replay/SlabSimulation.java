@@ -13,7 +13,7 @@ import java.nio.ByteBuffer;
 /**
  * Simulates a node's cache by running an eviction policy against a real {@link Slab}, the node's
  * object store. Space is allocated for response bodies, but no body data is written. As on a real
- * node, space is allocated before the policy decides whether to admit the response.
+ * node, the policy decides whether to admit a response before any space is allocated.
  */
 final class SlabSimulation implements Simulation, ObjectListener {
     /** The combined size of a typical response's key and headers. */
@@ -67,24 +67,19 @@ final class SlabSimulation implements Simulation, ObjectListener {
         storing = key;
         long bytes = trace.size(key);
 
+        if (!policy.admit(trace.keyHash(key), bytes, fetchCost.priceFactor(bytes))) {
+            return;
+        }
         SlabWriter writer = slab.writer(name(key), META, bytes);
-        if (!writer.skip(bytes) || !admits(key)) {
+        if (!writer.skip(bytes)) {
             writer.abort();
             return;
         }
-        slab.releaseIfAny(writer.commit());
-    }
-
-    private boolean admits(int key) {
-        float priceFactor = fetchCost.priceFactor(trace.size(key));
-        if (!policy.admit(trace.keyHash(key), trace.size(key), priceFactor)) {
-            return false;
-        }
         int evicted = 0;
-        while (evicted < MAX_SURPLUS && evict(slab, policy.surplus(trace.size(key)))) {
+        while (evicted < MAX_SURPLUS && evict(slab, policy.surplus(bytes))) {
             evicted++;
         }
-        return true;
+        slab.releaseIfAny(writer.commit());
     }
 
     private static boolean evict(Slab from, int victim) {
