@@ -1,5 +1,7 @@
 package io.neurocache.edge.cache;
 
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.neurocache.base.FetchCost;
@@ -7,15 +9,21 @@ import io.neurocache.edge.model.exchange.Outcome;
 import io.neurocache.edge.model.insight.EdgeCounters;
 import io.neurocache.edge.model.insight.EvictionPolicy;
 import io.neurocache.edge.model.insight.ObjectWords;
+import io.neurocache.edge.testing.Call;
 import io.neurocache.edge.testing.EdgeRig;
 import io.neurocache.edge.testing.FakeOrigin;
+import io.neurocache.edge.testing.FileOrigin;
 import io.neurocache.edge.testing.LruPolicy;
 import io.neurocache.edge.testing.VirtualEdge;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests objects that the eviction policy does not admit. */
 class AdmissionTest {
@@ -88,6 +96,94 @@ class AdmissionTest {
             assertEquals(2, origin.requests().size());
             assertEquals(Map.of(), difference(policy[0]), "one hash for a key, in and out");
         }
+    }
+
+    /** The disk threads are held, so a body that had to be written would not arrive in time. */
+    @ParameterizedTest
+    @ValueSource(ints = {1, 50_000, 17 << 20})
+    void aRejectedBodyOfKnownLengthIsNotWritten(int length) throws Exception {
+        var file = new FileOrigin(length);
+        file.fields = "Cache-Control: max-age=60\r\n";
+        try (FakeOrigin origin = FakeOrigin.inMemory(FakeOrigin.each(file));
+                VirtualEdge rig = start(origin)) {
+            rig.holdWorkers("edge-write");
+            assertArrayEquals(FileOrigin.bytes(1, 0, length), rig.begin("/a").bytes().body());
+            rig.releaseWorkers();
+            assertEquals(0, rig.edge().counters().diskWritesLate.sum());
+            assertEquals(1, rig.edge().counters().notAdmitted.sum());
+
+            rig.begin("/a").bytes();
+            rig.begin("/a").bytes();
+            assertEquals(2, origin.requests().size());
+        }
+    }
+
+    @Test
+    void aBodyOfUnknownLengthIsJudgedWhenItEnds() throws Exception {
+        String chunked =
+                FakeOrigin.lines(
+                        "HTTP/1.1 200 OK",
+                        "Cache-Control: max-age=60",
+                        "Transfer-Encoding: chunked",
+                        "",
+                        "2",
+                        "ok",
+                        "0",
+                        "",
+                        "");
+        try (FakeOrigin origin = FakeOrigin.inMemory(FakeOrigin.always(chunked));
+                VirtualEdge rig = start(origin)) {
+            for (int objects = 0; objects < 2; objects++) {
+                assertEquals("ok", rig.get("/a").body());
+                assertEquals(objects, rig.edge().storage().objects());
+            }
+        }
+    }
+
+    @Test
+    void rangesOfARejectedBodyCostOneFetch() throws Exception {
+        try (FakeOrigin origin = FakeOrigin.inMemory(FakeOrigin.always(ANSWER));
+                VirtualEdge rig = start(origin)) {
+            assertThat(rig.get("/a", "Range", "bytes=0-1,40000-40001").body())
+                    .contains("bytes 40000-40001/50000", "bytes 0-1/50000");
+            assertEquals(1, origin.requests().size());
+        }
+    }
+
+    @Test
+    void rejectedSlicesAreServedAndStoredNextTime() throws Exception {
+        int length = 9 << 20;
+        var file = new FileOrigin(length);
+        try (FakeOrigin origin = FakeOrigin.inMemory(FakeOrigin.each(file));
+                VirtualEdge rig = start(origin)) {
+            for (int i = 0; i < 3; i++) {
+                assertArrayEquals(FileOrigin.bytes(1, 0, length), rig.begin("/a").bytes().body());
+            }
+            assertEquals(5, rig.edge().counters().notAdmitted.sum());
+            assertEquals(1 + 2 * 5, origin.requests().size());
+        }
+    }
+
+    @Test
+    void aResponseThatSeveralRequestsWaitForIsStored() throws Exception {
+        var file = new FileOrigin(100);
+        var mayAnswer = new CountDownLatch(1);
+        file.before = (_, with) -> with.await(mayAnswer);
+        try (FakeOrigin origin = FakeOrigin.inMemory(FakeOrigin.each(file));
+                VirtualEdge rig = start(origin)) {
+            Call first = rig.begin("/a.png");
+            Call second = rig.begin("/a.png");
+            mayAnswer.countDown();
+
+            assertArrayEquals(first.bytes().body(), second.bytes().body());
+            rig.get("/a.png");
+            assertEquals(1, origin.requests().size());
+        }
+    }
+
+    private VirtualEdge start(FakeOrigin origin) throws IOException {
+        return VirtualEdge.startKeeping(
+                folder, EdgeRig.routes(origin.address()), 128 << 20, AdmitOnSecondRequest::new);
     }
 
     /** Returns the hashes of objects that were added without a call of {@code admit}. */

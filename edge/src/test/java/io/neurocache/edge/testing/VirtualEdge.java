@@ -102,11 +102,20 @@ public final class VirtualEdge implements AutoCloseable {
     public static VirtualEdge startKeeping(
             Path folder, Routes routes, Function<ObjectWords, EvictionPolicy> policy)
             throws IOException {
+        return startKeeping(folder, routes, EdgeRig.SLAB_BYTES, policy);
+    }
+
+    public static VirtualEdge startKeeping(
+            Path folder,
+            Routes routes,
+            long slabBytes,
+            Function<ObjectWords, EvictionPolicy> policy)
+            throws IOException {
         return new VirtualEdge(
                 folder,
                 routes,
                 Limits.DEFAULTS,
-                EdgeRig.SLAB_BYTES,
+                slabBytes,
                 null,
                 new Hooks(policy, Unobserved.EDGE));
     }

@@ -78,6 +78,18 @@ class PeerCopiesSimulationTest {
     }
 
     @SeededTest
+    void theThirdRequestIsAHitEvenIfBothCachesAreFull(Seeds seeds) {
+        simulate(
+                seeds,
+                () -> {
+                    Objects.requireNonNull(nodes.edge(ENTRY)).stopAdmitting();
+                    Objects.requireNonNull(nodes.edge(OWNER)).stopAdmitting();
+                    assertThat(firstOfThree("GET").body()).isEqualTo(BODY);
+                    assertThat(core(OWNER).counters().notAdmitted.sum()).isEqualTo(2);
+                });
+    }
+
+    @SeededTest
     void everyKindOfRequestCounts(Seeds seeds) {
         simulate(
                 seeds,

@@ -12,6 +12,7 @@ import java.util.Arrays;
 import java.util.Objects;
 import java.util.Random;
 import java.util.concurrent.Semaphore;
+import java.util.zip.CRC32C;
 import org.junit.jupiter.api.Test;
 
 class BufferedBodyTest {
@@ -42,7 +43,11 @@ class BufferedBodyTest {
         new Random(1).nextBytes(bytes);
         body.data(Unpooled.wrappedBuffer(bytes, 0, 7));
         body.data(Unpooled.wrappedBuffer(bytes, 7, LENGTH - 7));
+        assertThat(body.checksum()).isEmpty();
         body.end(Fields.EMPTY);
+        var expected = new CRC32C();
+        expected.update(bytes);
+        assertThat(body.checksum()).hasValue((int) expected.getValue());
 
         for (int position : new int[] {LENGTH - 1, 32_768, 32_767, 0}) {
             ByteBuf part = body.read(position, LENGTH);
