@@ -144,8 +144,9 @@ class AdmissionTest {
     void rangesOfARejectedBodyCostOneFetch() throws Exception {
         try (FakeOrigin origin = FakeOrigin.inMemory(FakeOrigin.always(ANSWER));
                 VirtualEdge rig = start(origin)) {
-            assertThat(rig.get("/a", "Range", "bytes=0-1,40000-40001").body())
+            assertThat(rig.get("/a.zip", "Range", "bytes=40000-40001,0-1").body())
                     .contains("bytes 40000-40001/50000", "bytes 0-1/50000");
+            assertEquals(1, rig.edge().counters().notAdmitted.sum());
             assertEquals(1, origin.requests().size());
         }
     }
