@@ -683,6 +683,6 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
 
     /** Returns whether the cache holds no objects. */
     public boolean isEmpty() {
-        return store.slab().isEmpty();
+        return store.isEmpty();
     }
 }

@@ -187,6 +187,11 @@ public final class ResponseStore implements AutoCloseable {
         return slab;
     }
 
+    /** Returns whether no objects are stored. */
+    public boolean isEmpty() {
+        return slab.isEmpty();
+    }
+
     /**
      * Sets the listener that is called when any volume fails. The restrictions of {@link
      * Volume#onFailure} apply.
