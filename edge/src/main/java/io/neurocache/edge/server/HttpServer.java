@@ -67,7 +67,7 @@ public final class HttpServer implements AutoCloseable {
     /** The listening sockets. The group of UDP sockets is null if HTTP/3 is disabled. */
     private record Bound(Channel tcp, @Nullable ChannelGroup udp) {}
 
-    private HttpServer(ServerContext serverContext, IoThreads threads, int maxPacketBytes)
+    private HttpServer(ServerContext serverContext, IoThreads threads, QuicListener.Profile profile)
             throws IOException {
         this.options = serverContext.options;
         this.threads = threads;
@@ -77,7 +77,7 @@ public final class HttpServer implements AutoCloseable {
                 serverContext.tls =
                         TlsContexts.of(options.certificates(), options.listener().http3());
             }
-            Bound bound = bind(maxPacketBytes);
+            Bound bound = bind(profile);
             this.tcp = bound.tcp();
             this.udp = bound.udp();
         } catch (IOException e) {
@@ -93,7 +93,7 @@ public final class HttpServer implements AutoCloseable {
     /**
      * Binds the port and starts serving requests. If the native QUIC library cannot be loaded, the
      * server logs a warning and listens only on TCP. This is the port that peers use, so its QUIC
-     * connections probe for larger packets.
+     * connections are tuned for them.
      *
      * @throws IOException if the port cannot be bound or a certificate cannot be used
      */
@@ -109,7 +109,7 @@ public final class HttpServer implements AutoCloseable {
         return new HttpServer(
                 new ServerContext(options, threads.turns(), handler, counters, memory),
                 threads,
-                QuicPacketSize.ETHERNET_BYTES);
+                QuicListener.Profile.PEERS);
     }
 
     /**
@@ -124,7 +124,7 @@ public final class HttpServer implements AutoCloseable {
         return new HttpServer(
                 new ServerContext(other, threads.turns(), handler, counters(), memory()),
                 threads,
-                QuicPacketSize.SAFE_BYTES);
+                QuicListener.Profile.VISITORS);
     }
 
     private static ChannelGroup group() {
@@ -136,7 +136,7 @@ public final class HttpServer implements AutoCloseable {
      * the port chosen for TCP may already be in use for UDP, in which case a different port is
      * tried.
      */
-    private Bound bind(int maxPacketBytes) throws IOException {
+    private Bound bind(QuicListener.Profile profile) throws IOException {
         for (int attempt = 1; ; attempt++) {
             Channel listener = bindTcp();
             if (!wantsHttp3()) {
@@ -149,7 +149,7 @@ public final class HttpServer implements AutoCloseable {
                                 threads,
                                 quicConnections,
                                 new QuicStreamCredit.Internals(),
-                                maxPacketBytes);
+                                profile);
                 return new Bound(listener, quic.bind((InetSocketAddress) listener.localAddress()));
             } catch (IOException e) {
                 listener.close().awaitUninterruptibly();

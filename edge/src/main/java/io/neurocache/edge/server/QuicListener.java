@@ -19,6 +19,7 @@ import io.netty.handler.codec.http3.Http3;
 import io.netty.handler.codec.quic.EpollQuicUtils;
 import io.netty.handler.codec.quic.QuicChannel;
 import io.netty.handler.codec.quic.QuicChannelOption;
+import io.netty.handler.codec.quic.QuicCongestionControlAlgorithm;
 import io.netty.handler.codec.quic.QuicServerCodecBuilder;
 import io.netty.handler.codec.quic.QuicSslContext;
 import io.netty.util.concurrent.GlobalEventExecutor;
@@ -43,16 +44,13 @@ import org.slf4j.LoggerFactory;
  * Binds the UDP sockets for HTTP/3 and accepts QUIC connections on them. With epoll, each event
  * loop gets its own socket. Other platforms use a single socket, because they do not distribute
  * datagrams across sockets that share a port.
- *
- * @param maxPacketBytes the maximum size of an outgoing packet. Packets exceed {@link
- *     QuicPacketSize#SAFE_BYTES} only after a probe of their size has reached the client.
  */
 record QuicListener(
         ServerContext serverContext,
         IoThreads threads,
         ChannelGroup connections,
         QuicStreamCredit.Internals internals,
-        int maxPacketBytes) {
+        Profile profile) {
     private static final Logger LOG = LoggerFactory.getLogger(QuicListener.class);
 
     private static final int RECEIVE_BUFFER_BYTES = 2 << 20;
@@ -103,6 +101,35 @@ record QuicListener(
     private static final int CONTROL_STREAM_WINDOW_BYTES = 16 << 10;
     private static final int CONTROL_STREAMS = 8;
 
+    /** The kind of traffic that a listener is tuned for. */
+    enum Profile {
+        /** Many short connections over unknown paths, which use small packets and CUBIC. */
+        VISITORS,
+
+        /**
+         * A few lasting connections, which probe for larger packets and use BBR. All transfers to a
+         * peer share one congestion window, and CUBIC would keep it tiny on a long path with random
+         * loss.
+         */
+        PEERS;
+
+        /**
+         * The initial congestion window, which BBR also uses as its minimum. Between nearby nodes,
+         * the default of 10 packets would make the batches small and cost CPU time.
+         */
+        private static final int PEER_WINDOW_PACKETS = 32;
+
+        QuicServerCodecBuilder withCongestionControl(QuicServerCodecBuilder codec) {
+            return switch (this) {
+                case VISITORS ->
+                        codec.congestionControlAlgorithm(QuicCongestionControlAlgorithm.CUBIC);
+                case PEERS ->
+                        codec.congestionControlAlgorithm(QuicCongestionControlAlgorithm.BBR)
+                                .initialCongestionWindowPackets(PEER_WINDOW_PACKETS);
+            };
+        }
+    }
+
     /** Binds the UDP sockets to an address and returns them. The caller must close them. */
     ChannelGroup bind(InetSocketAddress address) throws IOException {
         List<EventLoop> loops = new ArrayList<>();
@@ -150,8 +177,8 @@ record QuicListener(
         var traffic =
                 Handlers.onRead(datagram -> memory.received(bytesOf(datagram), System.nanoTime()));
         int packetBytes =
-                maxPacketBytes > QuicPacketSize.SAFE_BYTES && forbidFragments(channel)
-                        ? maxPacketBytes
+                profile == Profile.PEERS && forbidFragments(channel)
+                        ? QuicPacketSize.ETHERNET_BYTES
                         : QuicPacketSize.SAFE_BYTES;
         ChannelHandler codec =
                 codec(unproven, packetBytes).connectionIdAddressGenerator(socket).build();
@@ -198,7 +225,7 @@ record QuicListener(
         ServerTimeouts timeouts = serverContext.timeouts;
         Duration silence = timeouts.idle().plus(timeouts.uploadGrace());
         QuicServerCodecBuilder codec =
-                Http3.newQuicServerCodecBuilder()
+                profile.withCongestionControl(Http3.newQuicServerCodecBuilder())
                         .sslEngineProvider(channel -> currentContext().newEngine(channel.alloc()))
                         .maxIdleTimeout(silence.toMillis(), TimeUnit.MILLISECONDS)
                         .initialMaxData(CONNECTION_WINDOW_BYTES)
@@ -210,6 +237,7 @@ record QuicListener(
                         .maxSendUdpPayloadSize(packetBytes)
                         .discoverPmtu(packetBytes > QuicPacketSize.SAFE_BYTES)
                         .maxRecvUdpPayloadSize(1500)
+
                         // Ask clients not to change their address; see QuicAddressGuard.
                         .activeMigration(false)
                         .tokenHandler(
