@@ -1,0 +1,225 @@
+#!/usr/bin/env python3
+"""Times transfers between two nodes over a long, lossy or narrow network path.
+
+All packets between the nodes, including those of Raft, pass through a TUN device, where this script
+delays and drops them. The path carries 200 Mbit/s in total, and its queue holds 20 ms of traffic.
+Clients and the origin are next to the nodes. Every object is new, and is timed at the node that does
+not own it. The script fails if a body is wrong, or if a node bypasses its peer and asks the origin.
+
+With --mtu, the script instead checks that HTTP/3 works for peers and visitors on narrow paths.
+
+A run takes about three minutes.
+
+On Debian: apt install nginx iproute2 openssl ngtcp2-client
+"""
+
+import argparse
+import collections
+import contextlib
+import fcntl
+import http.client
+import itertools
+import json
+import multiprocessing
+import os
+import random
+import re
+import select
+import socket
+import ssl
+import statistics
+import struct
+import subprocess
+import sys
+import tempfile
+import time
+from concurrent.futures import ThreadPoolExecutor
+from functools import partial
+from pathlib import Path
+
+sys.dont_write_bytecode = True
+import cluster  # noqa: E402
+import sites  # noqa: E402
+from sites import ALL_CORES, ORIGIN_PORT, ROOT, SIZES, URL_NUMBERS, Server  # noqa: E402
+
+NEAR, FAR = "10.1.0.1", "10.1.0.2"
+TUNSETIFF, TUN_WITHOUT_HEADER = 0x400454CA, 0x1001
+BYTES_PER_SECOND, MAX_QUEUE_SECONDS = 25e6, 0.02
+PORTS = itertools.count(8400)
+# The size of the objects, and the number of clients that request them at the same time.
+DOWNLOADS = [("1m", 1), ("1m", 8), ("10m", 1)]
+# The MTU of the nodes' interface, and the MTU in the middle of the path before and after they have connected.
+PATHS = {
+    "Ethernet": (1500, 1500, 1500),
+    "an interface with an MTU of 1,420": (1420, 1500, 1500),
+    "an interface with an MTU of 1,280": (1280, 1500, 1500),
+    "silently drops packets above 1,450": (1500, 1450, 1450),
+    "starts to drop packets above 1,280": (1500, 1500, 1280),
+}
+
+
+class Link:
+    """A network path that leads back to this host: a packet sent to FAR arrives at NEAR, and seems to come from FAR."""
+
+    def __init__(self, cleanup, round_trip_ms, loss_percent, interface_mtu=1500):
+        self.delay_seconds, self.loss = round_trip_ms / 2000, loss_percent / 100
+        self.udp_mtu = multiprocessing.RawValue("i", 1500)
+        self.largest_udp = multiprocessing.RawValue("i", 0)
+        self.device = os.open("/dev/net/tun", os.O_RDWR)
+        cleanup.callback(os.close, self.device)
+        fcntl.ioctl(self.device, TUNSETIFF, struct.pack("16sH22x", b"far", TUN_WITHOUT_HEADER))
+        for command in f"address add {NEAR}/24 dev far", f"link set far up mtu {interface_mtu} txqueuelen 10000":
+            subprocess.run(["ip", *command.split()], check=True)
+        relay = multiprocessing.get_context("fork").Process(target=self.relay)
+        relay.start()
+        cleanup.callback(relay.join)
+        cleanup.callback(relay.kill)
+
+    def relay(self):
+        chance = random.Random(1)
+        in_flight = collections.deque()
+        busy_until = 0
+        while True:
+            while in_flight and in_flight[0][0] <= time.monotonic():
+                os.write(self.device, in_flight.popleft()[1])
+            timeout = max(0, in_flight[0][0] - time.monotonic()) if in_flight else None
+            if not select.select([self.device], [], [], timeout)[0]:
+                continue
+            packet = os.read(self.device, 2048)
+            udp_bytes = len(packet) if packet[9] == socket.IPPROTO_UDP else 0
+            now = time.monotonic()
+            is_lost = chance.random() < self.loss or busy_until - now > MAX_QUEUE_SECONDS
+            if packet[0] >> 4 == 4 and udp_bytes <= self.udp_mtu.value and not is_lost:
+                self.largest_udp.value = max(self.largest_udp.value, udp_bytes)
+                busy_until = max(busy_until, now) + len(packet) / BYTES_PER_SECOND
+                # Swapping the two addresses leaves all checksums valid.
+                reflected = packet[:12] + packet[16:20] + packet[12:16] + packet[20:]
+                in_flight.append((busy_until + self.delay_seconds, reflected))
+
+
+def start(cleanup, work, bin_directory, transport):
+    """Starts two nodes, and waits until they fetch from each other."""
+    nodes = [Server(cleanup, work, next(PORTS), ALL_CORES) for _ in range(2)]
+    members = [{"id": number, "raft": f"{FAR}:{node.port + 100}", "edge": f"{FAR}:{node.port + 200}"}
+               for number, node in enumerate(nodes, 1)]
+    for number, node in enumerate(nodes, 1):
+        node.run(bin_directory / "neurod", "--id", number, "--data-dir", node.home / "data", "--slab-size", "2g",
+                 "--config", node.file("nodes.yaml", json.dumps({"nodes": members})),
+                 "--edge-listen", f"0.0.0.0:{node.port + 200}", "--raft-listen", f"0.0.0.0:{node.port + 100}",
+                 "--raft-secret-file", work / "secret", "--origins", sites.origins_file(node),
+                 "--limit=io-threads=1", NEURO_PEER_TRANSPORT=transport)
+    deadline = time.monotonic() + 120
+    while not (all(map(cluster.is_ready, nodes)) and all(try_transfer(nodes, "4k") for _ in range(20))):
+        if time.monotonic() > deadline:
+            sys.exit(f"the cluster did not become ready:\n{(nodes[0].home / 'output').read_text()}")
+        time.sleep(0.5)
+    return nodes
+
+
+def try_transfer(nodes, size):
+    """Returns the seconds to the first and the last byte of a body from a peer, or None if no peer supplied it."""
+    target = f"/fill/{size}?{next(URL_NUMBERS)}"
+    for node in nodes:
+        tls = ssl.create_default_context(cafile=node.work / "cert.pem")
+        with contextlib.closing(http.client.HTTPSConnection("localhost", node.port, timeout=25, context=tls)) as client:
+            client.connect()
+            began = time.perf_counter()
+            client.request("GET", target, headers={"Host": "localhost"})
+            response = client.getresponse()
+            body = response.read(1)
+            first = time.perf_counter() - began
+            body += response.read()
+            last = time.perf_counter() - began
+        if body != (node.work / "files/fill" / size).read_bytes():
+            sys.exit(f"{target}: the response has status {response.status} and the wrong body")
+        if re.search(r"detail=(peer|fill)-", response.headers["Cache-Status"]):
+            return first, last
+    return None
+
+
+def transfers(nodes, size, clients, seconds):
+    """Lets each client fetch one object after another, and returns the times of all transfers."""
+    deadline = time.monotonic() + seconds
+
+    def fetch(_):
+        times = []
+        while time.monotonic() < deadline:
+            times.append(try_transfer(nodes, size) or sys.exit("both nodes fetched an object from the origin"))
+        return times
+
+    with ThreadPoolExecutor(clients) as pool:
+        return list(itertools.chain.from_iterable(pool.map(fetch, range(clients))))
+
+
+def compare_transports(options, work):
+    sites.print_head("transport", ["first byte of 4 KB, ms: median / p99",
+                                   *(f"MB/s, {clients} × {SIZES[size] >> 20} MiB" for size, clients in DOWNLOADS)])
+    for name in options.transports:
+        transport, _, algorithm = name.partition(":")
+        with contextlib.ExitStack() as running:
+            Link(running, options.round_trip, options.loss)
+            if algorithm:
+                subprocess.run(["ip", "route", "add", FAR, "dev", "far", "congctl", algorithm], check=True)
+            nodes = start(running, work, options.bin, transport)
+            transfers(nodes, "64k", 16, options.seconds / 2)  # Warm up the JVMs and open the connections.
+            waits = [first * 1000 for first, _ in transfers(nodes, "4k", 4, options.seconds)]
+            cells = [f"{statistics.median(waits):.0f} / {statistics.quantiles(waits, n=100)[-1]:.0f}"]
+            for size, clients in DOWNLOADS:
+                mean = statistics.mean(last for _, last in transfers(nodes, size, clients, options.seconds))
+                cells.append(f"{clients * SIZES[size] / mean / 1e6:.2f}")
+            sites.print_row(name, *cells)
+
+
+def visit(node):
+    """Returns the seconds that a visitor at the other end of the path needs for 1 MiB over HTTP/3."""
+    began = time.perf_counter()
+    subprocess.run(["gtlsclient", "--quiet", "--exit-on-all-streams-close", f"--download={node.home}",
+                    FAR, str(node.port), "https://localhost/fill/1m"], capture_output=True, check=True, timeout=25)
+    if (node.home / "1m").read_bytes() != (node.work / "files/fill/1m").read_bytes():
+        sys.exit("a visitor received the wrong body over HTTP/3")
+    return time.perf_counter() - began
+
+
+def check_paths(options, work):
+    sites.print_head("path", ["largest IP packet", "slowest 1 MiB from a peer, s", "1 MiB to a visitor, s"])
+    for name, (interface, before, after) in PATHS.items():
+        with contextlib.ExitStack() as running:
+            link = Link(running, 1, 0, interface)
+            link.udp_mtu.value = before
+            nodes = start(running, work, options.bin, "http3")
+            link.udp_mtu.value = after
+            slowest = max(last for _, last in transfers(nodes, "1m", 4, 2))
+            link.largest_udp.value = 0
+            transfers(nodes, "1m", 1, 1)
+            sites.print_row(name, f"{link.largest_udp.value:,}", f"{slowest:.1f}", f"{visit(nodes[0]):.1f}")
+
+
+def run(options, cleanup):
+    work = Path(cleanup.enter_context(tempfile.TemporaryDirectory()))
+    sites.prepare(work)
+    for size, length in SIZES.items():
+        (work / "files/fill" / size).write_bytes(os.urandom(length))
+    (work / "secret").touch(0o600)
+    (work / "secret").write_text(os.urandom(32).hex())
+    sites.origin(Server(cleanup, work, ORIGIN_PORT, ALL_CORES))
+    (check_paths if options.mtu else compare_transports)(options, work)
+
+
+def main():
+    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawTextHelpFormatter)
+    parser.add_argument("--round-trip", type=float, default=50, metavar="MS", help="the round-trip time (default: 50)")
+    parser.add_argument("--loss", type=float, default=1, metavar="PERCENT",
+                        help="the share of packets that are lost in each direction (default: 1)")
+    parser.add_argument("--transports", nargs="+", default=["http3", "tcp:cubic", "tcp:bbr"], metavar="NAME",
+                        help="the transports, with TCP's congestion control (default: http3 tcp:cubic tcp:bbr)")
+    parser.add_argument("--seconds", type=float, default=10, help="the duration of each measurement (default: 10)")
+    parser.add_argument("--mtu", action="store_true", help="check paths with a small MTU instead")
+    parser.add_argument("--bin", type=Path, default=ROOT / "bin", metavar="DIR",
+                        help="the directory that contains neurod (default: this clone's bin)")
+    options = parser.parse_args()
+    os.environ["PATH"] += ":/usr/sbin"
+    sites.run_isolated(partial(run, options), [options.bin])
+
+
+if __name__ == "__main__":
+    main()
