@@ -101,7 +101,12 @@ public final class Field {
 
     /** Returns whether this header has the given name, ignoring case. */
     public boolean isNamed(String other) {
-        return slot == slot(other) && name.equalsIgnoreCase(other);
+        return isNamed(other, slot(other));
+    }
+
+    boolean isNamed(String other, int otherSlot) {
+        // Names usually have the expected case, and an exact comparison is much faster.
+        return slot == otherSlot && (name.equals(other) || name.equalsIgnoreCase(other));
     }
 
     /**

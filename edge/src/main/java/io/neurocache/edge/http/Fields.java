@@ -127,6 +127,16 @@ public final class Fields {
         return find(name, 0) < count;
     }
 
+    /** Returns whether there is a header with any of the given names, ignoring case. */
+    public boolean containsAny(List<String> names) {
+        for (int i = 0; i < names.size(); i++) {
+            if (contains(names.get(i))) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     /**
      * Returns the value of the first header with the given name, or null if the header is absent.
      */
@@ -153,7 +163,11 @@ public final class Fields {
      * the header is absent.
      */
     public @Nullable String combined(String name) {
-        return count(name) > 1 ? String.join(", ", all(name)) : first(name);
+        int at = find(name, 0);
+        if (at == count) {
+            return null;
+        }
+        return find(name, at + 1) == count ? lines[at].value() : String.join(", ", all(name));
     }
 
     /** Returns the number of header lines with the given name. */
@@ -225,7 +239,7 @@ public final class Fields {
     int find(String name, int from) {
         int slot = Field.slot(name);
         int at = mayHave(slots, slot) ? from : count;
-        while (at < count && !(lines[at].slot == slot && lines[at].name().equalsIgnoreCase(name))) {
+        while (at < count && !lines[at].isNamed(name, slot)) {
             at++;
         }
         return at;

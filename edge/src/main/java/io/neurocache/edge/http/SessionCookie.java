@@ -24,7 +24,8 @@ public final class SessionCookie {
      * them.
      */
     public static Fields removeFrom(Fields request) {
-        if (request.all("Cookie").stream().noneMatch(line -> line.contains(PREFIX))) {
+        String cookies = request.combined("Cookie");
+        if (cookies == null || !cookies.contains(PREFIX)) {
             return request;
         }
         return request.map((name, value) -> {

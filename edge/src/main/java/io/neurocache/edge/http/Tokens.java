@@ -147,6 +147,16 @@ public final class Tokens {
         return isFieldValue(text) ? text : text.replaceAll("[^\\x01-\\xff]|[\\r\\n]", " ");
     }
 
+    /** Replaces each character that is not printable ASCII with a question mark. */
+    public static String printable(String text) {
+        for (int i = 0; i < text.length(); i++) {
+            if (text.charAt(i) < ' ' || text.charAt(i) > '~') {
+                return text.replaceAll("[^ -~]", "?");
+            }
+        }
+        return text;
+    }
+
     /** Removes leading and trailing spaces and tabs. */
     public static String trim(String text) {
         int from = 0;
@@ -200,8 +210,7 @@ public final class Tokens {
 
     /** Returns whether a comma-separated header contains the given element, ignoring case. */
     public static boolean has(Fields fields, String name, String element) {
-        return fields.contains(name)
-                && list(fields, name).stream().anyMatch(element::equalsIgnoreCase);
+        return fields.contains(name) && isAmong(element, list(fields, name));
     }
 
     /**

@@ -154,6 +154,9 @@ public final class UrlText {
 
     /** Hides the user name and password of a URL and of every URL that is nested in it. */
     private static String withoutUser(String url) {
+        if (url.indexOf('@') < 0) {
+            return url;
+        }
         StringBuilder shown = null;
         int copied = 0;
         int firstSlash = url.indexOf('/');

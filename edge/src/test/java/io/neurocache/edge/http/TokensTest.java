@@ -12,6 +12,13 @@ import org.junit.jupiter.api.Test;
 class TokensTest {
 
     @Test
+    void unprintableCharactersBecomeQuestionMarks() {
+        assertEquals(" a~", Tokens.printable(" a~"));
+        assertEquals("a?", Tokens.printable("a\n"));
+        assertEquals("?b?", Tokens.printable("äbü"));
+    }
+
+    @Test
     @DisplayName("RFC 9110 §5.6.1.2: empty list elements are ignored")
     void emptyElementsAreIgnored() {
         assertEquals(List.of("foo", "bar"), Tokens.list("foo ,bar,"));

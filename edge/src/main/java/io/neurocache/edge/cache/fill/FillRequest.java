@@ -111,13 +111,15 @@ public record FillRequest(
      * not vary after all. Storing the response would let that visitor shape it for everyone.
      */
     boolean carriedTooMuch(Fields response) {
+        if (own == null) {
+            return false;
+        }
         List<String> varied = Outlook.variedBy(head(), response);
-        return own != null
-                && own.varied().stream()
-                        .anyMatch(name ->
-                                head().fields().contains(name)
-                                        && !varied.contains(name)
-                                        && !name.equals("accept-encoding"));
+        return own.varied().stream()
+                .anyMatch(name ->
+                        head().fields().contains(name)
+                                && !varied.contains(name)
+                                && !name.equals("accept-encoding"));
     }
 
     /**

@@ -204,7 +204,11 @@ public final class KeyHints {
     }
 
     private static boolean isSmall(Outlook outlook) {
-        return outlook.varied().stream().mapToInt(String::length).sum() <= MAX_VARIED_CHARS;
+        int chars = 0;
+        for (String name : outlook.varied()) {
+            chars += name.length();
+        }
+        return chars <= MAX_VARIED_CHARS;
     }
 
     private void expectOfSequence(String key, Route route, int status, Outlook outlook) {

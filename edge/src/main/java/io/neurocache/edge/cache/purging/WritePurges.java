@@ -126,8 +126,12 @@ public final class WritePurges {
 
     /** Returns whether {@link #responded} needs the body of the given response. */
     public static boolean needsBody(CacheRequest request, ResponseHead response) {
-        return editPatterns(request).stream()
-                .anyMatch(edit -> edit.needsBody(request.head(), response));
+        for (EditPattern edit : editPatterns(request)) {
+            if (edit.needsBody(request.head(), response)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     private static List<EditPattern> editPatterns(CacheRequest request) {

@@ -149,7 +149,9 @@ public record HostPort(String host, int port) {
         // Require four decimal numbers for IPv4, because ofLiteral also accepts shorthand such as
         // "127.1".
         boolean looksV4 =
-                host.chars().allMatch(c -> c == '.' || Tokens.isDigit(c))
+                !host.isEmpty()
+                        && Tokens.isDigit(host.charAt(0))
+                        && host.chars().allMatch(c -> c == '.' || Tokens.isDigit(c))
                         && host.chars().filter(c -> c == '.').count() == 3;
         boolean looksV6 =
                 host.indexOf(':') < host.lastIndexOf(':')

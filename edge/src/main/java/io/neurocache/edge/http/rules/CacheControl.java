@@ -225,6 +225,9 @@ public final class CacheControl {
      */
     private static @Nullable Directives targeted(Fields fields) {
         Map<String, Item> members = StructuredDictionary.of(fields, CDN_CACHE_CONTROL);
+        if (members.isEmpty()) {
+            return null;
+        }
         List<Directive> list = new ArrayList<>();
         for (Map.Entry<String, Item> member : members.entrySet()) {
             String name = member.getKey();
@@ -248,7 +251,7 @@ public final class CacheControl {
                 }
             }
         }
-        return members.isEmpty() ? null : new Directives(list);
+        return new Directives(list);
     }
 
     /**

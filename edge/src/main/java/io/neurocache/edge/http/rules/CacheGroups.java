@@ -27,8 +27,6 @@ public final class CacheGroups {
     /** Matches a quoted or unquoted name up to the start of its parameters. */
     private static final Pattern NAME = Pattern.compile("\"(?:[^\"\\\\]|\\\\.)*+\"|[^;]*+");
 
-    private static final Pattern UNPRINTABLE = Pattern.compile("[^ -~]");
-
     private CacheGroups() {}
 
     /** Returns the names of the groups that a response belongs to. */
@@ -64,7 +62,7 @@ public final class CacheGroups {
     public static String tag(String authority, String group) {
         String tag = TAG_PREFIX + HostMap.normalized(authority) + "/" + group;
         String start = tag.substring(0, Math.min(tag.length(), CacheTag.MAX_TAG_CHARS));
-        return UNPRINTABLE.matcher(start).replaceAll("?");
+        return Tokens.printable(start);
     }
 
     /** Returns whether a tag was created by {@link #tag}. */

@@ -10,7 +10,6 @@ import io.neurocache.edge.http.Tokens;
 import io.neurocache.edge.http.UpstreamFields;
 import java.util.Objects;
 import java.util.Set;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -250,8 +249,8 @@ public final class Storability {
                 && !allowsCookies(request.fields(), response.fields(), freshness, policy)) {
             return new DoNotStore(Reason.SET_COOKIE);
         }
-        if (Stream.concat(directives.noCacheFields().stream(), directives.privateFields().stream())
-                .anyMatch(toStore::contains)) {
+        if (toStore.containsAny(directives.noCacheFields())
+                || toStore.containsAny(directives.privateFields())) {
             // RFC 9111 allows storing the response without the headers listed in private or
             // no-cache (§5.2.2.4, §5.2.2.7), but the client that requested it would then receive an
             // incomplete response.

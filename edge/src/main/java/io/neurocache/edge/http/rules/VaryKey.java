@@ -68,7 +68,8 @@ public record VaryKey(List<String> names, List<String> values) {
     }
 
     private static boolean isUsable(Set<String> names) {
-        return names.size() <= MAX_NAMES && names.stream().noneMatch(VaryKey::isUnmatchable);
+        return names.isEmpty()
+                || (names.size() <= MAX_NAMES && names.stream().noneMatch(VaryKey::isUnmatchable));
     }
 
     private static boolean isUnmatchable(String name) {

@@ -26,7 +26,12 @@ public final class NameHashes {
 
     /** Returns the hashes of the given tags in iteration order. */
     public static long[] tags(Collection<String> tags) {
-        return tags.stream().mapToLong(NameHashes::tag).toArray();
+        long[] hashes = new long[tags.size()];
+        int count = 0;
+        for (String tag : tags) {
+            hashes[count++] = tag(tag);
+        }
+        return hashes;
     }
 
     /**

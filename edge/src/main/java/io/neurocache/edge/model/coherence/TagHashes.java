@@ -49,9 +49,10 @@ public final class TagHashes {
      * Returns the hashes of the given tags merged with more hashes, sorted and without duplicates.
      */
     public static long[] merge(List<String> tags, long[] more) {
-        return tags.isEmpty() && more.length == 0
-                ? more
-                : LongStream.concat(LongStream.of(NameHashes.tags(tags)), LongStream.of(more))
+        long[] hashes = NameHashes.tags(tags);
+        return hashes.length <= 1 && more.length == 0
+                ? hashes
+                : LongStream.concat(LongStream.of(hashes), LongStream.of(more))
                         .sorted()
                         .distinct()
                         .toArray();

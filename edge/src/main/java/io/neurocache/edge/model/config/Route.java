@@ -68,6 +68,8 @@ public final class Route {
     private final boolean isConditional;
     private final long identity;
     private final Set<Prefetch> extraPrefetch;
+    private final String cacheRule;
+    private final List<String> wildcardTags;
 
     /**
      * Determines what an edge does when it has lost contact with the cluster and may have missed
@@ -145,6 +147,17 @@ public final class Route {
         isConditional = !distinctions.isEmpty();
         identity = hashSettings(distinctions, hosts);
         extraPrefetch = extraPrefetch(applied);
+        cacheRule =
+                applied.stream()
+                        .filter(each -> each.keys.contains(RouteKey.CACHE))
+                        .map(each -> each.rule.describe(List.of()))
+                        .findFirst()
+                        .orElse(name);
+        wildcardTags =
+                hosts.stream()
+                        .filter(each -> each.startsWith("*"))
+                        .map(Route::wildcardTag)
+                        .toList();
     }
 
     /** Adds up the values of the rules that take precedence over any {@code prefetch: off}. */
@@ -350,7 +363,7 @@ public final class Route {
 
     /** Returns the implicit tags of the site's wildcard hosts, which cannot be purged by prefix. */
     public List<String> wildcardTags() {
-        return hosts.stream().filter(host -> host.startsWith("*")).map(Route::wildcardTag).toList();
+        return wildcardTags;
     }
 
     /** Returns the implicit tag of the responses of a site that has the given wildcard host. */
@@ -536,6 +549,13 @@ public final class Route {
 
     public boolean isCached() {
         return storePolicy.caching() != Caching.OFF;
+    }
+
+    /**
+     * Describes the rule that turns caching on or off, or returns the route's name if no rule does.
+     */
+    public String cacheRule() {
+        return cacheRule;
     }
 
     /**

@@ -311,7 +311,7 @@ public record UrlMap(Route route, String authority, String base) {
      */
     private Fields mapped(
             Fields response, UnaryOperator<String> urls, UnaryOperator<String> paths, String host) {
-        if (URL_FIELDS.stream().noneMatch(response::contains)) {
+        if (!response.containsAny(URL_FIELDS)) {
             return response;
         }
         BinaryOperator<String> scopes = (start, scope) -> cookieScope(start, scope, paths, host);

@@ -9,7 +9,6 @@ import io.neurocache.edge.http.rules.Freshness;
 import io.neurocache.edge.http.rules.Storability;
 import io.neurocache.edge.http.rules.StorePolicy;
 import io.neurocache.edge.model.config.Route;
-import io.neurocache.edge.model.config.RouteKey;
 import java.util.Comparator;
 import java.util.List;
 import java.util.regex.Pattern;
@@ -26,7 +25,6 @@ import java.util.stream.Collectors;
 public record Obstacle(Kind kind, String name) {
     private static final int MAX_NAME_CHARS = 120;
     private static final int MAX_COOKIES = 3;
-    private static final Pattern UNPRINTABLE = Pattern.compile("[^ -~]");
     private static final Pattern UNUSUAL_IN_NAME = Pattern.compile("[^\\w.-]");
 
     /** The value for a request that was served from a cache or by the node itself. */
@@ -70,7 +68,7 @@ public record Obstacle(Kind kind, String name) {
                 name.length() <= MAX_NAME_CHARS
                         ? name
                         : name.substring(0, MAX_NAME_CHARS - 3) + "...";
-        name = cut.isEmpty() ? cut : UNPRINTABLE.matcher(cut).replaceAll("?");
+        name = Tokens.printable(cut);
     }
 
     /** Returns the obstacle for a miss about which nothing but its reason is known. */
@@ -108,7 +106,7 @@ public record Obstacle(Kind kind, String name) {
     public static Obstacle ofPass(
             Storability.Reason reason, Route route, Fields request, Fields response) {
         if (!route.isCached()) {
-            return new Obstacle(Kind.RULE, bypassRule(route));
+            return new Obstacle(Kind.RULE, route.cacheRule());
         }
         String credential = Credentials.find(request);
         boolean loginsMatter =
@@ -147,17 +145,7 @@ public record Obstacle(Kind kind, String name) {
     /** Omits the value of Expires, which would give every response a name of its own. */
     private static String lifetimeHeader(Fields response) {
         String header = CacheControl.decidingHeader(response);
-        return response.contains(header)
-                ? header + ": " + String.join(", ", response.all(header))
-                : "Expires";
-    }
-
-    private static String bypassRule(Route route) {
-        return route.applied().stream()
-                .filter(each -> each.keys().contains(RouteKey.CACHE))
-                .map(each -> each.rule().describe(List.of()))
-                .findFirst()
-                .orElse(route.name());
+        return response.contains(header) ? header + ": " + response.combined(header) : "Expires";
     }
 
     private static String cookieNames(List<String> cookies) {

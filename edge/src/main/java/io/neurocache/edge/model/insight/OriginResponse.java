@@ -82,17 +82,15 @@ public record OriginResponse(
      * Returns the headers that affect caching, with long values truncated and cookie values hidden.
      */
     public static Fields shown(ResponseHead head) {
+        Fields fields = head.fields();
         Fields.Builder shown = Fields.builder(SHOWN.size());
         for (String name : SHOWN) {
-            List<String> values = head.fields().all(name);
-            if (!values.isEmpty()) {
+            boolean isList = name.equals("Cache-Control") || name.equals("Vary");
+            String value = isList ? fields.combined(name) : fields.first(name);
+            if (value != null) {
                 shown.add(
                         name,
-                        switch (name) {
-                            case "Set-Cookie" -> mostSensitive(values);
-                            case "Cache-Control", "Vary" -> cut(String.join(", ", values));
-                            default -> cut(values.getFirst());
-                        });
+                        name.equals("Set-Cookie") ? mostSensitive(fields.all(name)) : cut(value));
             }
         }
         return shown.build();
