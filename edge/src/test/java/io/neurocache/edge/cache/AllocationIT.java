@@ -126,7 +126,7 @@ class AllocationIT {
     }
 
     @ParameterizedTest
-    @CsvSource({"private, 14100", "max-age=600, 31600"})
+    @CsvSource({"private, 12900", "max-age=600, 28800"})
     void aMissAllocatesLessThanTheLimit(String cacheControl, long maxBytes) throws Throwable {
         try (FakeOrigin origin = FakeOrigin.start(responses(cacheControl));
                 EdgeRig rig = EdgeRig.start(folder, withoutChecks(origin))) {
