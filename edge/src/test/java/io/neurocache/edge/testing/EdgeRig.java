@@ -155,28 +155,6 @@ public final class EdgeRig implements AutoCloseable {
                 transport);
     }
 
-    /** Starts an edge with an observer. */
-    public static EdgeRig start(
-            Path folder,
-            Routes routes,
-            Limits limits,
-            Function<PurgeExecutor, Cluster> clusterOf,
-            Function<Cluster, ObjectCatalog> directoryOf,
-            CacheObserver observer)
-            throws IOException {
-        return start(
-                folder,
-                routes,
-                limits,
-                SLAB_BYTES,
-                clusterOf,
-                directoryOf,
-                LruPolicy::new,
-                observer,
-                OriginOptions.defaults(),
-                PeerTransport.HTTP3);
-    }
-
     /** Starts a standalone edge with the given options for its connections to origins. */
     public static EdgeRig start(Path folder, Routes routes, OriginOptions origins)
             throws IOException {

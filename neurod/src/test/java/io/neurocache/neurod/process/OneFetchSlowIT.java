@@ -1,6 +1,7 @@
 package io.neurocache.neurod.process;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -86,7 +87,7 @@ class OneFetchSlowIT {
                             routes.toString())) {
                 cluster.connectPeers();
                 fetches.clear();
-                ask(cluster, "/cold/");
+                assertDoesNotThrow(() -> ask(cluster, "/cold/"), cluster::logs);
                 assertEquals(objects, fetches.size());
                 report(cluster);
                 int most = Collections.max(fetches.values());
