@@ -47,10 +47,7 @@ public final class StructuredDictionary {
 
     // These patterns use possessive quantifiers so that they run in linear time and cannot overflow
     // the stack.
-    private static final Pattern STRING =
-            Pattern.compile("\"((?:[ -~&&[^\"\\\\]]|\\\\[\"\\\\])*+)\"");
     private static final Pattern TOKEN = Pattern.compile("([A-Za-z*][-!#$%&'*+.^`|~:/\\w]*+)");
-    private static final Pattern BYTES = Pattern.compile(":([A-Za-z0-9+/=]*+):");
     private static final Pattern BOOLEAN = Pattern.compile("\\?([01])");
     private static final Pattern DECIMAL = Pattern.compile("(-?\\d{1,12}+\\.\\d{1,3}+)");
     private static final Pattern DATE = Pattern.compile("@(-?\\d{1,15}+)");
@@ -176,9 +173,9 @@ public final class StructuredDictionary {
      */
     private @Nullable Item bareItem() {
         return switch (peek()) {
-            case '"' -> read(STRING, content -> new StringItem(Tokens.unescaped(content)));
+            case '"' -> string();
             case '?' -> read(BOOLEAN, digit -> new BooleanItem(digit.equals("1")));
-            case ':' -> read(BYTES, ByteSequenceItem::new);
+            case ':' -> byteSequence();
             case '@' -> read(DATE, _ -> OTHER);
             case '%' -> read(DISPLAY_STRING, _ -> OTHER);
             default ->
@@ -186,6 +183,32 @@ public final class StructuredDictionary {
                             ? number()
                             : read(TOKEN, TokenItem::new);
         };
+    }
+
+    private @Nullable Item string() {
+        int start = ++at;
+        while (!take('"')) {
+            boolean isValid =
+                    take('\\') ? peek() == '"' || peek() == '\\' : peek() >= ' ' && peek() <= '~';
+            if (!isValid) {
+                return null;
+            }
+            at++;
+        }
+        String content = text.substring(start, at - 1);
+        return new StringItem(content.indexOf('\\') < 0 ? content : Tokens.unescaped(content));
+    }
+
+    private @Nullable Item byteSequence() {
+        int start = ++at;
+        while (isBase64(peek())) {
+            at++;
+        }
+        return take(':') ? new ByteSequenceItem(text.substring(start, at - 1)) : null;
+    }
+
+    private static boolean isBase64(char c) {
+        return isLower(c) || (c >= 'A' && c <= 'Z') || Tokens.isDigit(c) || "+/=".indexOf(c) >= 0;
     }
 
     private @Nullable Item read(Pattern syntax, Function<String, Item> ofContent) {

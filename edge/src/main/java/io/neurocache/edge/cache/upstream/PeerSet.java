@@ -6,6 +6,7 @@ import io.neurocache.edge.client.PeerAddress;
 import io.neurocache.edge.model.coherence.NameHashes;
 import io.neurocache.edge.model.tls.KeyFingerprint;
 import io.neurocache.edge.model.tls.PeerKey;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -87,12 +88,16 @@ public record PeerSet(
      */
     List<Peer> ranked(String key, Predicate<Peer> wanted) {
         long name = NameHashes.key(key);
-        return others.stream()
-                .filter(wanted)
-                .map(peer -> Map.entry(score(name, peer.member(), peer.place()), peer))
-                .sorted(Map.Entry.comparingByKey(Comparator.reverseOrder()))
-                .map(Map.Entry::getValue)
-                .toList();
+        List<Map.Entry<Double, Peer>> scored = new ArrayList<>();
+        for (Peer peer : others) {
+            if (wanted.test(peer)) {
+                scored.add(Map.entry(score(name, peer.member(), peer.place()), peer));
+            }
+        }
+        scored.sort(Map.Entry.comparingByKey(Comparator.reverseOrder()));
+        List<Peer> ranked = new ArrayList<>(scored.size());
+        scored.forEach(each -> ranked.add(each.getValue()));
+        return ranked;
     }
 
     /**

@@ -319,7 +319,9 @@ public final class UpstreamSelector {
     }
 
     private static void add(List<Step> steps, List<Peer> ranked, Hop hop) {
-        ranked.stream().limit(MAX_PEERS_PER_HOP).forEach(peer -> steps.add(new Step(peer, hop)));
+        for (int i = 0; i < Math.min(ranked.size(), MAX_PEERS_PER_HOP); i++) {
+            steps.add(new Step(ranked.get(i), hop));
+        }
     }
 
     /**

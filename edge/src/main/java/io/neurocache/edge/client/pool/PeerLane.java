@@ -1,6 +1,7 @@
 package io.neurocache.edge.client.pool;
 
 import io.neurocache.edge.client.Caller;
+import io.neurocache.edge.http.PeerRequestInfo;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.UploadStep;
 
@@ -38,7 +39,10 @@ enum PeerLane {
     }
 
     private static boolean transfersUpload(RequestHead request) {
-        UploadStep step = UploadStep.of(request.fields());
+        // Most requests are ordinary fetches, whose header the sender need not parse.
+        String info = request.fields().combined(PeerRequestInfo.NAME);
+        UploadStep step =
+                info != null && info.contains("upload=") ? UploadStep.of(request.fields()) : null;
         return step != null
                 && switch (step.kind()) {
                     case READ, READ_STAGED, COPY -> true;

@@ -7,9 +7,9 @@ import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
-import java.util.stream.LongStream;
 
 /**
  * Encodes a response's cache tags as a sorted array of {@linkplain NameHashes#tag hashes}, for
@@ -50,12 +50,16 @@ public final class TagHashes {
      */
     public static long[] merge(List<String> tags, long[] more) {
         long[] hashes = NameHashes.tags(tags);
-        return hashes.length <= 1 && more.length == 0
-                ? hashes
-                : LongStream.concat(LongStream.of(hashes), LongStream.of(more))
-                        .sorted()
-                        .distinct()
-                        .toArray();
+        long[] all = Arrays.copyOf(hashes, hashes.length + more.length);
+        System.arraycopy(more, 0, all, hashes.length, more.length);
+        Arrays.sort(all);
+        int count = 0;
+        for (long hash : all) {
+            if (count == 0 || hash != all[count - 1]) {
+                all[count++] = hash;
+            }
+        }
+        return Arrays.copyOf(all, count);
     }
 
     /**

@@ -21,7 +21,6 @@ import java.util.Collections;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -183,11 +182,13 @@ public record Visitor(
     public static Visitor fromPeer(Fields request) {
         Map<String, Item> members = StructuredDictionary.of(request, PeerRequestInfo.NAME);
         String scheme = text(members, "scheme").equals("https") ? "https" : "http";
-        List<InetAddress> addresses =
-                Tokens.list(text(members, "for")).stream()
-                        .map(Visitor::parse)
-                        .filter(Objects::nonNull)
-                        .toList();
+        List<InetAddress> addresses = new ArrayList<>();
+        for (String each : Tokens.list(text(members, "for"))) {
+            InetAddress parsed = parse(each);
+            if (parsed != null) {
+                addresses.add(parsed);
+            }
+        }
         if (addresses.isEmpty()) {
             return none(scheme);
         }
@@ -197,7 +198,7 @@ public record Visitor(
                 version = each;
             }
         }
-        List<InetAddress> proxies = addresses.subList(1, addresses.size());
+        List<InetAddress> proxies = List.copyOf(addresses.subList(1, addresses.size()));
         String id = text(members, "id");
         return new Visitor(
                 addresses.getFirst(),
