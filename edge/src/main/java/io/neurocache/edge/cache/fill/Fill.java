@@ -58,6 +58,7 @@ import io.neurocache.edge.model.environment.SteadyClock;
 import io.neurocache.edge.model.exchange.Outcome;
 import io.neurocache.edge.model.insight.CacheRefresher;
 import io.neurocache.edge.model.insight.EdgeCounters;
+import io.neurocache.edge.store.BodyReader;
 import io.neurocache.edge.store.BodyWriter;
 import io.neurocache.edge.store.PurgeGuard;
 import io.neurocache.edge.store.ResponseStore;
@@ -1021,8 +1022,7 @@ final class Fill implements OriginListener {
         try {
             response.reserve(client, this::dismissLater);
             if (!response.isDelivered()) {
-                delivery.stream(response, sourceOf(storing.call()));
-                response.markDelivered();
+                deliver(storing);
             }
             if (state instanceof Streaming && writer.isActive() && charge.isDenied()) {
                 response.passOnOverAllowance();
@@ -1046,6 +1046,21 @@ final class Fill implements OriginListener {
                 close(Fill::deliverNothing);
             }
         }
+    }
+
+    /**
+     * Hands the response to the waiting requests. A small body is often stored by now. It can then
+     * be sent in one write, and a peer gets its checksum in the headers instead of a trailer.
+     */
+    private void deliver(Storing storing) {
+        FillResponse response = storing.response();
+        if (storing instanceof Flushing flushing
+                && flushing.isComplete()
+                && response.writer().isDone()) {
+            response.body().end(BodyReader.State.COMPLETE);
+        }
+        delivery.stream(response, sourceOf(storing.call()));
+        response.markDelivered();
     }
 
     @Override

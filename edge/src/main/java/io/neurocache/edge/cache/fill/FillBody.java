@@ -28,9 +28,9 @@ import org.jspecify.annotations.Nullable;
  * {@link OverflowTail}. This is the only case in which the slowest client limits the download rate.
  * A client is disconnected if it slows the other clients down to less than 100 KB/s.
  *
- * <p>The last byte is withheld from readers until the fill ends. This ensures that the response is
- * already stored when a client sends its next request, and that a response that fails at the very
- * end never appears complete.
+ * <p>The last byte is withheld from readers until the response has been committed or the fill ends.
+ * This ensures that the response is already stored when a client sends its next request, and that a
+ * response that fails at the very end never appears complete.
  *
  * <p>The body is confined to the fill's event loop, and each reader is confined to its client's
  * event loop.
