@@ -48,6 +48,7 @@ class PeerCopiesSimulationTest {
 
     private ScriptedCluster cluster;
     private NodeSimulation nodes;
+    private boolean hasLifetime;
     private int fetches;
     private int lastPage;
 
@@ -86,6 +87,16 @@ class PeerCopiesSimulationTest {
                     Objects.requireNonNull(nodes.edge(OWNER)).stopAdmitting();
                     assertThat(firstOfThree("GET").body()).isEqualTo(BODY);
                     assertThat(core(OWNER).counters().notAdmitted.sum()).isEqualTo(2);
+                });
+    }
+
+    @SeededTest
+    void aFirstVisitThatPassesThroughCounts(Seeds seeds) {
+        simulate(
+                seeds,
+                () -> {
+                    hasLifetime = false;
+                    assertThat(firstOfThree("GET").cacheStatus()).endsWith("detail=first-visit");
                 });
     }
 
@@ -145,6 +156,7 @@ class PeerCopiesSimulationTest {
 
     private void simulate(long seed, Runnable scenario) {
         Path directory = folder.resolve("seed" + seed);
+        hasLifetime = true;
         fetches = 0;
         lastPage = 0;
         try (var started =
@@ -168,8 +180,10 @@ class PeerCopiesSimulationTest {
         fetches++;
         Fields fields =
                 Fields.of(
-                        "Cache-Control",
-                        "max-age=3600",
+                        hasLifetime ? "Cache-Control" : "Last-Modified",
+                        hasLifetime ? "max-age=3600" : "Mon, 05 Jan 2015 10:00:00 GMT",
+                        "Content-Type",
+                        "text/html",
                         "ETag",
                         "\"same\"",
                         "Content-Length",
