@@ -201,7 +201,11 @@ final class TcpPeers extends PeerConnections {
                 prepare(loop, peer);
                 rejectSuspect();
             } else {
-                link.add(this);
+                // A probe is not watched until it has a connection. If no other call is waiting, a
+                // peer that is still starting thus gets the whole connect timeout.
+                if (!isProbe()) {
+                    link.add(this);
+                }
                 enterUnlessFull(pool, fresh);
             }
         }
@@ -211,6 +215,7 @@ final class TcpPeers extends PeerConnections {
          */
         @Override
         public void onConnected() {
+            link.add(this);
             if (waitsForConnection) {
                 link.silence.received();
             }

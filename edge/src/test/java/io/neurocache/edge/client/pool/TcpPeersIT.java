@@ -82,6 +82,21 @@ class TcpPeersIT {
     }
 
     @Test
+    void aConnectionThatNoCallWaitsForGetsTheWholeConnectTimeout() {
+        Duration second = Duration.ofSeconds(1);
+        var times =
+                new ClientOptions.Times(
+                        second, second, second, second, Duration.ofMillis(20), second);
+        try (PeerRig own =
+                PeerRig.over(PeerTransport.TCP, ClientOptions.with(PeerRig.patient(), times))) {
+            peer.freeze();
+            own.pool().connect(List.of(peer.address()));
+            PeerRig.await(
+                    "the connect timeout", () -> own.pool().counters().failedConnects.sum() == 1);
+        }
+    }
+
+    @Test
     void failsABodyWhoseConnectionCloses() {
         assertThat(fetch().get("/break/100000").await().failure().kind()).isEqualTo(Kind.TRUNCATED);
         assertSucceeds(fetch().get("/bytes/1"));
