@@ -9,43 +9,43 @@ import java.util.function.Predicate;
 @SuppressWarnings("ImmutableEnumChecker") // a function without state, and a record of strings
 enum NodeBug implements SimulatedBug {
     LEASE_COVERS_AN_EARLIER_LOOKUP(
-            1922763,
+            2266584,
             NodeBug::hasStalls,
             "edge/cache/Lookup.java",
             "leased = cluster.isLeased([seenIndex])",
             "cluster.appliedIndex()"),
     PURGED_RESPONSE_IS_SHARED(
-            1277,
+            1851,
             NodeBug::isStrict,
             "edge/cache/fill/FillDelivery.java",
             "|| [!purgeGuard.isCurrent()])",
             "false"),
     PURGED_VALIDATION_IS_SHARED(
-            32542,
+            39500,
             NodeBug::keepsObjects,
             "edge/cache/fill/FillDelivery.java",
             "boolean isCurrent = [purgeGuard.isCurrent()];",
             "true"),
     PURGED_RESPONSE_REPLACES_AN_ERROR(
-            9721,
+            11816,
             NodeBug::keepsObjects,
             "edge/cache/fill/FillDelivery.java",
             "[isPurged()] ? WaitingRequest::retry",
             "false"),
     COPY_GETS_A_LATER_INDEX(
-            5141,
+            5250,
             NodeBug::isStrict,
             "edge/cache/fill/Fill.java",
             "purgeGuard.lowerIndex([peer.asOfIndex()]);",
             "Long.MAX_VALUE"),
     LAGGING_PEER_SENDS_COPIES(
-            168484,
+            215929,
             NodeBug::hasLongLeases,
             "edge/cache/Cache.java",
             "[cluster.appliedIndex() >= peer.lastPurgeIndex()]",
             "true"),
     PEER_JOINS_ANY_FILL(
-            38380,
+            38524,
             NodeBug::hasOneZone,
             "edge/cache/fill/Fill.java",
             "&& [path.hasReached(firstHop)]",
@@ -63,13 +63,13 @@ enum NodeBug implements SimulatedBug {
             "return [peer.place().zone().equals(place.zone())];",
             "true"),
     FORGOTTEN_PURGES_ARE_VALIDATED(
-            650144,
+            918455,
             NodeBug::hasShortHistory,
             "edge/store/StoredObjects.java",
             "Purge.Target.ALL, List.of(), [false]",
             "true"),
     FORGOTTEN_PURGES_ARE_IGNORED(
-            447832,
+            507491,
             NodeBug::hasShortHistory,
             "neurod/cluster/RaftCluster.java",
             "[skippedIndex > settledIndex]",
@@ -87,7 +87,7 @@ enum NodeBug implements SimulatedBug {
             "boolean leasePermits = [mayServe]",
             "true"),
     FILL_IS_JOINED_WITHOUT_A_LEASE(
-            14133,
+            16684,
             NodeBug::hasPartitions,
             "edge/cache/fill/ActiveFills.java",
             "-> [mayJoin] ||",
@@ -105,7 +105,7 @@ enum NodeBug implements SimulatedBug {
             "if ([!purgeGuard.mayPublish()])",
             "false"),
     PENDING_PURGE_IS_IGNORED(
-            1676,
+            1851,
             plan -> isStrict(plan) && plan.hasSlowDisks(),
             "edge/store/Variants.java",
             "if ([purges.isEmpty()] ||",
@@ -182,7 +182,7 @@ enum NodeBug implements SimulatedBug {
             "nowNanos, [each.logged.staleMillis()]);",
             "0"),
     PENDING_NODE_IS_NOT_LISTED(
-            3333,
+            6569,
             NodePlan::servesCutOffForever,
             "edge/handler/write/WriteReplies.java",
             "var nodes = [pending.stream()].map(",

@@ -35,7 +35,7 @@ enum PrivacyBug implements SimulatedBug {
             "[terms.allowStoringFrom(sender)] ? null",
             "true"),
     LIFETIME_OF_NEXTJS_IS_TRUSTED(
-            38,
+            155,
             "edge/http/rules/SharingRules.java",
             "[!Freshness.isDefaultOfNextJs(head.fields(), directives)]",
             "true"),
@@ -45,18 +45,18 @@ enum PrivacyBug implements SimulatedBug {
             "[isCopy()] ? Sender.IRRELEVANT",
             "peer != null"),
     VISITOR_COMPLETES_A_PEERS_COPY(
-            297,
+            467,
             "edge/cache/fill/Fill.java",
             "if ([!terms.allowStoringFrom(request.sender())]) {",
             "false"),
     TOKEN_GETS_A_GUESS(
-            94, "edge/http/rules/SharingRules.java", "isGuess && [hasToken(target)]", "false"),
+            155, "edge/http/rules/SharingRules.java", "isGuess && [hasToken(target)]", "false"),
 
     // Rule 4
     SIGNED_IN_VISITOR_GETS_ANY_HIT(
             2, "edge/cache/Lookup.java", "[request.mayGet(object.head())]", "true"),
     SIGNED_IN_VISITOR_GETS_ANY_FILL(
-            155, "edge/cache/Miss.java", "[request.mayGet(response)]", "true"),
+            210, "edge/cache/Miss.java", "[request.mayGet(response)]", "true"),
     EXTENSION_MAKES_A_STATIC_FILE(
             2,
             "edge/http/rules/SharingRules.java",
@@ -70,7 +70,7 @@ enum PrivacyBug implements SimulatedBug {
 
     // Rule 5
     VISITOR_REMOVES_THE_COPY(
-            389, "edge/http/rules/SharingRules.java", "[!sender.isVisitor()]", "true"),
+            467, "edge/http/rules/SharingRules.java", "[!sender.isVisitor()]", "true"),
 
     // The node's own request
     OWN_REQUEST_KEEPS_A_HEADER(
