@@ -411,7 +411,7 @@ public final class Daemon {
             try {
                 if (System.nanoTime() - maintainedNanos >= MAINTENANCE_PERIOD.toNanos()) {
                     maintainedNanos = System.nanoTime();
-                    heap.trim(node.edge.traffic().total().requests(Outcome.OF_VISITORS));
+                    heap.trim(HeapTrim.requestsOf(node.edge));
                     node.checkpoint();
                     observations.printNews();
                 }

@@ -1,5 +1,7 @@
 package io.neurocache.neurod;
 
+import io.neurocache.edge.EdgeCore;
+import io.neurocache.edge.model.exchange.Outcome;
 import java.lang.management.GarbageCollectorMXBean;
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryPoolMXBean;
@@ -71,6 +73,15 @@ final class HeapTrim {
             // The heap does not shrink below -Xms.
             idleLiveBytes = Math.max(liveBytes(), old(MemoryUsage::getInit) / 2);
         }
+    }
+
+    /**
+     * Returns the number of requests that an edge has served. Requests from peers count too,
+     * because a node in a shield zone may have no visitors of its own.
+     */
+    static long requestsOf(EdgeCore edge) {
+        return edge.traffic().total().requests(Outcome.OF_VISITORS)
+                + edge.counters().peerRequests.sum();
     }
 
     /**

@@ -1,13 +1,18 @@
 package io.neurocache.neurod;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.neurocache.edge.testing.FakeOrigin;
+import io.neurocache.edge.testing.VirtualEdge;
 import java.lang.ref.WeakReference;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 @Tag("long")
 class HeapTrimTest {
@@ -63,5 +68,19 @@ class HeapTrimTest {
 
         heapTrim.trim(HeapTrim.IDLE_REQUESTS + 2);
         assertTrue(garbage.refersTo(null), "there was no collection");
+    }
+
+    @Test
+    void requestsFromBothVisitorsAndPeersMakeANodeBusy(@TempDir Path folder) throws Exception {
+        String response =
+                "HTTP/1.1 200 OK\r\nCache-Control: max-age=60\r\nContent-Length: 2\r\n\r\nok";
+        try (FakeOrigin origin = FakeOrigin.inMemory(FakeOrigin.always(response));
+                VirtualEdge rig = VirtualEdge.start(folder, origin)) {
+            rig.ask("GET", "a", "/p");
+            String peer = rig.expectPeer(rig.edge().routes().all().getFirst().route().identity());
+            rig.ask("GET", "a", "/p", peer);
+
+            assertEquals(2, HeapTrim.requestsOf(rig.edge()));
+        }
     }
 }
