@@ -182,6 +182,31 @@ class AdmissionTest {
         }
     }
 
+    @Test
+    void aRejectedBodyIsServedButNotKeptWhenTheMemoryForBodiesIsUsedUp() throws Exception {
+        var large = new FileOrigin(16 << 20);
+        large.fields = "Cache-Control: max-age=60\r\n";
+        var maySend = new CountDownLatch(1);
+        large.beforeBody = (_, with) -> with.await(maySend);
+        var small = new FileOrigin(100);
+        try (FakeOrigin origin =
+                        FakeOrigin.inMemory(
+                                FakeOrigin.each((request, with) ->
+                                        (request.target().equals("/large") ? large : small)
+                                                .to(request, with)));
+                VirtualEdge rig = start(origin)) {
+            Call held = rig.begin("/large");
+            rig.passUntil(() -> rig.edge().counters().notAdmitted.sum() == 1, () -> "no headers");
+
+            assertArrayEquals(FileOrigin.bytes(1, 0, 100), rig.begin("/small").bytes().body());
+            assertEquals(2, rig.edge().counters().notAdmitted.sum());
+            assertEquals(0, rig.edge().storage().objects());
+
+            maySend.countDown();
+            assertEquals(large.length, held.bytes().body().length);
+        }
+    }
+
     private VirtualEdge start(FakeOrigin origin) throws IOException {
         return VirtualEdge.startKeeping(
                 folder, EdgeRig.routes(origin.address()), 128 << 20, AdmitOnSecondRequest::new);

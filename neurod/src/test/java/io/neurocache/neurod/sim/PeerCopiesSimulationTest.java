@@ -49,6 +49,7 @@ class PeerCopiesSimulationTest {
     private ScriptedCluster cluster;
     private NodeSimulation nodes;
     private boolean hasLifetime;
+    private boolean hasLength;
     private int fetches;
     private int lastPage;
 
@@ -97,6 +98,18 @@ class PeerCopiesSimulationTest {
                 () -> {
                     hasLifetime = false;
                     assertThat(firstOfThree("GET").cacheStatus()).endsWith("detail=first-visit");
+                });
+    }
+
+    @SeededTest
+    void aBodyOfUnknownLengthIsStoredOnTheFirstRequest(Seeds seeds) {
+        simulate(
+                seeds,
+                () -> {
+                    hasLength = false;
+                    String path = newPath();
+                    assertThat(get(path)).endsWith("; stored; detail=fill-4");
+                    assertThat(get(path)).contains("; hit");
                 });
     }
 
@@ -157,6 +170,7 @@ class PeerCopiesSimulationTest {
     private void simulate(long seed, Runnable scenario) {
         Path directory = folder.resolve("seed" + seed);
         hasLifetime = true;
+        hasLength = true;
         fetches = 0;
         lastPage = 0;
         try (var started =
@@ -188,6 +202,9 @@ class PeerCopiesSimulationTest {
                         "\"same\"",
                         "Content-Length",
                         "10");
+        if (!hasLength) {
+            fields = fields.toBuilder().remove("Content-Length").build();
+        }
         return new Origin.Response(new ResponseHead(200, fields), BODY);
     }
 
