@@ -40,6 +40,11 @@ public record UploadStep(Kind kind, long version, long index) {
      * invalid.
      */
     public static @Nullable UploadStep of(Fields request) {
+        // Most requests are ordinary fetches, whose header need not be parsed.
+        String text = request.combined(PeerRequestInfo.NAME);
+        if (text == null || !text.contains("upload=")) {
+            return null;
+        }
         Map<String, StructuredDictionary.Item> members =
                 StructuredDictionary.of(request, PeerRequestInfo.NAME);
         if (members.get("upload") instanceof StringItem(String name)

@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
 final class BatchedReads extends ChannelInboundHandlerAdapter {
     private static final Logger LOG = LoggerFactory.getLogger(BatchedReads.class);
 
-    /** The most that GRO returns at once. A smaller buffer would lose the remaining packets. */
+    /** The maximum size of one GRO read. A smaller buffer would lose the remaining packets. */
     private static final int BUFFER_BYTES = 64 << 10;
 
     /** The number of packets after which a batch ends, so that other sockets are served. */

@@ -134,7 +134,7 @@ final class Http3PeerStream extends SharedStream {
         }
     }
 
-    /** Sits between the QUIC library and the HTTP/3 codec. */
+    /** Postpones the HTTP/3 codec's reads to the end of a batch, and sets FIN on the request. */
     private final class RawBytes extends ChannelOutboundHandlerAdapter {
         @Override
         public void read(ChannelHandlerContext ctx) {

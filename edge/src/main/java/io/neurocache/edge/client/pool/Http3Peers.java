@@ -3,10 +3,12 @@ package io.neurocache.edge.client.pool;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import io.netty.handler.codec.quic.Quic;
+import io.neurocache.edge.client.OriginListener;
 import io.neurocache.edge.client.PeerAddress;
 import io.neurocache.edge.client.PeerOptions;
 import io.neurocache.edge.client.PeerTransport;
 import io.neurocache.edge.client.transport.PeerTls;
+import io.neurocache.edge.http.RequestHead;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.concurrent.Semaphore;
@@ -25,6 +27,16 @@ final class Http3Peers extends PeerConnections {
         super(group, new Semaphore(Integer.MAX_VALUE), options);
         PeerTls trust = Quic.isAvailable() ? new PeerTls(PeerTransport.HTTP3, clock) : null;
         this.quic = new QuicConnector.Resources(sockets.udp(), trust, options, tracker);
+    }
+
+    @Override
+    PeerCall newCall(
+            EventLoop loop,
+            PeerAddress peer,
+            RequestHead head,
+            Object client,
+            OriginListener listener) {
+        return new Http3PeerCall(this, loop, peer, head, client, listener);
     }
 
     @Override

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * call fails immediately, so that the caller can try the next peer or the origin.
  */
 abstract class PeerCall extends PooledCall {
-    /** The size of the largest remainder of a canceled response that is still read. */
+    /** A canceled response is read to its end if at most this many bytes remain. */
     private static final int MAX_DRAINED_BYTES = 64 << 10;
 
     final PeerTracker tracker;

@@ -2,9 +2,11 @@ package io.neurocache.edge.client.pool;
 
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
+import io.neurocache.edge.client.OriginListener;
 import io.neurocache.edge.client.PeerAddress;
 import io.neurocache.edge.client.PeerOptions;
 import io.neurocache.edge.client.transport.SilenceDetector;
+import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.model.config.OriginSite;
 import java.time.Duration;
 import java.util.Set;
@@ -13,7 +15,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
 
 /**
- * The base class that manages the connections to all peers over one transport.
+ * Creates the calls to all peers over one transport, and manages their connection pools.
  *
  * <p>This class is thread-safe, but a method that takes an event loop must be called on that loop.
  */
@@ -45,6 +47,14 @@ abstract class PeerConnections {
                         options.connect().toNanos(),
                         silenceNanos);
     }
+
+    /** Creates a call, which the caller must start. */
+    abstract PeerCall newCall(
+            EventLoop loop,
+            PeerAddress peer,
+            RequestHead head,
+            Object client,
+            OriginListener listener);
 
     /** Opens a connection in the background, unless one exists or the peer is in backoff. */
     abstract void prepare(EventLoop loop, PeerAddress peer);

@@ -1,7 +1,6 @@
 package io.neurocache.edge.client.pool;
 
 import io.neurocache.edge.client.Caller;
-import io.neurocache.edge.http.PeerRequestInfo;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.UploadStep;
 
@@ -39,10 +38,7 @@ enum PeerLane {
     }
 
     private static boolean transfersUpload(RequestHead request) {
-        // Most requests are ordinary fetches, whose header the sender need not parse.
-        String info = request.fields().combined(PeerRequestInfo.NAME);
-        UploadStep step =
-                info != null && info.contains("upload=") ? UploadStep.of(request.fields()) : null;
+        UploadStep step = UploadStep.of(request.fields());
         return step != null
                 && switch (step.kind()) {
                     case READ, READ_STAGED, COPY -> true;

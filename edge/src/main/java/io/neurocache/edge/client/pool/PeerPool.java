@@ -8,7 +8,6 @@ import io.neurocache.edge.client.OriginListener;
 import io.neurocache.edge.client.PeerAddress;
 import io.neurocache.edge.client.PeerClient;
 import io.neurocache.edge.client.PeerOptions;
-import io.neurocache.edge.client.PeerTransport;
 import io.neurocache.edge.client.PoolCounters;
 import io.neurocache.edge.http.RequestHead;
 import java.time.InstantSource;
@@ -28,18 +27,6 @@ import java.util.Set;
  */
 public final class PeerPool implements PeerClient, AutoCloseable {
 
-    /** Creates the calls of one transport. */
-    private interface Calls {
-        PeerCall create(
-                EventLoop loop,
-                PeerAddress peer,
-                RequestHead head,
-                Object client,
-                OriginListener listener);
-    }
-
-    private final Calls calls;
-
     private final ConnectionPools pools;
     private final PeerConnections connections;
 
@@ -55,17 +42,11 @@ public final class PeerPool implements PeerClient, AutoCloseable {
      */
     public PeerPool(
             EventLoopGroup group, PeerSockets sockets, PeerOptions options, InstantSource clock) {
-        if (options.transport() == PeerTransport.TCP) {
-            var tcp = new TcpPeers(group, sockets, options, clock);
-            this.connections = tcp;
-            this.calls = tcp::newCall;
-        } else {
-            var http3 = new Http3Peers(group, sockets, options, clock);
-            this.connections = http3;
-            this.calls =
-                    (loop, peer, head, client, listener) ->
-                            new Http3PeerCall(http3, loop, peer, head, client, listener);
-        }
+        this.connections =
+                switch (options.transport()) {
+                    case HTTP3 -> new Http3Peers(group, sockets, options, clock);
+                    case TCP -> new TcpPeers(group, sockets, options, clock);
+                };
         this.pools = connections.pools;
         this.tracker = connections.tracker;
     }
@@ -79,7 +60,7 @@ public final class PeerPool implements PeerClient, AutoCloseable {
             OriginListener listener) {
         pools.check(loop);
         Check.argument(request.isRead(), "only GET and HEAD can be sent to a peer");
-        return calls.create(loop, peer, request, client, listener).start();
+        return connections.newCall(loop, peer, request, client, listener).start();
     }
 
     @Override

@@ -55,7 +55,7 @@ final class TcpPeers extends PeerConnections {
         this.trust = new PeerTls(PeerTransport.TCP, clock);
     }
 
-    /** Creates a call, which the caller must start. */
+    @Override
     PeerCall newCall(
             EventLoop loop,
             PeerAddress peer,
