@@ -76,7 +76,8 @@ record QuicListener(
             new IntegerUnixChannelOption("IPV6_MTU_DISCOVER", 41, 23);
 
     /**
-     * The value of those two Linux options that forbids fragmentation and ignores ICMP messages.
+     * The value for {@code IP_MTU_DISCOVER} and {@code IPV6_MTU_DISCOVER} that forbids
+     * fragmentation and ignores ICMP messages.
      */
     private static final int PMTUDISC_PROBE = 3;
 
@@ -107,9 +108,9 @@ record QuicListener(
         VISITORS,
 
         /**
-         * A few lasting connections, which probe for larger packets and use BBR. All transfers to a
-         * peer share one congestion window, and CUBIC would keep it tiny on a long path with random
-         * loss.
+         * A few long-lived connections, which probe for larger packets and use BBR. All transfers
+         * to a peer share one congestion window, and CUBIC would keep it tiny on a long path with
+         * random loss.
          */
         PEERS;
 

@@ -207,9 +207,9 @@ final class AccessHistories {
     }
 
     /**
-     * Returns whether an object is newly popular. It must have had at least three requests, LRU
-     * must have kept it since the last but one, and a large share of all its requests must be
-     * recent.
+     * Returns whether an object is newly popular. It must have had at least three requests, and a
+     * large share of them must be recent. Also, its latest request would have been a hit in an LRU
+     * cache, and that cache would still hold it.
      */
     boolean isNewlyPopular(int node, int now, float evictionAge) {
         long word = word(node);

@@ -33,7 +33,8 @@ final class Admission {
     }
 
     /**
-     * Returns whether it is already certain that the response will not be stored.
+     * Returns whether the response is rejected. The first call with a known length asks the policy,
+     * and later calls return the same result. A read-ahead is never rejected here.
      *
      * @param bodyLength the length of the body in bytes, or -1 if it is unknown
      */

@@ -927,9 +927,10 @@ final class Fill implements OriginListener {
     }
 
     /**
-     * Returns whether only one request has needed the owner's object on this edge. The response
-     * must have left a hint by now, because the second request is recognized by that hint. Slices
-     * leave no hints, so they are always stored.
+     * Returns whether this is the first and only request on this edge for an object that came from
+     * its owner. The second request is recognized by the key's outlook in {@link KeyHints}. This
+     * method therefore returns false if the response has left no outlook, as is the case for
+     * slices.
      */
     private boolean isRequestedOnce() {
         return isFirstFromOwner
@@ -948,8 +949,9 @@ final class Fill implements OriginListener {
     }
 
     /**
-     * Delivers a response that the eviction policy has rejected. Returns false if the slab has to
-     * hold the body while it is being read, for example because the memory for bodies is used up.
+     * Delivers a response that the eviction policy has rejected. Returns false if the body must
+     * still be written to the slab so that it can be read from there, for example because the
+     * budget for {@link BufferedBody} is used up.
      */
     private boolean trySkipWriting(
             ResponseHead received, StoredHead head, Variants.Placement placement, long bodyLength) {

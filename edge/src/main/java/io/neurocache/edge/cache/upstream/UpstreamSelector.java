@@ -164,9 +164,9 @@ public final class UpstreamSelector {
     /** Replaces the set of peers. Connections to removed peers close automatically. */
     public void replacePeers(PeerSet next) {
         Set<Integer> holders = next.nearHolders();
-        // An edge that restarts replays old announcements before it gets a lease. Its peers may
-        // have fetched its keys while it was away, even though they were empty when the zone last
-        // changed.
+        // A restarted edge replays old announcements until it gets a lease. During that time, it
+        // also updates the holders if the zone is unchanged, because a peer that used to be empty
+        // may have fetched this edge's keys while this edge was down.
         if (!next.zoneWeights().equals(peerSet.zoneWeights())
                 || (!holders.equals(peerSet.nearHolders())
                         && !cluster.isLeased(cluster.appliedIndex()))) {
