@@ -151,6 +151,33 @@ class AdmissionTest {
         }
     }
 
+    /** The origin ignores ranges, so a second fetch would send the visitor the whole file. */
+    @Test
+    void aRangeOfALargeRejectedBodyCostsOneFetch() throws Exception {
+        var file = new FileOrigin(17 << 20);
+        file.fields = "Cache-Control: max-age=60\r\n";
+        file.hasRanges = false;
+        try (FakeOrigin origin = FakeOrigin.inMemory(FakeOrigin.each(file));
+                VirtualEdge rig = start(origin)) {
+            Call seek = rig.begin("GET", "/a.mp4", "", "Range", "bytes=2000000-2000009");
+
+            assertArrayEquals(FileOrigin.bytes(1, 2_000_000, 10), seek.bytes().body());
+            assertEquals(1, origin.requests().size());
+        }
+    }
+
+    @Test
+    void aLargeRejectedBodyReachesAPeerWithAChecksum() throws Exception {
+        var file = new FileOrigin(17 << 20);
+        file.fields = "Cache-Control: max-age=60\r\n";
+        try (FakeOrigin origin = FakeOrigin.inMemory(FakeOrigin.each(file));
+                VirtualEdge rig = start(origin)) {
+            String peer = rig.expectPeer(rig.edge().routes().all().getFirst().route().identity());
+
+            assertThat(rig.ask("GET", "a", "/a", peer).indexOf(", fetched, crc=")).isPositive();
+        }
+    }
+
     @Test
     void rejectedSlicesAreServedAndStoredNextTime() throws Exception {
         int length = 9 << 20;

@@ -955,12 +955,25 @@ final class Fill implements OriginListener {
      */
     private boolean trySkipWriting(
             ResponseHead received, StoredHead head, Variants.Placement placement, long bodyLength) {
-        if (bodyLength > BufferedBody.MAX_TOTAL_BYTES) {
+        if (bodyLength > BufferedBody.MAX_TOTAL_BYTES && mayPassOn(received)) {
             counters.notAdmitted.increment();
             passOn(received, bodyLength, Reason.NOT_ADMITTED);
             return true;
         }
         return tryServeUnstored(received, head, placement, bodyLength, Reason.NOT_ADMITTED);
+    }
+
+    /**
+     * Returns whether a cacheable response can be passed through without a second fetch. A transfer
+     * between edges never is, because it needs a checksum and must not wait for a slow client.
+     */
+    private boolean mayPassOn(ResponseHead received) {
+        WaitingRequest initiator = waiting.initiator();
+        return initiator == null
+                || (!request.isForPeer()
+                        && call().peerInfo() == null
+                        && Excerpt.isAlwaysPossible(initiator.head().fields())
+                        && !needsFallback(initiator, received));
     }
 
     /**
