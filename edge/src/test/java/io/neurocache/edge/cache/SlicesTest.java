@@ -142,6 +142,32 @@ class SlicesTest {
     }
 
     @Test
+    void aVisitorWhoHasRevalidatedAFileFetchesItIfTheNodeIsRefused() throws IOException {
+        file.fields = file.fields.replace("max-age=60", "public, max-age=0");
+        start();
+        assertRange(1, 0, 1);
+        answer =
+                (request, with) -> {
+                    if (request.field("X-Visitor") == null) {
+                        with.send("HTTP/1.1 429 Too Many Requests\r\nContent-Length: 0\r\n\r\n");
+                    } else {
+                        file.to(request, with);
+                    }
+                };
+        get("Range", "bytes=0-0");
+
+        HttpResponse<byte[]> response = get("Range", "bytes=100000-100009", "X-Visitor", "1");
+
+        assertArrayEquals(FileOrigin.bytes(1, 100_000, 10), response.body());
+        assertEquals(
+                List.of(true, false),
+                origin.requests().stream()
+                        .filter(request -> request.field("X-Visitor") != null)
+                        .map(request -> request.field("If-None-Match") != null)
+                        .toList());
+    }
+
+    @Test
     void coldRangeFetchesItsSlicesOnce() throws Exception {
         file.length = 5_000_000_000L;
         start(256 * MIB, 64 * MIB);

@@ -48,6 +48,9 @@ final class PrivacyRules {
     /** The numbers of the pages that have ever been given a lifetime. */
     private final Set<Integer> onceGivenLifetime = new HashSet<>();
 
+    /** The visits that have revalidated a film. */
+    private final Set<Integer> revalidations = new HashSet<>();
+
     private final Set<Integer> visited = new HashSet<>();
     private final Set<String> deliveredSerials = new HashSet<>();
 
@@ -90,6 +93,16 @@ final class PrivacyRules {
         }
         if (hasLifetime(page)) {
             onceGivenLifetime.add(page.number());
+        }
+    }
+
+    /**
+     * Records the application's response. A 304 confirms only the metadata of a film. If the node
+     * then cannot fetch a missing slice, only the visitor's request can still get the body.
+     */
+    void answered(Page page, RequestHead request, int status) {
+        if (status == 304 && page.isFilm() && revalidations.add(Application.visitOf(request))) {
+            allowRetry(request);
         }
     }
 

@@ -132,6 +132,7 @@ final class SiteVisitors {
         Page page = application.page(Traffic.number(request.target()));
         rules.arrived(page, request);
         Origin.Response response = application.respond(page, request);
+        rules.answered(page, request, response.head().status());
         if (world.isTraced()) {
             world.trace(request + " is answered with " + response.head());
         }
