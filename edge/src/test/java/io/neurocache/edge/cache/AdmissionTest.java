@@ -107,7 +107,10 @@ class AdmissionTest {
         try (FakeOrigin origin = FakeOrigin.inMemory(FakeOrigin.each(file));
                 VirtualEdge rig = start(origin)) {
             rig.holdWorkers("edge-write");
-            assertArrayEquals(FileOrigin.bytes(1, 0, length), rig.begin("/a").bytes().body());
+            var response = rig.begin("/a").bytes();
+            assertArrayEquals(FileOrigin.bytes(1, 0, length), response.body());
+            assertThat(response.headers().firstValue("Cache-Status").orElseThrow())
+                    .endsWith("fwd-status=200; detail=not-admitted");
             rig.releaseWorkers();
             assertEquals(0, rig.edge().counters().diskWritesLate.sum());
             assertEquals(1, rig.edge().counters().notAdmitted.sum());

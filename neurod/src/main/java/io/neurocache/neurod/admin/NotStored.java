@@ -92,7 +92,7 @@ final class NotStored {
                     reason.detail(),
                     decider(reason),
                     field,
-                    "Stored on another node",
+                    "Served by another node",
                     text(reason, status, field, report),
                     change(reason, status, field, report));
         }

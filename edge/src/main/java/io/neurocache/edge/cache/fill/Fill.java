@@ -1008,7 +1008,8 @@ final class Fill implements OriginListener {
         delivery.serveUnstored(
                 new SelectedResponse(head, body, bodyLength),
                 sourceOf(passing.call()),
-                placement.vary());
+                placement.vary(),
+                reason);
         reports.notStored(request.key(), reason);
         return true;
     }

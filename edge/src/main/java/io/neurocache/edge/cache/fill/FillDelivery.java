@@ -2,6 +2,7 @@ package io.neurocache.edge.cache.fill;
 
 import io.neurocache.edge.client.OriginFailure;
 import io.neurocache.edge.http.rules.CacheStatus;
+import io.neurocache.edge.http.rules.Storability;
 import io.neurocache.edge.http.rules.VaryKey;
 import io.neurocache.edge.model.coherence.ActivePurges.Verdict;
 import io.neurocache.edge.model.environment.SteadyClock;
@@ -41,9 +42,18 @@ record FillDelivery(
                 joined -> share(joined, response, source));
     }
 
-    /** Gives the initiator a response that is not being stored. */
-    void serveUnstored(SelectedResponse response, ResponseSource source, VaryKey vary) {
-        var status = new CacheStatus.Forwarded(reason, response.head().status(), source.detail());
+    /**
+     * Gives the initiator a response that is not being stored.
+     *
+     * @param why appears in {@code Cache-Status}, unless that header has to name a peer
+     */
+    void serveUnstored(
+            SelectedResponse response,
+            ResponseSource source,
+            VaryKey vary,
+            Storability.Reason why) {
+        String detail = source.detail().isEmpty() ? why.detail() : source.detail();
+        var status = new CacheStatus.Forwarded(reason, response.head().status(), detail);
         Outcome outcome = source.isPeerCache() ? Outcome.PEER : Outcome.MISS;
         Objects.requireNonNull(waiting.takeInitiator())
                 .serve(new FillResult(response, status, outcome, source, startNanos, vary));
