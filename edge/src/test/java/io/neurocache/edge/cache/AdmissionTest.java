@@ -182,6 +182,22 @@ class AdmissionTest {
     }
 
     @Test
+    void aLargeBodyThatWasRejectedAndAbandonedIsFetchedToItsEndNextTime() throws Exception {
+        var file = new FileOrigin(6 << 20);
+        try (FakeOrigin origin = FakeOrigin.inMemory(FakeOrigin.each(file));
+                VirtualEdge rig = start(origin)) {
+            for (int i = 0; i < 2; i++) {
+                var maySend = new CountDownLatch(1);
+                file.beforeBody = (_, with) -> with.await(maySend);
+                rig.begin("/a.mp4").disconnect();
+                maySend.countDown();
+            }
+            rig.begin("/a.mp4").bytes();
+            assertEquals(2, origin.requests().size());
+        }
+    }
+
+    @Test
     void rejectedSlicesAreServedAndStoredNextTime() throws Exception {
         int length = 9 << 20;
         var file = new FileOrigin(length);

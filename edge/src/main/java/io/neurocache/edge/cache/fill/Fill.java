@@ -60,6 +60,7 @@ import io.neurocache.edge.model.insight.CacheRefresher;
 import io.neurocache.edge.model.insight.EdgeCounters;
 import io.neurocache.edge.store.BodyReader;
 import io.neurocache.edge.store.BodyWriter;
+import io.neurocache.edge.store.Pins;
 import io.neurocache.edge.store.PurgeGuard;
 import io.neurocache.edge.store.ResponseStore;
 import io.neurocache.edge.store.SelectedResponse;
@@ -993,10 +994,7 @@ final class Fill implements OriginListener {
                 || !placement.matches(initiator.head().fields())) {
             return false;
         }
-        // Close in a separate task, so that a call whose body has already arrived is not canceled.
-        BufferedBody body =
-                fillStore.tryBuffer(
-                        bodyLength, () -> loop.execute(() -> close(Fill::deliverNothing)));
+        BufferedBody body = fillStore.tryBuffer(bodyLength, () -> abandonUnstored(bodyLength));
         if (body == null) {
             return false;
         }
@@ -1012,6 +1010,18 @@ final class Fill implements OriginListener {
                 reason);
         reports.notStored(request.key(), reason);
         return true;
+    }
+
+    /**
+     * Stops fetching a body that its only client no longer reads. If much of it is missing, the
+     * next fill continues without readers, as it does after a stored body was abandoned.
+     */
+    private void abandonUnstored(long bodyLength) {
+        if (bodyLength - charge.receivedBytes() > Pins.LARGE_BYTES) {
+            hints.add(request.key(), Hint.UNREAD);
+        }
+        // Close in a separate task, so that a call whose body has already arrived is not canceled.
+        loop.execute(() -> close(Fill::deliverNothing));
     }
 
     /**
