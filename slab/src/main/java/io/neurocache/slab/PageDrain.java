@@ -29,6 +29,12 @@ final class PageDrain {
      */
     private static final int MAX_SPARING_CANDIDATES = 48;
 
+    /**
+     * The number of extra attempts at the start that may remove no more bytes than a page holds. A
+     * page that looks almost empty may contain the metadata of dozens of large objects.
+     */
+    private static final int MAX_CHEAP_CANDIDATES = 4;
+
     private final ObjectStore store;
     private final IntPredicate loadHead;
     private final PageAllocator pages;
@@ -49,9 +55,16 @@ final class PageDrain {
 
     /** Drains one page. Returns false if none of the sampled pages could be drained. */
     boolean drainOne() {
+        for (int i = 0; i < MAX_CHEAP_CANDIDATES; i++) {
+            int page = emptiest(SAMPLES);
+            if (page >= 0 && isDrainable(page, /* spares= */ true, store.geometry.pageBytes)) {
+                drain(page);
+                return true;
+            }
+        }
         for (int i = 0; i < MAX_CANDIDATES; i++) {
             int page = emptiest(Math.max(1, SAMPLES >> Math.min(i / 2, Integer.SIZE - 1)));
-            if (page >= 0 && isDrainable(page, i < MAX_SPARING_CANDIDATES)) {
+            if (page >= 0 && isDrainable(page, i < MAX_SPARING_CANDIDATES, Long.MAX_VALUE)) {
                 drain(page);
                 return true;
             }
@@ -85,12 +98,17 @@ final class PageDrain {
         return pages.isAssigned(page) && pages.classOfPage(page) != SizeClasses.DESCRIPTOR;
     }
 
-    private boolean isDrainable(int page, boolean spares) {
+    private boolean isDrainable(int page, boolean spares, long maxLostBytes) {
+        long[] lostBytes = {0};
         // An object without readers has exactly two references: the index's and the one taken for
         // this check.
         LongPredicate mayRemove =
-                handle ->
-                        descriptors.references(handle) <= 2 && !(spares && store.isSpared(handle));
+                handle -> {
+                    lostBytes[0] += store.headSlots.slotBytes(descriptors.offset(handle));
+                    return descriptors.references(handle) <= 2
+                            && !(spares && store.isSpared(handle))
+                            && lostBytes[0] <= maxLostBytes;
+                };
         boolean[] drainable = {true};
         pages.forEachUsed(
                 page,

@@ -115,4 +115,25 @@ class PageDrainTest {
         slab.release(writer.commit(bytes("m")));
         assertArrayEquals(body(2, 5000), TestSlab.get(slab, bytes("w")).orElseThrow());
     }
+
+    /**
+     * The slab must have many more pages than a sample, or every sample would contain that page.
+     */
+    @Test
+    void thePageWithTheMetadataOfLargeObjectsIsNotTheFirstChoice() throws IOException {
+        try (Slab larger =
+                Slab.open(SlabConfig.of(directory.resolve("larger"), 32 << 20), Reclaimer.NEVER)) {
+            assertTrue(TestSlab.put(larger, "large", body(1, 400_000)));
+            for (int i = 0; i < 2_000; i++) {
+                assertTrue(TestSlab.put(larger, "small" + i, body(i, 12_000)));
+            }
+
+            var pages = new PageDrain(TestSlab.store(larger), larger.volumes().getFirst().loadHead);
+            for (int i = 0; i < 50; i++) {
+                assertTrue(pages.drainOne());
+            }
+
+            assertTrue(TestSlab.get(larger, bytes("large")).isPresent());
+        }
+    }
 }
