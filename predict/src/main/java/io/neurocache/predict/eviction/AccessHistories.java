@@ -207,18 +207,23 @@ final class AccessHistories {
     }
 
     /**
-     * Returns whether an object is newly popular. It must have had at least three requests, and a
-     * large share of them must be recent. Also, its latest request would have been a hit in an LRU
-     * cache, and that cache would still hold it.
+     * Returns whether an object is newly popular. It must have had at least three requests, most of
+     * them recently, and the last two within one eviction age.
+     *
+     * <p>The status lapses after a quarter of an eviction age without a request, or after twice the
+     * last gap if that is longer. Short-lived favorites, such as the segments of a live stream,
+     * would otherwise fill the whole cache.
      */
     boolean isNewlyPopular(int node, int now, float evictionAge) {
         long word = word(node);
         int recentShare = field(word, SHORT_RATE, MAX_RATE) - field(word, LONG_RATE, MAX_RATE);
-        // Gaps are rounded down when they are stored, so compare the next larger value.
-        return field(word, COUNT, MAX_COUNT) >= POPULAR_COUNT
-                && recentShare / RATE_SCALE >= RECENT_SHARE_LOG
-                && (float) age(node, now) <= evictionAge
-                && gapLog(word, GAP, FastLog.log2(evictionAge)) + 1 / GAP_SCALE <= 0;
+        if (field(word, COUNT, MAX_COUNT) < POPULAR_COUNT
+                || recentShare / RATE_SCALE < RECENT_SHARE_LOG) {
+            return false;
+        }
+        // Gaps are rounded down when they are stored, so use the next larger value.
+        float gap = FastLog.exp2(gapLog(word, GAP, FastLog.log2(evictionAge)) + 1 / GAP_SCALE);
+        return gap <= 1 && (float) age(node, now) / evictionAge <= Math.clamp(2 * gap, .25f, 1);
     }
 
     /** Writes the {@link Observation} of an object that has been requested at least once. */

@@ -72,6 +72,24 @@ class LearnedPolicyTest {
         assertThat(Arrays.stream(fetches).max().orElseThrow()).isLessThanOrEqualTo(3);
     }
 
+    /**
+     * Each segment of a live stream is newly popular for a moment, and is never requested again.
+     */
+    @Test
+    void aLiveStreamDoesNotDisplaceSteadyPages() {
+        var cache =
+                new ShadowCache(
+                        PolicyKind.UNGUARDED.create(new PolicyConfig(8_000_000, 1)), 8_000_000);
+        int pages = 50;
+        int pageFetches = 0;
+        for (int i = 0; i < 20_000; i++) {
+            cache.request(hash(~(i / 5)), 500_000, 1);
+            pageFetches += cache.request(hash(random.nextInt(pages)), 20_000, 1) ? 0 : 1;
+        }
+
+        assertThat(pageFetches).isEqualTo(pages);
+    }
+
     private void requestOldObjects(ShadowCache cache, int requests) {
         for (int i = 0; i < requests; i++) {
             int key = (int) (3_000 * Math.pow(random.nextDouble(), 3));
