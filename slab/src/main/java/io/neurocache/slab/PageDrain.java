@@ -30,8 +30,9 @@ final class PageDrain {
     private static final int MAX_SPARING_CANDIDATES = 48;
 
     /**
-     * The number of extra attempts at the start that may remove no more bytes than a page holds. A
-     * page that looks almost empty may contain the metadata of dozens of large objects.
+     * The number of extra attempts at the start that may remove no more bytes than two pages hold.
+     * A page that looks almost empty may contain the metadata of dozens of large objects. A limit
+     * of one page would exclude full pages, because their objects also have descriptors elsewhere.
      */
     private static final int MAX_CHEAP_CANDIDATES = 4;
 
@@ -57,7 +58,7 @@ final class PageDrain {
     boolean drainOne() {
         for (int i = 0; i < MAX_CHEAP_CANDIDATES; i++) {
             int page = emptiest(SAMPLES);
-            if (page >= 0 && isDrainable(page, /* spares= */ true, store.geometry.pageBytes)) {
+            if (page >= 0 && isDrainable(page, /* spares= */ true, 2L * store.geometry.pageBytes)) {
                 drain(page);
                 return true;
             }
