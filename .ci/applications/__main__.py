@@ -1,6 +1,7 @@
 """Tests NeuroCache in front of real applications. See docs/internals/testing.md."""
 
 import argparse
+import importlib
 import os
 import shutil
 import signal
@@ -22,10 +23,11 @@ from day import comparison
 from node import ORIGIN_PORT, SITE
 from readme import check_readme
 from report import Table
-from system import REPOSITORY, SUITE, Failure, expect, install_debian_packages, run
+from system import BUILD, REPOSITORY, SUITE, Failure, expect, expect_clean_logs, install_debian_packages, run
 
 APPLICATIONS = {"wordpress": WordPress, "mediawiki": MediaWiki, "django": Django, "nextjs": NextJs, "astro": Astro}
-NAMES = [*APPLICATIONS, "readme"]
+CLIENTS = {path.stem: importlib.import_module(f"clients.{path.stem}") for path in sorted(SUITE.glob("clients/*.py"))}
+NAMES = [*APPLICATIONS, *CLIENTS, "readme"]
 RESULTS = REPOSITORY / "target/applications"
 
 
@@ -66,37 +68,52 @@ def main():
             comparison.install_tools()
             prepare(comparison.SITES[name] for name in names)
         else:
-            prepare(APPLICATIONS[name] for name in names if name in APPLICATIONS)
+            prepare(subject for name, subject in (APPLICATIONS | CLIENTS).items() if name in names)
         # In the new namespaces, the default ports are free, the internet is unreachable, and no process can
         # outlive the suite.
         unshare = ["unshare", "--net", "--pid", "--mount-proc", "--kill-child"]
         os.execvp("unshare", [*unshare, sys.executable, "-Bu", SUITE, "--isolated", *sys.argv[1:]])
 
 
-def prepare(applications):
-    for application in applications:
-        application.install()
-    if os.environ.get("NEURO_BUILD") != "never":
+def prepare(subjects):
+    for subject in subjects:
+        subject.install()
+    if BUILD == REPOSITORY and os.environ.get("NEURO_BUILD") != "never":
         print("== building NeuroCache")
         run(REPOSITORY / "bin/build")
 
 
 def check(names):
     run("ip", "link", "set", "lo", "up")
-    applications, readme = Table(), Table()
+    applications, clients, readme = Table(), [], Table()
     for name in names:
         if name == "readme":
             check_readme(new_log_directory(name), partial(readme.record, "README"))
+            continue
+        if name in CLIENTS:
+            clients.append(check_client(name))
             continue
         with new_site(name) as application:
             try:
                 check_application(application, partial(applications.record, application.name))
             except Failure as failure:
                 applications.fail(application.name, "start", failure)
-    results = "\n".join(str(table) for table in (applications, readme) if table.columns)
+    tables = [applications, *clients, readme]
+    results = "\n".join(str(table) for table in tables if table.columns)
     (RESULTS / "results.md").write_text(results)
     print("\n" + results)
-    expect(not applications.has_failures() and not readme.has_failures(), f"a check failed; see the logs in {RESULTS}")
+    expect(not any(table.has_failures() for table in tables), f"a check failed; see the logs in {RESULTS}")
+
+
+def check_client(name):
+    table, logs = Table(), new_log_directory(name)
+    with tempfile.TemporaryDirectory() as directory:
+        try:
+            CLIENTS[name].check(Path(directory), logs, partial(table.record, name))
+            table.record(name, "no errors in the log", lambda: expect_clean_logs(*logs.glob("node*.log")))
+        except Failure as failure:
+            table.fail(name, "start", failure)
+    return table
 
 
 def serve(name):

@@ -3,16 +3,18 @@
 import json
 import os
 import pty
+import secrets
 import shlex
 import shutil
 import subprocess
 import tempfile
 import threading
-from contextlib import ExitStack, suppress
+from concurrent.futures import ThreadPoolExecutor
+from contextlib import ExitStack, contextmanager, suppress
 from pathlib import Path
 from urllib.request import Request, urlopen
 
-from system import REPOSITORY, background, eventually, expect, run, stop
+from system import BUILD, background, eventually, expect, run, stop
 
 SITE = "http://localhost:8088"
 ORIGIN_PORT = 3000
@@ -21,12 +23,13 @@ ORIGIN_PORT = 3000
 class Node(ExitStack):
     """A node with its own home directory. It stops when the context ends."""
 
-    def __init__(self, log):
+    def __init__(self, log, api_port=8080):
         super().__init__()
         self.log = log
+        self.api_url = f"http://127.0.0.1:{api_port}"
         self.home = self.enter_context(tempfile.TemporaryDirectory())
         self.env = {
-            "PATH": f"{REPOSITORY}/bin:{os.environ['PATH']}",
+            "PATH": f"{BUILD}/bin:{os.environ['PATH']}",
             "XDG_STATE_HOME": f"{self.home}/state",
             "XDG_CONFIG_HOME": f"{self.home}/config",
         }
@@ -76,6 +79,28 @@ class Node(ExitStack):
         """Calls the node's API with the admin token. A request with a body is sent as a POST."""
         token = next(Path(self.home).rglob("token")).read_text().strip()
         data = body and json.dumps(body).encode()
-        request = Request(f"http://127.0.0.1:8080{path}", data, {"Authorization": f"Bearer {token}"})
+        request = Request(f"{self.api_url}{path}", data, {"Authorization": f"Bearer {token}"})
         with urlopen(request, timeout=60) as response:
             return json.load(response)
+
+
+@contextmanager
+def cluster(size, logs, options=""):
+    """Yields the running nodes of a new cluster. The options are added to each node's command line."""
+    members = [{"id": i + 1, "raft": f"127.0.0.1:{7000 + i}", "edge": f"127.0.0.1:{8080 + i}"} for i in range(size)]
+    secret = secrets.token_hex(32)
+
+    def start(node, member):
+        home = Path(node.home)
+        (home / "nodes.yaml").write_text(json.dumps({"nodes": members}))
+        (home / "secret").touch(0o600)
+        (home / "secret").write_text(secret)
+        node.start_service(f"neurod --id {member['id']} --config nodes.yaml --raft-secret-file secret {options}")
+        eventually(lambda: node.shell(f"curl --fail --silent {node.api_url}/health"))
+
+    with ExitStack() as stack:
+        nodes = [stack.enter_context(Node(logs / f"node{i + 1}.log", 8080 + i)) for i in range(size)]
+        # The first election needs every node, so they have to start together.
+        with ThreadPoolExecutor(size) as threads:
+            list(threads.map(start, nodes, members))
+        yield nodes

@@ -13,6 +13,7 @@ from pathlib import Path
 
 SUITE = Path(__file__).resolve().parent
 REPOSITORY = SUITE.parents[1]
+BUILD = Path(os.environ.get("NEURO_APPLICATIONS_BUILD", REPOSITORY)).resolve()
 INSTALLS = Path(os.environ.get("NEURO_APPLICATIONS_DIR", REPOSITORY / "target/application-installs")).resolve()
 
 
@@ -85,6 +86,17 @@ def install_debian_packages(packages):
         print("== installing", *missing)
         run("apt-get", "update")
         run("apt-get", "install", "-y", "--no-install-recommends", *missing, env={"DEBIAN_FRONTEND": "noninteractive"})
+
+
+def install_conda_package(name):
+    """Installs a program that Debian lacks from conda-forge, so that its commands are in INSTALLS/name/bin."""
+    stamp = INSTALLS / name / "installed"
+    if stamp.exists():
+        return
+    expect(shutil.which("micromamba"), f"installing {name} requires micromamba; see https://mamba.readthedocs.io")
+    print(f"== installing {name}")
+    run("micromamba", "create", "--yes", "--prefix", stamp.parent, "--channel", "conda-forge", name)
+    stamp.touch()
 
 
 def install_npm_project(source, releases=()):

@@ -102,6 +102,9 @@ jobs:
         with:
           distribution: temurin
           java-version: "25"
+      - uses: mamba-org/setup-micromamba@v2
+        with:
+          init-shell: none
       - run: .ci/run applications ${{ matrix.option }}
       - if: ${{ !cancelled() }}
         run: find target/applications -name results.md -exec cat {} + >>"$GITHUB_STEP_SUMMARY"
