@@ -11,6 +11,7 @@ import io.neurocache.edge.handler.write.ApplicationPurges;
 import io.neurocache.edge.handler.write.ObjectApi;
 import io.neurocache.edge.handler.write.PurgeMethod;
 import io.neurocache.edge.http.Fields;
+import io.neurocache.edge.http.FolderToken;
 import io.neurocache.edge.http.PeerRequestInfo;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.Tokens;
@@ -101,13 +102,30 @@ final class EdgeHandler implements ExchangeHandler {
     }
 
     /**
-     * Strips NeuroCache access tokens from content requests, so that a token never reaches an
-     * origin.
+     * Strips NeuroCache access tokens and folder tokens from content requests, so that a token
+     * never reaches an origin.
      */
     @Override
     public RequestHead received(RequestHead request) {
-        RequestHead known = upstreams.received(request);
+        RequestHead known = withoutFolderToken(upstreams.received(request));
         return hasToken(known) && isForContent(known) ? known.without("Authorization") : known;
+    }
+
+    private RequestHead withoutFolderToken(RequestHead request) {
+        FolderToken token = FolderToken.find(request.target());
+        // A peer sends a cache key, from which it has already removed the visitor's token.
+        if (token == null || request.fields().contains(PeerRequestInfo.NAME)) {
+            return request;
+        }
+        String target = token.unsigned();
+        if (request.isRead() && token.folder().startsWith(CacheRequest.CACHE_PATH)) {
+            UrlPath key = UrlPath.of("/" + target.substring(CacheRequest.CACHE_PATH.length()));
+            return routes.get().withoutToken("", key, request, token);
+        }
+        UrlPath path = UrlPath.of(target);
+        return isReserved(path.literal())
+                ? request
+                : routes.get().withoutToken(request.authority(), path, request, token);
     }
 
     boolean hasToken(RequestHead request) {

@@ -169,7 +169,7 @@ final class RouteGate implements AutoCloseable {
     private boolean isSigned(Exchange exchange, List<SignedUrls> signatures) {
         return signatures.isEmpty()
                 || signatures.stream()
-                        .allMatch(keys -> keys.permit(exchange.request(), clock.millis()));
+                        .allMatch(keys -> keys.permit(exchange.sent(), clock.millis()));
     }
 
     private void limitBodyOfUnknownLength(Exchange exchange, Route route) {

@@ -2,6 +2,7 @@ package io.neurocache.edge;
 
 import io.neurocache.edge.handler.write.PurgeMethod;
 import io.neurocache.edge.http.Fields;
+import io.neurocache.edge.http.FolderToken;
 import io.neurocache.edge.http.PeerRequestInfo;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.UrlPath;
@@ -33,11 +34,13 @@ record SiteHandler(EdgeHandler pages, int httpsPort, ChallengeSource challenges)
 
     /**
      * Strips the header that identifies a peer, because real peers connect only to the node's own
-     * port. Also strips NeuroCache access tokens from requests that may reach an origin.
+     * port. Also strips NeuroCache access tokens and folder tokens from requests that may reach an
+     * origin.
      */
     @Override
     public RequestHead received(RequestHead sent) {
-        RequestHead request = sent.authority().isEmpty() ? withDefaultHost(sent) : sent;
+        RequestHead request =
+                withoutFolderToken(sent.authority().isEmpty() ? withDefaultHost(sent) : sent);
         RequestHead known =
                 request.fields().contains(PeerRequestInfo.NAME)
                         ? request.without(PeerRequestInfo.NAME)
@@ -64,6 +67,16 @@ record SiteHandler(EdgeHandler pages, int httpsPort, ChallengeSource challenges)
                 DEFAULT_HOST,
                 request.target(),
                 request.fields());
+    }
+
+    private RequestHead withoutFolderToken(RequestHead request) {
+        FolderToken token = FolderToken.find(request.target());
+        return token == null
+                ? request
+                : pages.routes
+                        .get()
+                        .withoutToken(
+                                request.authority(), UrlPath.of(token.unsigned()), request, token);
     }
 
     private boolean hasUnusedToken(RequestHead request) {
@@ -94,7 +107,7 @@ record SiteHandler(EdgeHandler pages, int httpsPort, ChallengeSource challenges)
         } else if (request.target().startsWith(CHALLENGES)) {
             handleChallenge(exchange);
         } else if (mustRedirect(exchange, site)) {
-            String location = "https://" + authority(request) + request.target();
+            String location = "https://" + authority(request) + exchange.sent().target();
             Fields fields = Fields.of("Location", location);
             pages.purgeBeforeRedirect(
                     exchange, () -> respond(exchange, 308, fields, "Use " + location + "\n"));

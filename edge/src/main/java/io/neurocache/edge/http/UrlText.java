@@ -14,7 +14,7 @@ import java.util.stream.Stream;
  * value is hidden if its name suggests a secret, if the value looks random, or if the value
  * contains a nested secret parameter. Parameters are recognized after {@code ?}, {@code ;} and
  * {@code #}. Path segments are normally not redacted, because a secret there cannot be
- * distinguished from an ordinary name.
+ * distinguished from an ordinary name. The signature of a {@link FolderToken} is an exception.
  */
 public final class UrlText {
     /** The text that is shown in place of a secret. */
@@ -85,6 +85,10 @@ public final class UrlText {
             Pattern.compile(
                     "(?<=[/?&=])[^/?&=]{1,200}(?:@|%40)(?!\\dx\\.)[\\w.-]{1,100}\\.[A-Za-z]{2,}+");
 
+    /** Matches a link's signature, even if a client has escaped or truncated the link. */
+    private static final Pattern SIGNATURE =
+            Pattern.compile("(signature(?:=|%3[dD]))\\p{XDigit}{32,}+");
+
     private UrlText() {}
 
     /**
@@ -92,7 +96,7 @@ public final class UrlText {
      * contains no secrets. This takes linear time.
      */
     public static String of(String url) {
-        String text = withoutUser(url);
+        String text = withoutSignatures(withoutUser(url));
         int start = Tokens.indexOf(text, '?', 0, text.length());
         start = Tokens.indexOf(text, '#', 0, Tokens.indexOf(text, ';', 0, start));
         StringBuilder shown = null;
@@ -150,6 +154,10 @@ public final class UrlText {
                             .collect(Collectors.joining());
         }
         return String.join("/", segments) + text.substring(query);
+    }
+
+    private static String withoutSignatures(String url) {
+        return url.contains("/expires") ? SIGNATURE.matcher(url).replaceAll("$1" + HIDDEN) : url;
     }
 
     /** Hides the user name and password of a URL and of every URL that is nested in it. */

@@ -263,7 +263,13 @@ abstract class BaseExchange extends RoutedExchange implements RequestBodyReader.
     @Override
     public final void respond(ResponseHead head, ByteBuf storedFields, boolean bodyFollows) {
         ErrorPage page = headSent() ? null : errorPage(head.status());
-        if (page == null) {
+        FieldChanges redirect = signedRedirect(head, storedFields);
+        if (redirect != null) {
+            respondChanged(
+                    head.withFields(redirect.apply(head.fields())),
+                    FieldBlockReader.without(storedFields, redirect.names()),
+                    bodyFollows);
+        } else if (page == null) {
             respondChanged(head, storedFields, bodyFollows);
         } else {
             isReplaced = true;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
+import io.neurocache.base.Sha256;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.address.AddressRange;
@@ -12,8 +13,10 @@ import io.neurocache.edge.http.address.HostPort;
 import io.neurocache.edge.http.glob.Glob;
 import io.neurocache.edge.model.config.Listener;
 import io.neurocache.edge.model.config.Listener.Scheme;
+import io.neurocache.edge.model.config.RouteKey;
 import io.neurocache.edge.model.config.Routes;
 import io.neurocache.edge.model.config.Rule;
+import io.neurocache.edge.model.config.SignedUrls;
 import io.neurocache.edge.model.config.Site;
 import io.neurocache.edge.model.tls.ServerCertificate;
 import io.neurocache.edge.model.tls.ServerCertificates;
@@ -29,6 +32,7 @@ import java.net.Socket;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import javax.net.ssl.SNIHostName;
@@ -234,6 +238,27 @@ class SiteListenersIT {
         assertEquals(308, status(http("POST", HOST, "/")));
         assertEquals("", body(http("HEAD", HOST, "/")));
         assertEquals(0, origin.requests().size());
+    }
+
+    @Test
+    void folderTokenSurvivesTheRedirectToHttps() throws Exception {
+        String key = "0123456789abcdef";
+        Rule signed =
+                Rules.of(Glob.of("**"), List.of(origin.address()))
+                        .with(RouteKey.SIGNED_URLS, new SignedUrls(List.of(key)));
+        Site site = new Site(List.of(HOST), false, false, List.of(signed));
+        rig.edge()
+                .replaceRoutes(new Routes(new HostMap<>(Map.of(HOST, site)), List.of(), List.of()));
+        String start = "/film/expires=99999999999";
+        byte[] hmac =
+                Sha256.hmac(
+                        key.getBytes(StandardCharsets.UTF_8),
+                        (HOST + start).getBytes(StandardCharsets.UTF_8));
+        String link = start + "&signature=" + HexFormat.of().formatHex(hmac) + "/0.ts";
+
+        assertThat(http("GET", HOST, link)).contains(httpsPort + link + "\r\n");
+        assertEquals(200, status(https("GET", link)));
+        assertEquals("/film/0.ts", origin.requests().getFirst().target());
     }
 
     @Test

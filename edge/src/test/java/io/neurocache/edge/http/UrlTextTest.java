@@ -50,4 +50,16 @@ class UrlTextTest {
     void leavesOtherUrlsUnchanged(String url) {
         assertSame(url, UrlText.of(url));
     }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "/film/expires=1&signature=HEX/0.ts",
+                "https://a.example/expires=1&amp;signature=HEX",
+                "/film/expires%3D1%26signature%3DHEX/0.ts"
+            })
+    void hidesTheSignatureOfAFolderToken(String url) {
+        assertEquals(
+                url.replace("HEX", "REDACTED"), UrlText.of(url.replace("HEX", "a".repeat(64))));
+    }
 }

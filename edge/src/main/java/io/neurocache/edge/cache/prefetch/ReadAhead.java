@@ -6,6 +6,7 @@ import io.neurocache.edge.cache.fill.Outlook;
 import io.neurocache.edge.cache.request.CacheRequest;
 import io.neurocache.edge.client.OriginClient;
 import io.neurocache.edge.client.Purpose;
+import io.neurocache.edge.http.FolderToken;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.UrlPath;
 import io.neurocache.edge.http.rules.CacheKey;
@@ -142,11 +143,18 @@ public final class ReadAhead {
         if (route == null
                 || !route.readsAhead()
                 || route.identity() != request.routeIdentity()
-                || !route.access().equals(Objects.requireNonNull(request.route()).access())) {
+                || !route.access().equals(Objects.requireNonNull(request.route()).access())
+                || !isCoveredByLink(exchange, route, sent.target())) {
             return Optional.empty();
         }
         // Only the original request knows which of its headers come from a trusted proxy.
         return Optional.of(other.with(sent.withFields(request.head().fields())));
+    }
+
+    /** Returns whether the client could request a target without another signed link. */
+    private static boolean isCoveredByLink(Exchange exchange, Route route, String target) {
+        FolderToken token = FolderToken.find(exchange.sent().target());
+        return route.access().signatures().isEmpty() || (token != null && token.covers(target));
     }
 
     private void fetch(

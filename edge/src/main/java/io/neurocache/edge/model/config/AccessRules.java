@@ -93,7 +93,12 @@ public record AccessRules(
      * is still considered public.
      */
     public boolean isRestricted() {
-        return !allow.isEmpty() || !users.isEmpty() || !signatures.isEmpty() || !services.isEmpty();
+        return identifiesClient() || !signatures.isEmpty();
+    }
+
+    /** Returns whether access depends on who the client is, rather than only on its link. */
+    boolean identifiesClient() {
+        return !allow.isEmpty() || !users.isEmpty() || !services.isEmpty();
     }
 
     /**

@@ -2,6 +2,7 @@ package io.neurocache.edge.model.config;
 
 import io.neurocache.base.Check;
 import io.neurocache.edge.http.Authority;
+import io.neurocache.edge.http.FolderToken;
 import io.neurocache.edge.http.Tokens;
 import io.neurocache.edge.http.UrlEncodings;
 import io.neurocache.edge.http.UrlPath;
@@ -77,7 +78,11 @@ public record NameParser(Routes routes, List<Integer> ports, boolean areSitePort
                         ? ofUrl(text)
                         : text.startsWith("/") ? ofPath(target(text)) : ofHostOrKey(text);
         List<String> keys = text.chars().allMatch(c -> c < 0x80) ? names : withLowerEscapes(names);
-        return keys.stream().flatMap(NameParser::encodings).distinct().toList();
+        // A folder token is part of the key only if it was meant for the origin.
+        return Stream.concat(keys.stream().map(FolderToken::removeFrom), keys.stream())
+                .flatMap(NameParser::encodings)
+                .distinct()
+                .toList();
     }
 
     /**

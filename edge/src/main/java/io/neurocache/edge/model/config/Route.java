@@ -569,10 +569,13 @@ public final class Route {
 
     /**
      * Returns whether {@code prefetch: read-ahead} is in effect. It excludes the same restricted
-     * and observed routes as {@link #mayPrefetch}.
+     * and observed routes as {@link #mayPrefetch}, except that a client's signed link can cover the
+     * next URLs.
      */
     public boolean readsAhead() {
-        return extraPrefetch.contains(Prefetch.READ_AHEAD) && isOpenToPrefetch();
+        return extraPrefetch.contains(Prefetch.READ_AHEAD)
+                && servesFromCache()
+                && !access.identifiesClient();
     }
 
     /**
@@ -589,7 +592,11 @@ public final class Route {
     }
 
     private boolean isOpenToPrefetch() {
-        return isCached() && !isObserved() && !origins.isEmpty() && !access.isRestricted();
+        return servesFromCache() && !access.isRestricted();
+    }
+
+    private boolean servesFromCache() {
+        return isCached() && !isObserved() && !origins.isEmpty();
     }
 
     /**

@@ -1,5 +1,6 @@
 package io.neurocache.edge.model.config;
 
+import io.neurocache.edge.http.FolderToken;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.UrlPath;
 import io.neurocache.edge.http.address.AddressRange;
@@ -14,6 +15,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
@@ -312,6 +314,29 @@ public final class Routes {
      */
     public @Nullable Route match(String host, UrlPath path, RequestHead request) {
         return of(host).match(host, path, request);
+    }
+
+    /**
+     * Removes a request's folder token if it is meant for this edge. That is the case if the route
+     * requires a signature, which is verified later. It is also the case for a genuine token on any
+     * other route, because a signed folder may contain public files. Other tokens are left to the
+     * origin.
+     *
+     * @param host the host as for {@link #match}
+     * @param path the path as for {@link #match}, without the token
+     */
+    public RequestHead withoutToken(
+            String host, UrlPath path, RequestHead request, FolderToken token) {
+        RequestHead plain = FolderToken.removeFrom(request);
+        Route route = match(host, path, plain);
+        boolean isOwn =
+                (route != null && !route.access().signatures().isEmpty())
+                        || of(host).rules.stream()
+                                .map(rule -> rule.find(RouteKey.SIGNED_URLS))
+                                .filter(Objects::nonNull)
+                                .distinct()
+                                .anyMatch(keys -> keys.haveSigned(request.authority(), token));
+        return isOwn ? plain : request;
     }
 
     /** Returns whether any of the rules for a host has {@code prefetch: links}. */

@@ -15,8 +15,9 @@ public interface ExchangeHandler {
     void handle(Exchange exchange);
 
     /**
-     * Removes any headers that the client is not allowed to send. This is called before the
-     * exchange begins, and the result becomes {@link Exchange#request}.
+     * Removes any headers that the client is not allowed to send, and any tokens that are meant
+     * only for this node. This is called before the exchange begins, and the result becomes {@link
+     * Exchange#request}.
      */
     default RequestHead received(RequestHead request) {
         return request;

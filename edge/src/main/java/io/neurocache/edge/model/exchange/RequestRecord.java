@@ -77,7 +77,7 @@ public class RequestRecord {
     }
 
     /**
-     * Returns the request as it was before the handler removed any headers. It may contain an
+     * Returns the request as it was before the handler removed anything from it. It may contain an
      * access token.
      */
     public final RequestHead sent() {

@@ -3,14 +3,18 @@ package io.neurocache.edge.model.exchange;
 import io.netty.buffer.ByteBuf;
 import io.neurocache.edge.http.Credentials;
 import io.neurocache.edge.http.Fields;
+import io.neurocache.edge.http.FolderToken;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.ResponseHead;
+import io.neurocache.edge.http.rules.AbsoluteUrl;
 import io.neurocache.edge.http.rules.CacheKey;
 import io.neurocache.edge.http.rules.SpeculationRules;
 import io.neurocache.edge.model.config.ErrorPage;
+import io.neurocache.edge.model.config.FieldChanges;
 import io.neurocache.edge.model.config.Route;
 import io.neurocache.edge.model.config.RouteKey;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -96,5 +100,34 @@ public abstract class RoutedExchange extends RequestRecord implements Exchange {
         }
         return SpeculationRules.addTo(
                 head, Fields.ofLines(storedFields.toString(StandardCharsets.ISO_8859_1)));
+    }
+
+    /**
+     * Returns the change that lets a client with a folder token follow a redirect, or null if none
+     * is needed. The origin has not seen the token, so its Location is resolved against the URL
+     * without the token. The token is then added if the destination is in the same folder.
+     *
+     * @param storedFields the response's pre-encoded headers, which this method only reads
+     */
+    protected final @Nullable FieldChanges signedRedirect(ResponseHead head, ByteBuf storedFields) {
+        String target = request().target();
+        FolderToken token =
+                target.equals(sent().target()) ? null : FolderToken.find(sent().target());
+        if (token == null || !AbsoluteUrl.isRedirect(head)) {
+            return null;
+        }
+        Fields fields =
+                head.fields().toBuilder()
+                        .addAll(Fields.ofLines(storedFields.toString(StandardCharsets.ISO_8859_1)))
+                        .build();
+        var from = new AbsoluteUrl(visitor().scheme(), request().authority(), target);
+        AbsoluteUrl to = from.redirectedBy(head.withFields(fields));
+        if (to == null || !to.isSameOrigin(from) || FolderToken.find(to.target()) != null) {
+            return null;
+        }
+        String next = token.covers(to.target()) ? token.addTo(to.target()) : to.target();
+        String fragment = fields.all("Location").getFirst().replaceFirst("^[^#]*", "");
+        String location = from.scheme() + "://" + from.authority() + next + fragment;
+        return new FieldChanges(List.of("Location"), Fields.of("Location", location));
     }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.neurocache.base.FetchCost;
+import io.neurocache.base.Sha256;
 import io.neurocache.edge.client.Purpose;
 import io.neurocache.edge.http.HttpDate;
 import io.neurocache.edge.http.address.AddressRange;
@@ -28,9 +29,11 @@ import io.neurocache.edge.testing.LruPolicy;
 import io.neurocache.edge.testing.Rules;
 import io.neurocache.edge.testing.VirtualEdge;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
@@ -227,6 +230,31 @@ class ReadAheadTest {
         read("/%d", 1, 2);
         read("/%d", 3, 6, name, value);
         assertThat(guesses()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "/film/TOKEN/%d.ts, true",
+        "/film/%d/TOKEN/a.ts, false",
+        "/film/%d.ts?TOKEN, false"
+    })
+    void onlyUrlsThatTheSignedLinkCoversAreGuessed(String format, boolean isGuessed)
+            throws IOException {
+        String key = "0123456789abcdef";
+        activate(rule("**").with(RouteKey.SIGNED_URLS, new SignedUrls(List.of(key))));
+        for (int i = 1; i <= 4; i++) {
+            String[] parts = format.formatted(i).split("TOKEN", -1);
+            String start = parts[0] + "expires=99999999999";
+            byte[] hmac =
+                    Sha256.hmac(
+                            key.getBytes(StandardCharsets.UTF_8),
+                            ("127.0.0.1:" + rig.port() + start).getBytes(StandardCharsets.UTF_8));
+            assertEquals(
+                    body,
+                    rig.get(start + "&signature=" + HexFormat.of().formatHex(hmac) + parts[1])
+                            .body());
+        }
+        assertEquals(isGuessed, !guesses().isEmpty());
     }
 
     @Test

@@ -472,7 +472,16 @@ final class GateKeysTest {
     // ---- signed-urls.
 
     private static String signed(String target, long expires, String key) {
-        String url = target + (target.contains("?") ? "&" : "?") + "expires=" + expires;
+        return withSignature(
+                target + (target.contains("?") ? "&" : "?") + "expires=" + expires, key);
+    }
+
+    /** Returns a link to a folder that is valid for 50 seconds, ending with a slash. */
+    private static String signedFolder(VirtualEdge rig, String path, String key) {
+        return withSignature(path + "expires=" + (rig.now().getEpochSecond() + 50), key) + "/";
+    }
+
+    private static String withSignature(String url, String key) {
         byte[] hmac =
                 Sha256.newMac(key.getBytes(UTF_8)).doFinal(("files.example" + url).getBytes(UTF_8));
         return url + "&signature=" + HexFormat.of().formatHex(hmac);
@@ -543,15 +552,156 @@ final class GateKeysTest {
         }
     }
 
+    private VirtualEdge startStreams() throws Exception {
+        return start(
+                "cache: on",
+                "{ pattern: '/film/staff/**', allow: 192.0.2.1 }",
+                "{ pattern: '/film/extra/*.ts', signed-urls: the-key-of-the-extras }",
+                "{ pattern: '/film/old.ts', redirect: /film/new.ts }",
+                "{ pattern: '**.ts', signed-urls: [" + KEY + ", " + OLD_KEY + "] }");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"/film/", "/cache/film/"})
+    void viewersOfAFolderShareOneCopyUntilExpiryOrPurge(String path) throws Exception {
+        try (VirtualEdge rig = startStreams()) {
+            String first = signedFolder(rig, path, OLD_KEY);
+
+            assertThat(rig.ask("GET", "files.example", first + "hd/0.ts?v=1"))
+                    .endsWith("\n/film/hd/0.ts?v=1 for null");
+
+            rig.pass(Duration.ofSeconds(50));
+            String second = signedFolder(rig, path + "hd/", KEY) + "0.ts?v=1";
+            assertEquals(403, status(rig.ask("GET", "files.example", first + "hd/0.ts?v=1")));
+            assertThat(rig.ask("GET", "files.example", second)).contains("; hit");
+
+            for (String purge :
+                    List.of(
+                            "{\"keys\":[\"http://files.example" + second + "\"]}",
+                            "{\"prefix\":\"http://files.example" + first + "\"}")) {
+                rig.send("POST", "/purge", purge);
+                assertThat(rig.ask("GET", "files.example", second)).contains("; stored");
+            }
+        }
+    }
+
     @Test
+    void folderTokenIsRemovedFromTheReferrer() throws Exception {
+        try (VirtualEdge rig = start("cache: off, signed-urls: " + KEY)) {
+            String link = signedFolder(rig, "/film/", KEY);
+            rig.ask("GET", "files.example", link + "0.ts", "Referer: http://files.example" + link);
+
+            assertEquals(
+                    "http://files.example/film/", origin.requests().getFirst().field("Referer"));
+        }
+    }
+
+    @Test
+    void folderTokenAllowsOnlyReadingItsFolder() throws Exception {
+        try (VirtualEdge rig = startStreams()) {
+            String link = signedFolder(rig, "/film/", KEY);
+            String ofFile = signed("/film/", rig.now().getEpochSecond() + 50, KEY);
+            for (String target :
+                    List.of(
+                            "/film/0.ts",
+                            "/film/0.ts?" + link,
+                            "/cache" + link + "0.ts",
+                            link + "../0.ts",
+                            link + "%2e%2e/%2e%2e/0.ts",
+                            link + "..%2f0.ts",
+                            link + "..%5c0.ts",
+                            link + "..;/0.ts",
+                            link + "%252e%252e/0.ts",
+                            link + "..%20/0.ts",
+                            link + "staff/0.ts",
+                            link + "extra/0.ts",
+                            link.replace("/film/", "/") + "film/0.ts",
+                            link.replace("/film/", "/film2/") + "0.ts",
+                            link.replace("expires=", "expires=1") + "0.ts",
+                            ofFile.replace("?", "") + "/0.ts",
+                            signedFolder(rig, "/film/", "the-key-of-the-extras") + "0.ts")) {
+                assertThat(status(rig.ask("GET", "files.example", target)))
+                        .as(target)
+                        .isIn(400, 403);
+            }
+            assertEquals(403, status(rig.ask("GET", "other.example", link + "0.ts")));
+            assertEquals(403, status(rig.ask("DELETE", "files.example", link + "0.ts")));
+            assertThat(origin.requests()).isEmpty();
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "a%20b.ts, 200",
+        "%252e%252e/a.ts, 403",
+        "..%20/a.ts, 403",
+        "%u002e%u002e/a.ts, 403"
+    })
+    void folderTokenDoesNotCoverDisguisedDotSegments(String rest, int expected) throws Exception {
+        try (VirtualEdge rig = start("signed-urls: " + KEY)) {
+            assertEquals(
+                    expected,
+                    status(
+                            rig.ask(
+                                    "GET",
+                                    "files.example",
+                                    signedFolder(rig, "/film/", KEY) + rest)));
+        }
+    }
+
+    @Test
+    void onlyAGenuineTokenIsRemovedFromThePathOfAPublicFile() throws Exception {
+        try (VirtualEdge rig = startStreams()) {
+            String genuine = signedFolder(rig, "/film/", KEY) + "poster.jpg";
+            String foreign = signedFolder(rig, "/film/", "the-key-of-the-origin") + "poster.jpg";
+
+            assertThat(rig.ask("GET", "files.example", genuine))
+                    .endsWith("\n/film/poster.jpg for null");
+            assertThat(rig.ask("GET", "files.example", foreign)).endsWith(foreign + " for null");
+        }
+    }
+
+    @Test
+    void folderTokenIsNoDisguiseForTheNodesOwnPaths() throws Exception {
+        try (VirtualEdge rig = start("signed-urls: " + KEY)) {
+            String target = signedFolder(rig, "/", "the-key-of-somebody-else") + "purge";
+
+            assertEquals(403, rig.send("POST", target, "{\"keys\":[\"a\"]}").statusCode());
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "a.ts, /film/hd/b.ts?v=1#t=5, http://files.example{link}hd/b.ts?v=1#t=5",
+        "a.ts, http://files.example/film/b.ts, http://files.example{link}b.ts",
+        "a.ts, b.ts, http://files.example{link}b.ts",
+        "old.ts, /unused, http://files.example{link}new.ts",
+        "a.ts, ../film2/b.ts, http://files.example/film2/b.ts",
+        "a.ts, http://other.example/film/b.ts, http://other.example/film/b.ts"
+    })
+    void redirectKeepsEachViewersTokenOnlyWithinTheFolder(
+            String file, String location, String expected) throws Exception {
+        trouble = response(301, FRESH + "Location: " + location + "\r\n", "");
+        try (VirtualEdge rig = startStreams()) {
+            for (String key : List.of(KEY, OLD_KEY, KEY)) {
+                String link = signedFolder(rig, "/film/", key);
+                assertThat(rig.ask("GET", "files.example", link + file))
+                        .containsOnlyOnce("Location:")
+                        .contains("Location: " + expected.replace("{link}", link) + "\r\n");
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"report.pdf", "index.m3u8"})
     @Tag("long")
-    void documentedCommandSignsALink() throws Exception {
+    void documentedCommandSignsALink(String file) throws Exception {
         String command =
                 Files.readAllLines(Path.of("../docs/guides/sites.md")).stream()
-                        .filter(line -> line.contains("openssl dgst"))
+                        .filter(line -> line.contains("openssl dgst") && line.contains(file))
                         .findFirst()
                         .orElseThrow();
-        try (VirtualEdge rig = startSigned()) {
+        try (VirtualEdge rig = start("signed-urls: " + KEY)) {
             String date = "date() { echo " + rig.now().getEpochSecond() + "; }; ";
             Process shell =
                     new ProcessBuilder("sh", "-c", date + "KEY=" + KEY + "; " + command).start();
