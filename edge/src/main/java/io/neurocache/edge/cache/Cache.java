@@ -199,6 +199,7 @@ public final class Cache {
                         stored,
                         objects.variants(),
                         objects.scrubber(),
+                        compressor,
                         fills,
                         throttle,
                         invalidator,

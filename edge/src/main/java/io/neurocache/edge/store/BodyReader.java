@@ -59,6 +59,16 @@ public interface BodyReader {
     }
 
     /**
+     * Opens the gzip copy of the stored object that begins at this position. In a sliced body, that
+     * object is the current slice.
+     *
+     * @return a complete body that the caller must release, or null if there is no such copy
+     */
+    default @Nullable BodyReader openGzipCopy(long position) {
+        return null;
+    }
+
+    /**
      * Sets the action to run whenever more bytes become available, and runs it once immediately.
      */
     void follow(Runnable onProgress);

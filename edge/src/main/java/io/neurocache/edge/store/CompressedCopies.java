@@ -26,7 +26,10 @@ public record CompressedCopies(boolean isPending, List<Copy> list, int checksum)
      */
     public static final CompressedCopies NONE = new CompressedCopies(false, List.of(), 0);
 
-    /** Indicates that the response is waiting to be compressed. */
+    /**
+     * Indicates that the response is waiting to be compressed. A sliced response keeps this state,
+     * because the copies belong to its slices.
+     */
     public static final CompressedCopies PENDING = new CompressedCopies(true, List.of(), 0);
 
     static final int MAX_COPIES = 8;
@@ -96,6 +99,15 @@ public record CompressedCopies(boolean isPending, List<Copy> list, int checksum)
             }
         }
         return chosen < 0 ? original : original.copy(chosen);
+    }
+
+    /**
+     * Returns whether a request may get a response in gzip, by the same rules as for a stored copy.
+     */
+    public static boolean allowsGzip(StoredHead original, Fields request) {
+        return AcceptEncoding.weight(request, AcceptEncoding.GZIP)
+                        >= Math.max(1, AcceptEncoding.weight(request, "identity"))
+                && !needsOriginal(original, request);
     }
 
     private static boolean needsOriginal(StoredHead original, Fields request) {

@@ -2,6 +2,7 @@ package io.neurocache.edge.store;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.EventLoop;
+import io.neurocache.edge.http.rules.ContentCoding;
 import io.neurocache.slab.Slab;
 import java.nio.ByteBuffer;
 import java.util.OptionalInt;
@@ -148,6 +149,17 @@ final class StoredBody implements BodyReader {
         return skip + length > slab().extentLength(object.handle(), index)
                 ? null
                 : buffer(object, skip, (int) length);
+    }
+
+    @Override
+    public @Nullable BodyReader openGzipCopy(long position) {
+        StoredHead head = object.head();
+        for (int i = 0; position == 0 && i < head.copyCount(); i++) {
+            if (head.coding(i) == ContentCoding.GZIP) {
+                return new StoredBody(object.share(), head.copy(i));
+            }
+        }
+        return null;
     }
 
     @Override

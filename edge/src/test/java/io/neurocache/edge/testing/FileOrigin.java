@@ -30,6 +30,9 @@ public final class FileOrigin implements Conversation.Answer {
 
     public volatile boolean hasRanges = true;
 
+    /** Whether the file consists of {@link #text}, which compresses well. */
+    public volatile boolean isText;
+
     /** Runs before each response. */
     public volatile Conversation.Answer before = (_, _) -> {};
 
@@ -53,6 +56,15 @@ public final class FileOrigin implements Conversation.Answer {
             }
         }
         return bytes;
+    }
+
+    /** Works like {@link #bytes}, but uses only sixteen different letters. */
+    public static byte[] text(int version, long first, int count) {
+        byte[] text = bytes(version, first, count);
+        for (int i = 0; i < count; i++) {
+            text[i] = (byte) ('a' + (text[i] & 15));
+        }
+        return text;
     }
 
     @Override
@@ -88,7 +100,7 @@ public final class FileOrigin implements Conversation.Answer {
         for (long at = first; at < end && !request.method().equals("HEAD"); at += PIECE_BYTES) {
             int count = (int) Math.min(PIECE_BYTES, end - at);
             sentBytes.addAndGet(count);
-            with.send(bytes(sent, at, count));
+            with.send(isText ? text(sent, at, count) : bytes(sent, at, count));
         }
     }
 }

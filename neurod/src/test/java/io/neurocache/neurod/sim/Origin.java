@@ -147,7 +147,7 @@ final class Origin {
             return new Response(new ResponseHead(304, fields.build()), "");
         }
         if (isFilm(key)) {
-            return film(request, version, fields);
+            return film(request, version, fields.add("Content-Type", "application/wasm"));
         }
         String body = body(key, version);
         fields.add("Content-Type", pageType);

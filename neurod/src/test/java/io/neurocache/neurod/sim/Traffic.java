@@ -9,6 +9,9 @@ import io.neurocache.raft.sim.SimRandom;
 import io.neurocache.raft.sim.check.History;
 import io.neurocache.raft.sim.check.LinearizabilityChecker;
 import io.neurocache.raft.sim.check.Violation;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -18,6 +21,7 @@ import java.util.function.Consumer;
 import java.util.function.IntConsumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.zip.GZIPInputStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -216,6 +220,8 @@ final class Traffic {
                         : Film.BYTES;
         if (isRange) {
             fields = fields.toBuilder().add("Range", "bytes=" + first + "-" + (end - 1)).build();
+        } else if (isFilm) {
+            fields = fields.toBuilder().add("Accept-Encoding", "gzip").build();
         }
         SimExchange exchange =
                 send(
@@ -227,7 +233,7 @@ final class Traffic {
                                 simulation.count("films");
                                 purges.servedFilm(
                                         new PurgeRule.Read(node, key, startNanos, causeIndex, head),
-                                        body,
+                                        decoded(head, body),
                                         first,
                                         end);
                             } else if (head.status() == 200 && !key.isUpload()) {
@@ -264,6 +270,21 @@ final class Traffic {
         if (exchange != null && !simulation.isCalm() && random.chance(30)) {
             world.after(
                     random.between(1, 1_000 * plan.originMillis()) * World.MICRO, exchange::leave);
+        }
+    }
+
+    private String decoded(ResponseHead head, String body) {
+        if (!head.fields().contains("Content-Encoding")) {
+            return body;
+        }
+        simulation.count("compressed films");
+        try (var gzip =
+                new GZIPInputStream(
+                        new ByteArrayInputStream(body.getBytes(StandardCharsets.ISO_8859_1)))) {
+            return new String(gzip.readAllBytes(), StandardCharsets.ISO_8859_1);
+        } catch (IOException damaged) {
+            world.violated("IntactBodies", "a compressed film cannot be decoded: " + damaged);
+            return body;
         }
     }
 

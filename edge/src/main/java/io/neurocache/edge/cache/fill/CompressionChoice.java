@@ -5,9 +5,11 @@ import io.neurocache.edge.http.ResponseHead;
 import io.neurocache.edge.http.rules.CompressionRules;
 import io.neurocache.edge.http.rules.DictionaryRules;
 import io.neurocache.edge.http.rules.Slice;
+import io.neurocache.edge.http.rules.Slices;
 import io.neurocache.edge.http.rules.Storability;
 import io.neurocache.edge.store.CompressedCopies;
 import io.neurocache.edge.store.StoredHead;
+import io.neurocache.edge.store.compression.Compressor;
 
 /**
  * The decision whether to compress a response after storing it, along with the resulting changes to
@@ -27,22 +29,27 @@ record CompressionChoice(ResponseHead head, Fields selecting, CompressedCopies c
             StoredHead.Provenance provenance,
             long bodyLength) {
         ResponseHead head = store.head();
-        if (Slice.isKey(request.key())) {
-            // A slice needs no Vary headers, because it is found through the response that it
-            // belongs to.
-            return new CompressionChoice(head, Fields.EMPTY, CompressedCopies.NONE);
-        }
+        boolean isSliced = head.fields().contains(Slices.FIELD);
         boolean isCompressed =
                 request.storePolicy().compresses()
                         && provenance == StoredHead.Provenance.ORIGIN
                         && CompressionRules.isCompressible(head)
-                        && (bodyLength < 0 || CompressionRules.isWorthwhile(bodyLength));
-        Fields selecting = CompressionRules.selecting(head.fields(), request.head().fields());
-        return isCompressed
-                ? new CompressionChoice(
-                        DictionaryRules.advertise(request.key(), head, store.freshness()),
-                        selecting,
-                        CompressedCopies.PENDING)
-                : new CompressionChoice(head, selecting, CompressedCopies.NONE);
+                        && (isSliced
+                                || bodyLength < 0
+                                || CompressionRules.isWorthwhile(bodyLength));
+        CompressedCopies copies = isCompressed ? CompressedCopies.PENDING : CompressedCopies.NONE;
+        if (Slice.isKey(request.key())) {
+            // A slice needs no Vary headers, because it is found through the response that it
+            // belongs to.
+            return new CompressionChoice(head, Fields.EMPTY, copies);
+        }
+        boolean mayBeDictionary =
+                isCompressed && !isSliced && bodyLength <= Compressor.MAX_SMALL_BYTES;
+        return new CompressionChoice(
+                mayBeDictionary
+                        ? DictionaryRules.advertise(request.key(), head, store.freshness())
+                        : head,
+                CompressionRules.selecting(head.fields(), request.head().fields()),
+                copies);
     }
 }

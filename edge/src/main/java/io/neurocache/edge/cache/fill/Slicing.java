@@ -11,7 +11,6 @@ import io.neurocache.edge.model.environment.EdgeContext;
 import io.neurocache.edge.model.environment.EdgeEnvironment;
 import io.neurocache.edge.model.environment.SteadyClock;
 import io.neurocache.edge.store.ResponseStore;
-import io.neurocache.edge.store.StoredHead;
 
 /**
  * Decides which origin responses are split into separately fetched {@link Slices} instead of being
@@ -34,7 +33,7 @@ final class Slicing {
 
     /** Returns whether to store only the response's metadata and fetch its body in slices. */
     boolean suits(FillRequest request, Storability.Store response, long length) {
-        if (length <= store.maxBodyBytes(limits) && isBetterWhole(request, response, length)) {
+        if (length <= store.maxBodyBytes(limits) && isBetterWhole(response, length)) {
             return false;
         }
         // Do not slice if the URL may contain a single-use token, because each slice needs a
@@ -48,16 +47,11 @@ final class Slicing {
 
     /**
      * Returns whether a response is better stored in one piece. This applies to small bodies, and
-     * to bodies that will be compressed or verified against a digest, since neither works on
-     * slices.
+     * to bodies that will be verified against a digest, which does not work on slices.
      */
-    private static boolean isBetterWhole(
-            FillRequest request, Storability.Store response, long length) {
+    private static boolean isBetterWhole(Storability.Store response, long length) {
         return length <= Slices.MAX_WHOLE_BYTES
-                || response.head().fields().contains(ReprDigest.NAME)
-                || CompressionChoice.of(request, response, StoredHead.Provenance.ORIGIN, length)
-                        .copies()
-                        .isPending();
+                || response.head().fields().contains(ReprDigest.NAME);
     }
 
     /**

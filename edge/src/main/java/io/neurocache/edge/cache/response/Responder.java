@@ -27,8 +27,10 @@ import io.neurocache.edge.model.environment.SteadyClock;
 import io.neurocache.edge.model.exchange.Exchange;
 import io.neurocache.edge.model.exchange.SelectedVariant;
 import io.neurocache.edge.store.BodyReader;
+import io.neurocache.edge.store.CompressedCopies;
 import io.neurocache.edge.store.SelectedResponse;
 import io.neurocache.edge.store.StoredHead;
+import io.neurocache.edge.store.compression.JoinedGzip;
 import java.lang.foreign.MemorySegment;
 import java.util.ArrayList;
 import java.util.HexFormat;
@@ -240,6 +242,14 @@ public final class Responder {
         }
 
         private void whole() {
+            if (joinsSlices()) {
+                respondAfter(CompressionRules.ofJoined(selected.head().fields()), 200, true);
+                sendParts(
+                        new JoinedGzip(selected.body(), selected.length(), exchange.eventLoop()),
+                        BodyPart.whole(BodyPart.TO_THE_END),
+                        "");
+                return;
+            }
             if (selected.length() >= 0 && !isDecoded && selected.head().status() != 204) {
                 fields.add("Content-Length", Long.toString(selected.length()));
             }
@@ -247,6 +257,23 @@ public final class Responder {
                 boolean known = selected.length() >= 0;
                 sendParts(BodyPart.whole(known ? selected.length() : BodyPart.TO_THE_END), "");
             }
+        }
+
+        /**
+         * Returns whether to send the compressed copies of the response's slices. The first slice
+         * decides, so that a file that is new or does not compress keeps its length and entity tag.
+         */
+        private boolean joinsSlices() {
+            BodyReader first =
+                    selected.head().isPending()
+                                    && CompressedCopies.allowsGzip(
+                                            selected.head(), cacheRequest.head().fields())
+                            ? selected.body().openGzipCopy(0)
+                            : null;
+            if (first != null) {
+                first.release();
+            }
+            return first != null;
         }
 
         /**
@@ -356,7 +383,10 @@ public final class Responder {
         }
 
         private void sendParts(List<BodyPart> parts, String after) {
-            BodyReader body = selected.body();
+            sendParts(selected.body(), parts, after);
+        }
+
+        private void sendParts(BodyReader body, List<BodyPart> parts, String after) {
             BodySender sender = new BodySender(exchange, allowance, body, parts, after, trailers);
 
             if (isDecoded) {

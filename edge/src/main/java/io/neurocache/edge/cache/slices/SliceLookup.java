@@ -29,6 +29,7 @@ import io.neurocache.edge.store.Scrubber;
 import io.neurocache.edge.store.SelectedResponse;
 import io.neurocache.edge.store.StoredHead;
 import io.neurocache.edge.store.Variants;
+import io.neurocache.edge.store.compression.Compressor;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -59,6 +60,7 @@ public final class SliceLookup implements WaitingRequest {
 
     private final Variants variants;
     private final Scrubber scrubber;
+    private final Compressor compressor;
     private final ActiveFills fills;
     private final Throttle throttle;
     private final Invalidator invalidator;
@@ -78,6 +80,7 @@ public final class SliceLookup implements WaitingRequest {
     public SliceLookup(
             Variants variants,
             Scrubber scrubber,
+            Compressor compressor,
             ActiveFills fills,
             Throttle throttle,
             Invalidator invalidator,
@@ -86,6 +89,7 @@ public final class SliceLookup implements WaitingRequest {
             Slice slice) {
         this.variants = variants;
         this.scrubber = scrubber;
+        this.compressor = compressor;
         this.fills = fills;
         this.throttle = throttle;
         this.invalidator = invalidator;
@@ -136,6 +140,7 @@ public final class SliceLookup implements WaitingRequest {
         if (found instanceof ObjectRef object) {
             scrubber.served(object);
             object.recordHit();
+            compressor.submit(object);
             done(SelectedResponse.published(object, Fields.EMPTY));
         } else if (request.route() == null
                 || request.isOnlyIfCached()

@@ -22,6 +22,7 @@ import io.neurocache.edge.model.exchange.Visitor;
 import io.neurocache.edge.store.ObjectRef;
 import io.neurocache.edge.store.Scrubber;
 import io.neurocache.edge.store.Variants;
+import io.neurocache.edge.store.compression.Compressor;
 
 /**
  * Provides the {@linkplain Slices slices} of large responses, either from the cache or from an
@@ -34,6 +35,7 @@ public final class SliceSource {
     private final StoredResponses stored;
     private final Variants variants;
     private final Scrubber scrubber;
+    private final Compressor compressor;
     private final ActiveFills fills;
     private final Throttle throttle;
     private final Invalidator invalidator;
@@ -45,6 +47,7 @@ public final class SliceSource {
             StoredResponses stored,
             Variants variants,
             Scrubber scrubber,
+            Compressor compressor,
             ActiveFills fills,
             Throttle throttle,
             Invalidator invalidator,
@@ -53,6 +56,7 @@ public final class SliceSource {
         this.stored = stored;
         this.variants = variants;
         this.scrubber = scrubber;
+        this.compressor = compressor;
         this.fills = fills;
         this.throttle = throttle;
         this.invalidator = invalidator;
@@ -70,7 +74,15 @@ public final class SliceSource {
             }
         }
         return new SliceLookup(
-                variants, scrubber, fills, throttle, invalidator, exchange, request, slice);
+                variants,
+                scrubber,
+                compressor,
+                fills,
+                throttle,
+                invalidator,
+                exchange,
+                request,
+                slice);
     }
 
     /**

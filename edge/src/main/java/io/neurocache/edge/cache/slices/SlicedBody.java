@@ -434,6 +434,14 @@ public final class SlicedBody implements BodyReader {
     }
 
     @Override
+    public @Nullable BodyReader openGzipCopy(long position) {
+        SliceLookup first = held.peekFirst();
+        return first == null || first.response == null
+                ? null
+                : first.response.body().openGzipCopy(position - first.slice.first());
+    }
+
+    @Override
     public OptionalInt checksum() {
         return OptionalInt.empty();
     }

@@ -25,10 +25,10 @@ public final class CompressionRules {
     public static final int MIN_BYTES = 1024;
 
     /**
-     * The size of the largest body that is compressed. A body of this size takes about half a
-     * second to compress.
+     * The size of the largest body that is compressed in one piece, which takes about ten seconds.
+     * A response that is stored in slices can have any size.
      */
-    public static final int MAX_BYTES = 10 << 20;
+    public static final int MAX_BYTES = 256 << 20;
 
     private static final String ACCEPT_ENCODING = "Accept-Encoding";
     private static final String AVAILABLE_DICTIONARY = "Available-Dictionary";
@@ -144,6 +144,21 @@ public final class CompressionRules {
                 .build();
     }
 
+    /**
+     * Returns the headers for a gzip response that is joined from slices. Its entity tag is weak,
+     * because its bytes depend on which slices have been compressed so far.
+     */
+    public static Fields ofJoined(Fields original) {
+        return ofPassing(withWeakTag(original));
+    }
+
+    private static Fields withWeakTag(Fields fields) {
+        String tag = fields.first("ETag");
+        return tag == null || EntityTags.isWeak(tag)
+                ? fields
+                : fields.toBuilder().set("ETag", "W/" + tag).build();
+    }
+
     /** Returns whether a body length is between {@link #MIN_BYTES} and {@link #MAX_BYTES}. */
     public static boolean isWorthwhile(long length) {
         return length >= MIN_BYTES && length <= MAX_BYTES;
@@ -210,13 +225,10 @@ public final class CompressionRules {
      * validates the response but never selects a range.
      */
     public static Fields ofDecoded(Fields encoded) {
-        Fields.Builder fields =
-                withoutByteFields(withVary(encoded, ACCEPT_ENCODING))
-                        .remove("Content-Encoding")
-                        .remove("Content-Length")
-                        .remove("Trailer");
-        String tag = encoded.first("ETag");
-        return (tag == null || EntityTags.isWeak(tag) ? fields : fields.set("ETag", "W/" + tag))
+        return withoutByteFields(withVary(withWeakTag(encoded), ACCEPT_ENCODING))
+                .remove("Content-Encoding")
+                .remove("Content-Length")
+                .remove("Trailer")
                 .build();
     }
 

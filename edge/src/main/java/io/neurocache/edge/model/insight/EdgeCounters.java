@@ -62,7 +62,7 @@ public final class EdgeCounters extends Counters {
                     "Requests forwarded without caching because the client had exceeded its"
                             + " allowance for origin traffic.");
     public final LongAdder compressed =
-            cache("compressed", "Responses compressed in the background.");
+            cache("compressed", "Responses and slices compressed in the background.");
     public final LongAdder prefetches = cache("prefetches", "Objects prefetched.");
     public final LongAdder prefetchesDropped =
             cache(

@@ -3,6 +3,7 @@ package io.neurocache.edge.store.compression;
 import io.neurocache.edge.http.rules.CompressionRules;
 import io.neurocache.edge.http.rules.ContentCoding;
 import io.neurocache.edge.http.rules.DictionaryRules;
+import io.neurocache.edge.http.rules.Slice;
 import io.neurocache.edge.model.coherence.Cluster;
 import io.neurocache.edge.model.environment.EdgeContext;
 import io.neurocache.edge.model.environment.Worker;
@@ -31,11 +32,17 @@ import java.util.concurrent.ConcurrentHashMap;
  * followed by its compressed copies, and then swaps it in for the old object. The data is streamed,
  * so only a few buffers are on the heap at any time.
  *
+ * <p>Slices and large bodies have a thread and a queue of their own, so that they never delay the
+ * compression of pages. They get only a gzip copy, which {@link JoinedGzip} can join with others.
+ *
  * <p>This class is thread-safe.
  */
 public final class Compressor implements AutoCloseable {
+    /** The size of the largest body that also gets a Brotli copy. */
+    public static final int MAX_SMALL_BYTES = 8 << 20;
+
     /**
-     * The maximum number of queued responses. A response that does not fit in the queue is
+     * The maximum number of responses in each queue. A response that does not fit in the queue is
      * submitted again on its next hit.
      */
     private static final int MAX_WAITING = 1024;
@@ -51,14 +58,22 @@ public final class Compressor implements AutoCloseable {
     private final Cluster cluster;
     private final EdgeCounters counters;
     private final Dictionaries dictionaries;
-    private final Set<Integer> waiting = ConcurrentHashMap.newKeySet();
-    private final Worker worker;
+    private final Lane small;
+    private final Lane large;
     private final ErrorBarrier barrier;
     private volatile String brotliFailure = "";
+    private volatile boolean isClosed;
+
+    /** A thread and the IDs of the objects that wait for it. */
+    private record Lane(Worker worker, Set<Integer> waiting) {
+        Lane(EdgeContext context, String name) {
+            this(context.environment().lowPriorityWorker(name), ConcurrentHashMap.newKeySet());
+        }
+    }
 
     /**
      * Creates a compressor for the given objects. The caller must close it to stop its worker
-     * thread.
+     * threads.
      */
     public Compressor(EdgeContext context, StoredObjects objects) {
         this.store = objects.store();
@@ -67,7 +82,8 @@ public final class Compressor implements AutoCloseable {
         this.counters = context.counters();
         this.barrier = new ErrorBarrier("compressing a response", context.clock()::nanoTime);
         this.dictionaries = new Dictionaries(store);
-        this.worker = context.environment().lowPriorityWorker("edge-compress");
+        this.small = new Lane(context, "edge-compress");
+        this.large = new Lane(context, "edge-compress-large");
     }
 
     /**
@@ -75,27 +91,43 @@ public final class Compressor implements AutoCloseable {
      * eligible for compression. The caller retains ownership of the reference.
      */
     public void submit(ObjectRef object) {
-        if (!object.head().isPending() || !CompressionRules.isWorthwhile(object.bodyLength())) {
+        if (!isEligible(object)) {
             return;
         }
+        Lane lane = laneOf(object);
+        Set<Integer> waiting = lane.waiting();
         int id = object.id();
         if (!waiting.add(id)) {
             return;
         }
         if (waiting.size() <= MAX_WAITING) {
-            worker.execute(() -> compress(id));
+            lane.worker().execute(() -> compress(lane, id));
         } else {
             waiting.remove(id);
         }
     }
 
-    private void compress(int id) {
+    private static boolean isEligible(ObjectRef object) {
+        return object.head().isPending() && CompressionRules.isWorthwhile(object.bodyLength());
+    }
+
+    private Lane laneOf(ObjectRef object) {
+        return object.bodyLength() > MAX_SMALL_BYTES || Slice.isKey(object.cacheKey())
+                ? large
+                : small;
+    }
+
+    private void compress(Lane lane, int id) {
         try (ObjectRef object = store.acquireById(id)) {
-            if (object != null && object.head().isPending() && object.verify()) {
+            // The ID may belong to another object by now.
+            if (object != null
+                    && isEligible(object)
+                    && laneOf(object).equals(lane)
+                    && object.verify()) {
                 compress(object);
             }
         } finally {
-            waiting.remove(id);
+            lane.waiting().remove(id);
         }
     }
 
@@ -122,8 +154,10 @@ public final class Compressor implements AutoCloseable {
             } else {
                 leaveUncompressed(object, key);
             }
-        } catch (IOException noSpace) {
-            leaveUncompressed(object, key);
+        } catch (IOException noSpaceOrClosed) {
+            if (!isClosed) {
+                leaveUncompressed(object, key);
+            }
         } catch (RuntimeException | Error e) {
             barrier.report(e);
             leaveUncompressed(object, key);
@@ -147,7 +181,9 @@ public final class Compressor implements AutoCloseable {
         object.copyBody(output::write);
         List<Copy> copies = new ArrayList<>();
         brotliFailure = Encoders.brotliFailure();
-        for (ContentCoding coding : Encoders.available()) {
+        List<ContentCoding> codings =
+                laneOf(object).equals(large) ? List.of(ContentCoding.GZIP) : Encoders.available();
+        for (ContentCoding coding : codings) {
             long before = writer.written();
             try (OutputStream encoder = Encoders.open(coding, output)) {
                 object.copyBody(encoder::write);
@@ -179,14 +215,16 @@ public final class Compressor implements AutoCloseable {
 
     @Override
     public void close() {
-        worker.close();
+        isClosed = true;
+        small.worker().close();
+        large.worker().close();
     }
 
     /**
-     * An output stream that appends to a stored object. Writes fail when the cache is full, and
-     * closing the stream has no effect.
+     * An output stream that appends to a stored object. Writes fail when the cache is full or the
+     * compressor is closed, and closing the stream has no effect.
      */
-    private static final class SlabOutput extends OutputStream {
+    private final class SlabOutput extends OutputStream {
         private final SlabWriter writer;
         private boolean failed;
 
@@ -203,10 +241,11 @@ public final class Compressor implements AutoCloseable {
         public void write(byte[] bytes, int offset, int length) throws IOException {
             failed =
                     failed
+                            || isClosed
                             || writer.write(ByteBuffer.wrap(bytes, offset, length))
                                     != WriteResult.OK;
             if (failed) {
-                throw new IOException("the slab is full");
+                throw new IOException("the slab is full or is about to be closed");
             }
         }
     }

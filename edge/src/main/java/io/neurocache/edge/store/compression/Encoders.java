@@ -59,9 +59,22 @@ final class Encoders {
     static OutputStream open(ContentCoding coding, OutputStream output) throws IOException {
         return switch (coding) {
             case BROTLI -> new BrotliOutputStream(output, PARAMETERS, BUFFER_BYTES);
-            case GZIP -> new GZIPOutputStream(output, BUFFER_BYTES);
+            case GZIP -> new JoinableGzip(output);
             case DICTIONARY ->
                     throw new IllegalArgumentException("the dcb coding requires a dictionary");
         };
+    }
+
+    /** A gzip encoder whose output ends as {@link GzipFormat} describes when it is closed. */
+    private static final class JoinableGzip extends GZIPOutputStream {
+        JoinableGzip(OutputStream output) throws IOException {
+            super(output, BUFFER_BYTES, /* syncFlush= */ true);
+        }
+
+        @Override
+        public void finish() throws IOException {
+            flush();
+            out.write(GzipFormat.end((int) crc.getValue(), def.getBytesRead()));
+        }
     }
 }

@@ -17,10 +17,7 @@ import java.util.zip.Deflater;
  * <p>Instances are confined to one thread.
  */
 public final class GzipStream {
-    private static final byte[] HEADER = {
-        0x1f, (byte) 0x8b, Deflater.DEFLATED, 0, 0, 0, 0, 0, 0, (byte) 0xff
-    };
-    private static final byte[] EMPTY_LAST_BLOCK = {3, 0};
+
     private static final int MIN_SPACE_BYTES = 64;
 
     private static final FastThreadLocal<Deflater> DEFLATER =
@@ -67,17 +64,14 @@ public final class GzipStream {
      * Returns the final block and the gzip trailer. The caller must release the returned buffer.
      */
     public ByteBuf end() {
-        return buffer(0)
-                .writeBytes(EMPTY_LAST_BLOCK)
-                .writeIntLE((int) checksum.getValue())
-                .writeIntLE(length);
+        return buffer(0).writeBytes(GzipFormat.end((int) checksum.getValue(), length));
     }
 
     private ByteBuf buffer(int bytes) {
         ByteBuf buffer = ByteBufAllocator.DEFAULT.heapBuffer(bytes + MIN_SPACE_BYTES);
         if (!isStarted) {
             isStarted = true;
-            buffer.writeBytes(HEADER);
+            buffer.writeBytes(GzipFormat.header());
         }
         return buffer;
     }
