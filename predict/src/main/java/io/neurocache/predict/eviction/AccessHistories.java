@@ -27,6 +27,12 @@ final class AccessHistories {
      */
     private static final float RECENT_SHARE_LOG = -1;
 
+    /**
+     * How long a newly popular object may be idle, as a multiple of the time from its first request
+     * to its last. Random visits rarely pause for that long.
+     */
+    private static final float IDLE_PER_LIFE = 8;
+
     private static final float MAX_INPUT = 3;
 
     /** The amount of traffic that costs as much as one request at the default prices. */
@@ -208,22 +214,21 @@ final class AccessHistories {
 
     /**
      * Returns whether an object is newly popular. It must have had at least three requests, most of
-     * them recently, and the last two within one eviction age.
+     * them recently, and the last two within two eviction ages.
      *
-     * <p>The status lapses after a quarter of an eviction age without a request, or after twice the
-     * last gap if that is longer. Short-lived favorites, such as the segments of a live stream,
-     * would otherwise fill the whole cache.
+     * <p>The status lapses after one eviction age without a request. It lapses up to four times
+     * sooner if all requests came in one short burst, because the segments of a live stream would
+     * otherwise fill the whole cache.
      */
     boolean isNewlyPopular(int node, int now, float evictionAge) {
         long word = word(node);
         int recentShare = field(word, SHORT_RATE, MAX_RATE) - field(word, LONG_RATE, MAX_RATE);
-        if (field(word, COUNT, MAX_COUNT) < POPULAR_COUNT
-                || recentShare / RATE_SCALE < RECENT_SHARE_LOG) {
-            return false;
-        }
-        // Gaps are rounded down when they are stored, so use the next larger value.
-        float gap = FastLog.exp2(gapLog(word, GAP, FastLog.log2(evictionAge)) + 1 / GAP_SCALE);
-        return gap <= 1 && (float) age(node, now) / evictionAge <= Math.clamp(2 * gap, .25f, 1);
+        float maxIdle =
+                Math.clamp(IDLE_PER_LIFE * (float) life(word), evictionAge / 4, evictionAge);
+        return field(word, COUNT, MAX_COUNT) >= POPULAR_COUNT
+                && recentShare / RATE_SCALE >= RECENT_SHARE_LOG
+                && (float) age(node, now) <= maxIdle
+                && gapLog(word, GAP, FastLog.log2(evictionAge)) < 1;
     }
 
     /** Writes the {@link Observation} of an object that has been requested at least once. */

@@ -72,6 +72,23 @@ class LearnedPolicyTest {
         assertThat(Arrays.stream(fetches).max().orElseThrow()).isLessThanOrEqualTo(3);
     }
 
+    /** Visitors arrive at random, so two requests in quick succession may precede a long pause. */
+    @Test
+    void aNewlyPopularObjectSurvivesAnIrregularPause() {
+        var cache =
+                new ShadowCache(
+                        PolicyKind.LEARNED.create(new PolicyConfig(8_000_000, 1)), 8_000_000);
+        requestOldObjects(cache, 20_000);
+
+        for (int key = 0; key < 20; key++) {
+            for (int pause : new int[] {200, 5, 700}) {
+                cache.request(hash(~key), 400_000, 1);
+                requestOldObjects(cache, pause);
+            }
+            assertThat(cache.request(hash(~key), 400_000, 1)).as("object %d", key).isTrue();
+        }
+    }
+
     /**
      * Each segment of a live stream is newly popular for a moment, and is never requested again.
      */
