@@ -233,6 +233,7 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
                         store,
                         objects.variants(),
                         fills,
+                        hints,
                         changes,
                         invalidator,
                         upstreams,

@@ -24,6 +24,7 @@ import io.neurocache.edge.cache.slices.SlicedBody;
 import io.neurocache.edge.client.OriginCall;
 import io.neurocache.edge.client.OriginFailure;
 import io.neurocache.edge.client.OriginListener;
+import io.neurocache.edge.client.OwnRequest;
 import io.neurocache.edge.client.Purpose;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.ResponseHead;
@@ -42,6 +43,7 @@ import io.neurocache.edge.model.exchange.SelectedVariant;
 import io.neurocache.edge.store.ObjectRef;
 import io.neurocache.edge.store.SelectedResponse;
 import io.neurocache.edge.store.StoredHead;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -547,7 +549,9 @@ final class Miss implements WaitingRequest, SlicedBody.Owner {
         exchange.onLoop(() -> {
             attempts++;
             if (replacement != null) {
-                replacement = request.asOwn(Purpose.REPLACEMENT, vary.names());
+                boolean isForApi = Objects.requireNonNull(replacement.own()).isForApi();
+                replacement =
+                        request.asOwn(new OwnRequest(Purpose.REPLACEMENT, vary.names(), isForApi));
                 if (replacement.isSignedIn()) {
                     forward();
                     return;

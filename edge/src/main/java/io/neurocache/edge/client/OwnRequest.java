@@ -2,6 +2,7 @@ package io.neurocache.edge.client;
 
 import io.neurocache.edge.http.AcceptEncoding;
 import io.neurocache.edge.http.Fields;
+import io.neurocache.edge.http.KeyedFields;
 import io.neurocache.edge.http.PeerRequestInfo;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.StructuredDictionary;
@@ -19,8 +20,10 @@ import org.jspecify.annotations.Nullable;
  * that select the variant, so its answer is what the origin gives to anyone on the internet.
  *
  * @param varied the request headers on which the response is expected to vary, in lower case
+ * @param isForApi whether JSON is expected. The request then does not prefer HTML, because many
+ *     APIs would respond with their console.
  */
-public record OwnRequest(Purpose purpose, List<String> varied) {
+public record OwnRequest(Purpose purpose, List<String> varied, boolean isForApi) {
     /** Some firewalls reject requests without a User-Agent header. */
     private static final String USER_AGENT = "Mozilla/5.0 (compatible; NeuroCache)";
 
@@ -31,6 +34,11 @@ public record OwnRequest(Purpose purpose, List<String> varied) {
 
     public OwnRequest {
         varied = List.copyOf(varied);
+    }
+
+    /** Creates a request for a page or a file. */
+    public OwnRequest(Purpose purpose, List<String> varied) {
+        this(purpose, varied, /* isForApi= */ false);
     }
 
     /**
@@ -69,12 +77,19 @@ public record OwnRequest(Purpose purpose, List<String> varied) {
     /** Returns the request to send in place of a visitor's request on the given route. */
     public RequestHead replacing(RequestHead visitors, Route route) {
         Fields.Builder own = fields(purpose, visitors.target()).toBuilder();
+        if (isForApi) {
+            own.set("Accept", "*/*");
+        }
         List<String> kept = new ArrayList<>(varied);
         kept.addAll(route.selectingHeaders());
 
         kept.forEach(own::remove);
         return visitors.withFields(
-                own.addAll(visitors.fields().without(line -> !Tokens.isAmong(line.name(), kept)))
+                own.addAll(
+                                visitors.fields()
+                                        .without(line ->
+                                                !Tokens.isAmong(line.name(), kept)
+                                                        && !KeyedFields.isKeyed(line)))
                         .set(AcceptEncoding.NAME, AcceptEncoding.toOrigin(visitors.fields()))
                         .build());
     }

@@ -2,6 +2,8 @@ package io.neurocache.edge.http;
 
 import java.util.List;
 import java.util.StringJoiner;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -44,6 +46,11 @@ public final class Credentials {
                     "user",
                     "xsrf");
 
+    private static final Pattern DIAGNOSTIC_ENDING =
+            Pattern.compile(
+                    "(?i)(^|-)((request|trace|span|correlation)-?id|traceparent|user-?agent"
+                            + "|(app|client|sdk|os)-(version|build))$");
+
     private Credentials() {}
 
     /**
@@ -59,6 +66,7 @@ public final class Credentials {
      */
     public static boolean isCredential(Field line) {
         if (line.is(FieldKind.HARMLESS)
+                || KeyedFields.isKeyed(line)
                 || line.is(FieldKind.NOT_SHARED)
                 || !UpstreamFields.isEndToEnd(line)) {
             return false;
@@ -75,6 +83,12 @@ public final class Credentials {
     static boolean namesSecret(String name) {
         String lower = Tokens.lower(name);
         return UrlText.namesSecret(name) || IDENTITY_PARTS.stream().anyMatch(lower::contains);
+    }
+
+    /** Returns whether a name is that of a request ID, a trace ID or a program's version. */
+    static boolean namesDiagnostic(String name) {
+        Matcher ending = DIAGNOSTIC_ENDING.matcher(name);
+        return ending.find() && !namesSecret(name.substring(0, ending.start()));
     }
 
     private static boolean looksSecret(String value) {

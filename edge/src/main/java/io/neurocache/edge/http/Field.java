@@ -65,6 +65,11 @@ public final class Field {
                 null);
     }
 
+    /** Returns an equal line that is not {@link FieldKind#KEYED}. */
+    Field unkeyed() {
+        return new Field(name, value, kinds & ~FieldKind.KEYED.bit, dictionary);
+    }
+
     /**
      * Returns a case-insensitive hash of a header name, from 0 to 63. It is simple enough for the
      * JIT compiler to precompute when the name is a constant.

@@ -63,10 +63,18 @@ public enum FieldKind {
      */
     ABOUT_CLIENT("CF-* CloudFront-* Fastly-*"),
 
+    /** Headers that select a cached copy even if Vary omits them; see {@link KeyedFields}. */
+    KEYED(
+            exactly(
+                    "Origin Content-Type Content-Language Apollo-Require-Preflight"
+                            + " X-Apollo-Operation-Name GraphQL-Preflight GraphQL-Require-Preflight"
+                            + " X-GraphQL-Yoga-CSRF")),
+
     /**
      * Headers that are omitted when the edge fetches a response for the cache, because that fetch
      * must be a plain GET of the whole object. Each of these headers overrides the method,
-     * describes a request body, or is evaluated by the edge itself.
+     * describes a request body, or is evaluated by the edge itself. {@link KeyedFields} are sent
+     * nevertheless.
      */
     NOT_SHARED(
             """
@@ -89,10 +97,17 @@ public enum FieldKind {
             """),
 
     /**
-     * Headers that browsers, crawlers, package managers and proxies send automatically. They are
-     * never treated as credentials.
+     * Headers that identify a request or a program rather than a person. Each SDK has its own
+     * prefix for them, so they are recognized by their ending.
+     */
+    DIAGNOSTIC(Credentials::namesDiagnostic),
+
+    /**
+     * Headers that browsers, crawlers, players, package managers, SDKs and proxies send
+     * automatically. They are never treated as credentials.
      */
     HARMLESS(
+            DIAGNOSTIC,
             """
             Accept Accept-Charset Accept-Encoding Accept-Language Cache-Control Pragma
             User-Agent Referer Origin Priority From A-IM Max-Forwards Early-Data Alt-Used
@@ -105,11 +120,17 @@ public enum FieldKind {
             Npm-Auth-Type Npm-Command Npm-In-CI Npm-Scope Npm-Session Pacote-* Cache-Store
             Expires Git-Protocol Docker-Distribution-Api-Version
 
-            Via CDN-Loop X-Varnish X-Timer X-Request-ID X-Request-Start X-Correlation-ID
-            Traceparent Tracestate Baggage Sentry-Trace B3 X-B3-* X-Amzn-Trace-Id
+            Via CDN-Loop X-Varnish X-Timer X-Request-Start
+            Tracestate Baggage Sentry-Trace B3 X-B3-*
             X-Amz-Cf-Id X-Cloud-Trace-Context X-Azure-Ref
             X-Azure-RequestChain Akamai-Origin-Hop X-Envoy-Attempt-Count
             X-Envoy-Expected-Rq-Timeout-Ms
+            CMCD-Object CMCD-Request CMCD-Session CMCD-Status
+            Apollographql-Client-* X-Apollo-Operation-* X-Apollo-Cache-*
+            X-Datadog-* Newrelic X-NewRelic-ID X-Dynatrace X-Dtc X-Dtpc X-Dtreferer
+            X-Instana-T X-Instana-S X-Instana-L SW8 Grpc-Trace-Bin Request-Context
+            Amz-Sdk-* X-Amz-Content-Sha256 X-Goog-Api-Client X-Goog-Gcs-Idempotency-Token
+            X-Stainless-* X-NuGet-Session-Id X-Pub-Session-Id
             """),
 
     /** Headers whose name suggests that they carry a secret or identify the visitor. */

@@ -7,8 +7,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The query parameters that ads, newsletters and analytics tools add to links. Only scripts in the
- * browser read these parameters, so the origin returns the same page with or without them.
+ * The query parameters that ads, newsletters and analytics tools add to links, and the playback
+ * statistics that video players add. The origin returns the same content with or without them.
  */
 public final class TrackingParameters {
     /** The parameter names. A trailing asterisk matches any suffix. */
@@ -16,7 +16,7 @@ public final class TrackingParameters {
             List.of(
                     ("utm_* mtm_* pk_* gclid gclsrc gbraid wbraid dclid gad_* fbclid msclkid yclid"
                                     + " ttclid twclid li_fat_id igshid mc_cid mc_eid _ga _gl _hsenc"
-                                    + " _hsmi srsltid _kx epik")
+                                    + " _hsmi srsltid _kx epik CMCD")
                             .split(" "));
 
     private TrackingParameters() {}

@@ -4,6 +4,7 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,7 +24,19 @@ public final class UpstreamFields {
         TRUSTED_PROXY
     }
 
+    private static final Pattern ANDROID_PACKAGE = Pattern.compile("[a-z]\\w*+\\.[\\w.]++");
+
     private UpstreamFields() {}
+
+    /**
+     * Returns whether a header is the X-Requested-With in which Android's WebView names its app.
+     * Unlike other values of that header, it does not ask for a fragment of a page.
+     */
+    public static boolean namesAndroidApp(Field line) {
+        return line.is(FieldKind.SELECTOR)
+                && line.isNamed("X-Requested-With")
+                && ANDROID_PACKAGE.matcher(line.value()).matches();
+    }
 
     /**
      * Returns whether a request has a proxy header that identifies a signed-in user, such as
@@ -139,7 +152,9 @@ public final class UpstreamFields {
     }
 
     static boolean isShared(Field line) {
-        return !line.is(FieldKind.NOT_SHARED) && isEndToEnd(line) && line.is(FieldKind.PLAIN);
+        return (!line.is(FieldKind.NOT_SHARED) || KeyedFields.isKeyed(line))
+                && isEndToEnd(line)
+                && line.is(FieldKind.PLAIN);
     }
 
     /**
@@ -173,6 +188,11 @@ public final class UpstreamFields {
     public static @Nullable String sharedValue(Fields client, String name) {
         if (name.equalsIgnoreCase(AcceptEncoding.NAME)) {
             return AcceptEncoding.toOrigin(client);
+        }
+        if (client.count(name) > 1) {
+            // Whether a line is forwarded can depend on its value.
+            Fields lines = client.without(line -> !line.isNamed(name) || !isShared(line));
+            return lines.count() == 0 ? null : normalized(lines, name);
         }
         int at = client.find(name, 0);
         return at < client.count() && isShared(client.line(at)) ? normalized(client, name) : null;

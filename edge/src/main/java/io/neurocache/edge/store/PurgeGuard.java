@@ -114,4 +114,8 @@ public final class PurgeGuard implements AutoCloseable {
             keyChanges.end(key);
         }
     }
+
+    ActivePurges activePurges() {
+        return activePurges;
+    }
 }

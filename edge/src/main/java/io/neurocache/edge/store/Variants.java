@@ -3,8 +3,10 @@ package io.neurocache.edge.store;
 import io.netty.channel.EventLoop;
 import io.neurocache.base.Check;
 import io.neurocache.edge.http.Fields;
+import io.neurocache.edge.http.KeyedFields;
 import io.neurocache.edge.http.rules.CacheKey;
 import io.neurocache.edge.http.rules.Freshness;
+import io.neurocache.edge.http.rules.Slice;
 import io.neurocache.edge.http.rules.VariantName;
 import io.neurocache.edge.http.rules.VariantSet;
 import io.neurocache.edge.http.rules.VaryKey;
@@ -39,7 +41,9 @@ import org.jspecify.annotations.Nullable;
  * Vary} is stored under a separate key, and the cache key instead holds a <i>variant list</i>,
  * which is an object without a body. Keys without variants therefore need only one lookup. Removing
  * the list is enough to purge a key, because unlisted variants cannot be found. A {@linkplain
- * CacheKey#conditional conditional} key always holds a list, because several routes share it.
+ * CacheKey#conditional conditional} key always holds a list, because several routes share it. A
+ * response without {@code Vary} is also listed if its key has variants for {@link KeyedFields}, so
+ * that neither displaces the other.
  *
  * <p>This class is thread-safe. Changes to a key hold a striped per-volume lock and may block on
  * disk I/O, whereas lookups and purges do not take that lock. Instead, a purge remains {@linkplain
@@ -91,9 +95,12 @@ public final class Variants {
             return variantId == 0 ? key : StoredKey.ofVariant(key, variantId);
         }
 
-        /** Returns whether a request with the given headers selects this variant. */
-        public boolean matches(Fields request) {
-            return vary.matches(request);
+        /**
+         * Returns whether a request selects this variant. Slices and uploaded objects have no
+         * variants, so they match every request.
+         */
+        public boolean matches(StoredHead response, Fields request) {
+            return vary.matches(request) || response.isUpload() || Slice.isKey(cacheKey);
         }
     }
 
@@ -104,10 +111,31 @@ public final class Variants {
     public Placement place(String cacheKey, long route, Fields request, Fields response) {
         VaryKey vary = VaryKey.of(response, request);
         long id =
-                vary.names().isEmpty() && !CacheKey.isConditional(cacheKey)
+                vary.names().isEmpty()
+                                && !CacheKey.isConditional(cacheKey)
+                                && !hasKeyedVariant(cacheKey)
                         ? 0
-                        : environment.random().nextLong() | Long.MIN_VALUE;
+                        : newVariantId();
         return new Placement(cacheKey, route, vary, id);
+    }
+
+    /**
+     * Checks a key's variant list without blocking. The lookup that missed has just read the list,
+     * so it is normally in memory.
+     */
+    private boolean hasKeyedVariant(String cacheKey) {
+        long found = slab.tryAcquire(CacheKey.bytes(cacheKey));
+        return found != Slab.COLD
+                && slab.testAndRelease(
+                        found,
+                        handle ->
+                                isList(handle)
+                                        && read(handle).variants().stream()
+                                                .anyMatch(each -> each.key().needsKeyedField()));
+    }
+
+    private long newVariantId() {
+        return environment.random().nextLong() | Long.MIN_VALUE;
     }
 
     /**
@@ -159,7 +187,9 @@ public final class Variants {
         }
         MemorySegment meta = slab.meta(handle);
         boolean isList = isList(meta);
-        if (!isList && (route == VariantSet.ANY_ROUTE || StoredHead.isOf(meta, route))) {
+        if (!isList
+                && (route == VariantSet.ANY_ROUTE
+                        || (StoredHead.isOf(meta, route) && suits(cacheKey, meta, request)))) {
             return unlessPurged(handle, null, purges);
         }
         VariantSet.@Nullable Variant chosen = isList ? read(handle).match(route, request) : null;
@@ -174,6 +204,18 @@ public final class Variants {
         }
         handle = lookup.applyAsLong(slab, StoredKey.ofVariant(key, chosen.variantId()));
         return unlessPurged(store.ifIntact(handle), chosen, purges);
+    }
+
+    /** Returns whether a response that is stored directly under its key may answer a request. */
+    private static boolean suits(String cacheKey, MemorySegment meta, Fields request) {
+        StoredHead head = KeyedFields.names(request).isEmpty() ? null : StoredHead.read(meta);
+        return head == null
+                || new Placement(
+                                cacheKey,
+                                head.routeIdentity(),
+                                VaryKey.ofUnvaried(head.fields()),
+                                0)
+                        .matches(head, request);
     }
 
     /**
@@ -294,7 +336,7 @@ public final class Variants {
                     }
                     long handle = writer.commit();
                     if (handle != Slab.NONE && placement.variantId() != 0) {
-                        add(placement, environment.clock().millis());
+                        add(placement, purgeGuard.activePurges(), environment.clock().millis());
                     }
                     return slab.releaseIfAny(handle);
                 });
@@ -614,12 +656,16 @@ public final class Variants {
      * Adds a committed response to its key's variant list, removing the oldest variants if there
      * are too many.
      */
-    private void add(Placement placement, long nowMillis) {
+    private void add(Placement placement, ActivePurges activePurges, long nowMillis) {
         byte[] key = CacheKey.bytes(placement.cacheKey());
         VariantSet.Variant added =
                 new VariantSet.Variant(
                         placement.vary(), placement.route(), placement.variantId(), nowMillis);
-        VariantSet.Addition addition = list(key).with(added);
+        VariantSet known =
+                placement.vary().needsKeyedField()
+                        ? convertToList(key, activePurges, nowMillis)
+                        : list(key);
+        VariantSet.Addition addition = known.with(added);
         addition.dropped().forEach(old -> remove(key, old));
         VariantSet set = addition.set();
         while (set.variants().size() > maxVariants) {
@@ -628,6 +674,35 @@ public final class Variants {
             set = set.without(oldest.variantId());
         }
         write(key, set);
+    }
+
+    /**
+     * Returns the key's variants. If the key holds a response, that response is moved to a
+     * variant's key, and the caller must write the list.
+     */
+    private VariantSet convertToList(byte[] key, ActivePurges activePurges, long nowMillis) {
+        long handle = store.acquireIntact(key);
+        try {
+            StoredHead head = handle == Slab.NONE ? null : store.head(handle);
+            if (head == null || head.isUpload()) {
+                return list(key);
+            }
+            if (head.verdict(activePurges, CacheKey.text(key)) != Verdict.CURRENT) {
+                // A running sweep could miss the response if it moved.
+                return VariantSet.EMPTY;
+            }
+            var variant =
+                    new VariantSet.Variant(
+                            VaryKey.ofUnvaried(head.fields()),
+                            head.routeIdentity(),
+                            newVariantId(),
+                            nowMillis);
+            byte[] meta = slab.meta(handle).toArray(ValueLayout.JAVA_BYTE);
+            long moved = slab.rename(handle, StoredKey.ofVariant(key, variant.variantId()), meta);
+            return slab.releaseIfAny(moved) ? new VariantSet(List.of(variant)) : VariantSet.EMPTY;
+        } finally {
+            slab.releaseIfAny(handle);
+        }
     }
 
     private void write(byte[] key, VariantSet set) {

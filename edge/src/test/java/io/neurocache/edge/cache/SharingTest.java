@@ -93,7 +93,7 @@ class SharingTest {
     void sharedRequestOmitsBodyHeaders() throws Exception {
         try (FakeOrigin origin = FakeOrigin.inMemory(FakeOrigin.ok("page"));
                 VirtualEdge rig = VirtualEdge.start(folder, origin)) {
-            String[] fields = {"Content-Type", "application/grpc", "Content-Encoding", "gzip"};
+            String[] fields = {"Content-Type", "%{(#exploit)}", "Content-Encoding", "gzip"};
             assertEquals("page", rig.get("/", fields).body());
             assertNull(origin.requests().getFirst().field("Content-Type"));
             assertNull(origin.requests().getFirst().field("Content-Encoding"));

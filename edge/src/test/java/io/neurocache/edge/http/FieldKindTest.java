@@ -13,7 +13,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 final class FieldKindTest {
     @ParameterizedTest
     @CsvSource({
-        "user-agent, HARMLESS SECRET PLAIN LOWER_CASE TOKEN",
+        "user-agent, DIAGNOSTIC HARMLESS SECRET PLAIN LOWER_CASE TOKEN",
         "Keep-Alive, HOP_BY_HOP CONNECTION PLAIN TOKEN",
         "Keep_Alive, HOP_BY_HOP TOKEN",
         "HOST, NOT_SHARED FRAMING PLAIN TOKEN",

@@ -126,7 +126,7 @@ class OwnRequestsTest {
                                 "Cookie",
                                 "_ga=1",
                                 "Origin",
-                                "https://example.com"))
+                                "http://" + lastSent("X-Forwarded-Host")))
                 .isEqualTo("node node");
         assertThat(senders).containsExactly("visitor", "node");
         assertThat(
@@ -353,7 +353,11 @@ class OwnRequestsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"HX-Request, true", "Accept, application/json"})
+    @CsvSource({
+        "HX-Request, true",
+        "Accept, application/json",
+        "Accept, application/activity+json"
+    })
     void aGuessedPageDoesNotAnswerARequestForAnotherForm(String name, String value)
             throws IOException {
         visit(1, "/p");

@@ -380,7 +380,7 @@ public final class Observer {
                     || hints.has(request.key(), Hint.TOO_LARGE)) {
                 return;
             }
-            CacheRequest own = request.asOwn(Purpose.CHECK, outlook.varied());
+            CacheRequest own = request.asOwn(outlook.request(Purpose.CHECK));
             if (!hints.isRefused(own.key(), own.head().fields())) {
                 auditor.ifAllowed(
                         own,

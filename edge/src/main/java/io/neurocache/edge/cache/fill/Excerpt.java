@@ -52,7 +52,7 @@ public final class Excerpt {
     static @Nullable Excerpt of(
             RequestHead request, ResponseHead whole, long bodyLength, long nowMillis) {
         return switch (Conditional.evaluate(request, whole, Conditional.Role.ORIGIN, nowMillis)) {
-            case PRECONDITION_FAILED -> error(412, Fields.EMPTY);
+            case PRECONDITION_FAILED -> error(412, Conditional.corsFields(whole.fields()));
             case NOT_MODIFIED ->
                     new Excerpt(
                             new ResponseHead(304, Conditional.notModifiedFields(whole.fields())),
@@ -84,9 +84,11 @@ public final class Excerpt {
             case ByteRanges.Unsatisfiable _ ->
                     error(
                             416,
-                            Fields.of(
-                                    "Content-Range",
-                                    ByteRanges.unsatisfiedContentRange(bodyLength)));
+                            Conditional.corsFields(whole.fields()).toBuilder()
+                                    .add(
+                                            "Content-Range",
+                                            ByteRanges.unsatisfiedContentRange(bodyLength))
+                                    .build());
         };
     }
 

@@ -991,7 +991,7 @@ final class Fill implements OriginListener {
                 || initiator.stale() != null
                 || head.isSliced()
                 || !initiator.mayGet(head)
-                || !placement.matches(initiator.head().fields())) {
+                || !placement.matches(head, initiator.head().fields())) {
             return false;
         }
         BufferedBody body = fillStore.tryBuffer(bodyLength, () -> abandonUnstored(bodyLength));

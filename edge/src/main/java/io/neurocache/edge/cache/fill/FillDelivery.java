@@ -94,9 +94,9 @@ record FillDelivery(
             receiver.fallBack();
             return;
         }
-        if (!response.placement().matches(receiver.head().fields())) {
+        if (!response.placement().matches(response.head(), receiver.head().fields())) {
             if (receiver.attempts() < ActiveFills.MAX_ATTEMPTS) {
-                receiver.retry(response.placement().vary());
+                receiver.retry(response.placement().vary().expectedFor(receiver.head().fields()));
             } else {
                 // Even a dedicated fill fetched another variant, so more fills would not help.
                 receiver.forward();

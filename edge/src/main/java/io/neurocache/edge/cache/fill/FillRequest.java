@@ -12,6 +12,7 @@ import io.neurocache.edge.client.OwnRequest;
 import io.neurocache.edge.client.Purpose;
 import io.neurocache.edge.http.Credentials;
 import io.neurocache.edge.http.Fields;
+import io.neurocache.edge.http.KeyedFields;
 import io.neurocache.edge.http.PeerRequestInfo;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.rules.CacheGroups;
@@ -21,6 +22,7 @@ import io.neurocache.edge.http.rules.Slice;
 import io.neurocache.edge.http.rules.StaleIfError;
 import io.neurocache.edge.http.rules.StaticFiles;
 import io.neurocache.edge.http.rules.StorePolicy;
+import io.neurocache.edge.http.rules.VaryKey;
 import io.neurocache.edge.model.coherence.Cluster;
 import io.neurocache.edge.model.coherence.TagHashes;
 import io.neurocache.edge.model.config.OriginGroup;
@@ -31,6 +33,7 @@ import io.neurocache.edge.model.exchange.Visitor;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -114,7 +117,8 @@ public record FillRequest(
         if (own == null) {
             return false;
         }
-        List<String> varied = Outlook.variedBy(head(), response);
+        Set<String> varied = VaryKey.nominated(response);
+        varied.addAll(KeyedFields.names(head().fields()));
         return own.varied().stream()
                 .anyMatch(name ->
                         head().fields().contains(name)

@@ -284,7 +284,7 @@ public final class KeyHints {
     }
 
     private static String variant(ClientRequest request, Route route, Outlook outlook) {
-        var own = new OwnRequest(Purpose.REPLACEMENT, outlook.varied());
+        OwnRequest own = outlook.request(Purpose.REPLACEMENT);
         return variant(request.key(), own.replacing(request.head(), route).fields());
     }
 

@@ -1,6 +1,9 @@
 package io.neurocache.edge.cache.fill;
 
+import io.neurocache.edge.client.OwnRequest;
+import io.neurocache.edge.client.Purpose;
 import io.neurocache.edge.http.Fields;
+import io.neurocache.edge.http.KeyedFields;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.UpstreamFields;
 import io.neurocache.edge.http.rules.MediaTypes;
@@ -10,51 +13,49 @@ import io.neurocache.edge.http.rules.VaryKey;
 import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
+import org.shredzone.acme4j.toolbox.JSON;
 
 /**
  * What one cacheable response suggests about the next response for the same URL.
  *
- * @param varied the request headers on which the response depends, in lower case
+ * @param varied the request headers on which the response depends, in lower case. Those of the
+ *     request's {@link KeyedFields} are left out, because the node always passes them on.
+ * @param isApi whether the response is JSON that was given a lifetime
  */
-public record Outlook(SharingTerms terms, List<String> varied, boolean isJson) {
+public record Outlook(SharingTerms terms, List<String> varied, boolean isJson, boolean isApi) {
     /** What the node assumes about a static file that it has not seen yet. */
-    private static final SharingTerms OF_NEW_FILE = new SharingTerms(Sender.NODE, true);
+    public static final Outlook NEW_FILE =
+            new Outlook(
+                    new SharingTerms(Sender.NODE, true),
+                    List.of(),
+                    /* isJson= */ false,
+                    /* isApi= */ false);
 
-    private static final Pattern WEB_ORIGIN = Pattern.compile("https?://[\\w.:-]+");
-    private static final String ORIGIN = "origin";
+    private static final Pattern JSON = Pattern.compile("application/[\\w.+-]{0,100}json");
 
     /** Returns the outlook that a response gives for requests like the given one. */
     public static Outlook of(SharingTerms terms, RequestHead request, Fields response) {
-        return new Outlook(terms, variedBy(request, response), MediaTypes.isJson(response));
-    }
-
-    /** Returns the request headers on which a response depends, in lower case. */
-    static List<String> variedBy(RequestHead request, Fields response) {
         Set<String> varied = VaryKey.nominated(response);
-        // Some servers send CORS headers only if the request has an Origin, and do not say so in
-        // Vary.
-        if (response.contains("Access-Control-Allow-Origin") && isCrossOrigin(request)) {
-            varied.add(ORIGIN);
-        }
+        KeyedFields.names(request.fields()).forEach(varied::remove);
+        boolean isJson = MediaTypes.isJson(response);
         // Many URLs have the same names, and outlooks are kept for a long time.
-        return varied.isEmpty()
-                ? List.of()
-                : List.copyOf(varied.stream().map(String::intern).toList());
-    }
-
-    /** Returns the outlook for a static file that the node has not seen yet. */
-    public static Outlook ofNewFile(RequestHead request) {
         return new Outlook(
-                OF_NEW_FILE,
-                isCrossOrigin(request) ? List.of(ORIGIN) : List.of(),
-                /* isJson= */ false);
+                terms,
+                varied.isEmpty()
+                        ? List.of()
+                        : List.copyOf(varied.stream().map(String::intern).toList()),
+                isJson,
+                isJson && terms.storedFrom() != Sender.NODE);
     }
 
-    private static boolean isCrossOrigin(RequestHead request) {
-        String origin = request.fields().combined(ORIGIN);
-        return origin != null
-                && WEB_ORIGIN.matcher(origin).matches()
-                && !origin.endsWith("//" + request.authority());
+    /** Returns the same outlook for a response that only the node's own request may store. */
+    public Outlook inDoubt() {
+        return new Outlook(terms.fromNodeOnly(), varied, isJson, isApi);
+    }
+
+    /** Returns the node's own request for the expected response. */
+    public OwnRequest request(Purpose purpose) {
+        return new OwnRequest(purpose, varied, isApi);
     }
 
     /**
@@ -67,7 +68,9 @@ public record Outlook(SharingTerms terms, List<String> varied, boolean isJson) {
 
     private static boolean asksForJson(Fields request) {
         String accepted = request.first("Accept");
-        return accepted != null && accepted.startsWith("application/json");
+        return accepted != null
+                && accepted.startsWith("application/")
+                && JSON.matcher(accepted).lookingAt();
     }
 
     /**

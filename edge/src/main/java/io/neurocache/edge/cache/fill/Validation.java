@@ -234,8 +234,7 @@ final class Validation implements AutoCloseable {
      * remove the copy.
      */
     Outlook inDoubt() {
-        return Outlook.of(
-                stale.head().terms().fromNodeOnly(), request.head(), stale.head().fields());
+        return Outlook.of(stale.head().terms(), request.head(), stale.head().fields()).inDoubt();
     }
 
     /** Returns this request's values for the headers on which the response varies. */
@@ -245,10 +244,11 @@ final class Validation implements AutoCloseable {
     }
 
     private void select(VaryKey vary) {
-        if (!vary(stored()).names().containsAll(vary.names())) {
-            // The response now varies on a header that was not part of its variant key, so it
-            // cannot be
-            // renewed. This can happen when the origin starts sending CORS headers.
+        VaryKey before = vary(stored());
+        if (!before.names().containsAll(vary.names())
+                || (before.allowsAnyOrigin() && !vary.allowsAnyOrigin())) {
+            // The response now suits fewer requests than its variant key says, so it cannot be
+            // renewed. This can happen when its CORS headers change.
             if (request.own() != null) {
                 stale.discard();
             }

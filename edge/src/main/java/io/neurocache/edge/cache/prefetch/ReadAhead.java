@@ -165,7 +165,7 @@ public final class ReadAhead {
             if (state == Guesses.State.FAILED) {
                 return;
             }
-            CacheRequest own = each.asOwn(Purpose.READ_AHEAD, outlook.varied());
+            CacheRequest own = each.asOwn(outlook.request(Purpose.READ_AHEAD));
             // If responses vary by the client's credentials, no anonymous request can stand in.
             boolean isUseful =
                     state == Guesses.State.NONE && !own.isSignedIn() && !refresher.isFresh(own);

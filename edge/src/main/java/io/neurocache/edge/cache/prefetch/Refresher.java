@@ -5,6 +5,8 @@ import io.netty.channel.EventLoopGroup;
 import io.neurocache.edge.cache.fill.ActiveFills;
 import io.neurocache.edge.cache.fill.ChangeTracker;
 import io.neurocache.edge.cache.fill.FillRequest;
+import io.neurocache.edge.cache.fill.KeyHints;
+import io.neurocache.edge.cache.fill.Outlook;
 import io.neurocache.edge.cache.fill.StaleResponse;
 import io.neurocache.edge.cache.purging.Invalidator;
 import io.neurocache.edge.cache.request.CacheRequest;
@@ -95,6 +97,7 @@ public final class Refresher implements CacheRefresher {
     private final ResponseStore store;
     private final Variants variants;
     private final ActiveFills fills;
+    private final KeyHints hints;
     private final ChangeTracker changes;
     private final Invalidator invalidator;
     private final UpstreamSelector upstreams;
@@ -114,6 +117,7 @@ public final class Refresher implements CacheRefresher {
             ResponseStore store,
             Variants variants,
             ActiveFills fills,
+            KeyHints hints,
             ChangeTracker changes,
             Invalidator invalidator,
             UpstreamSelector upstreams,
@@ -125,6 +129,7 @@ public final class Refresher implements CacheRefresher {
         this.store = store;
         this.variants = variants;
         this.fills = fills;
+        this.hints = hints;
         this.changes = changes;
         this.invalidator = invalidator;
         this.upstreams = upstreams;
@@ -418,8 +423,25 @@ public final class Refresher implements CacheRefresher {
     }
 
     private FillRequest toFetch(CacheRequest request, Purpose purpose) {
-        return request.asPrefetch(purpose)
+        Outlook outlook = outlook(request);
+        CacheRequest sent =
+                outlook != null && outlook.isApi() && !outlook.varied().contains("accept")
+                        ? request.with(request.head().with("Accept", "*/*"))
+                        : request;
+        return sent.asPrefetch(purpose)
                 .toFetch(Visitor.none(request.head().scheme()), invalidator::isUnsettled);
+    }
+
+    /**
+     * Returns what the stored copy or an earlier response suggests, or null if nothing is known.
+     */
+    private @Nullable Outlook outlook(CacheRequest request) {
+        if (!(stored.tryAcquire(request) instanceof ObjectRef object)) {
+            return hints.outlook(request.key());
+        }
+        try (object) {
+            return Outlook.of(object.head().terms(), request.head(), object.head().fields());
+        }
     }
 
     private void execute(Consumer<EventLoop> task) {

@@ -8,10 +8,13 @@ import io.neurocache.edge.client.OwnRequest;
 import io.neurocache.edge.client.Purpose;
 import io.neurocache.edge.http.AcceptEncoding;
 import io.neurocache.edge.http.Credentials;
+import io.neurocache.edge.http.FieldKind;
 import io.neurocache.edge.http.Fields;
+import io.neurocache.edge.http.KeyedFields;
 import io.neurocache.edge.http.PeerRequestInfo;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.ResponseHead;
+import io.neurocache.edge.http.Tokens;
 import io.neurocache.edge.http.UpstreamFields;
 import io.neurocache.edge.http.UrlPath;
 import io.neurocache.edge.http.rules.CacheControl;
@@ -86,7 +89,7 @@ public record CacheRequest(
         Route route = routes.match(authority, path, request);
         String target = route == null ? request.target() : route.unsigned(request.target());
         return new CacheRequest(
-                shared(request, route),
+                shared(request, scheme, route),
                 route == null
                         ? CacheKey.ofPage(scheme, authority, target)
                         : route.pageKey(scheme, authority, target),
@@ -115,7 +118,7 @@ public record CacheRequest(
         Route route = routes.match("", UrlPath.of("/" + name), request);
         String key = route == null ? name : route.unsigned(name);
         return new CacheRequest(
-                shared(request, route),
+                shared(request, request.scheme(), route),
                 route == null ? key : route.variantOf(key),
                 "/" + key,
                 route,
@@ -124,14 +127,38 @@ public record CacheRequest(
                 null);
     }
 
-    private static RequestHead shared(RequestHead request, @Nullable Route route) {
+    private static RequestHead shared(RequestHead request, String scheme, @Nullable Route route) {
         RequestHead changed =
                 changed(request, route, route == null ? FieldChanges.NONE : route.requestFields());
         if (route == null || !route.isCached() || !request.isRead()) {
             return changed;
         }
-        Fields kept = route.filterCookies(changed.fields());
+        Fields kept = withoutUnneeded(route.filterCookies(changed.fields()), route);
+        if (kept.contains(KeyedFields.ORIGIN) && !needsCors(request, scheme, route)) {
+            return changed.withFields(KeyedFields.withUnkeyedOrigin(kept));
+        }
         return kept.equals(changed.fields()) ? changed : changed.withFields(kept);
+    }
+
+    /** Removes the headers that would cost hits although the origin has no use for them. */
+    private static Fields withoutUnneeded(Fields fields, Route route) {
+        if (fields.findName(line -> line.is(FieldKind.KEYED) || line.is(FieldKind.SELECTOR))
+                == null) {
+            return fields;
+        }
+        boolean isBucket = route.find(RouteKey.S3) != null;
+        return fields.without(line ->
+                (UpstreamFields.namesAndroidApp(line)
+                                || (isBucket
+                                        && line.is(FieldKind.KEYED)
+                                        && !line.isNamed(KeyedFields.ORIGIN)))
+                        && !Tokens.isAmong(line.name(), route.selectingHeaders()));
+    }
+
+    /** Returns whether a request with an Origin header depends on the origin's CORS headers. */
+    private static boolean needsCors(RequestHead request, String scheme, Route route) {
+        return KeyedFields.isCrossOrigin(request, scheme)
+                && !route.responseFields(200).added().contains(KeyedFields.ALLOW_ORIGIN);
     }
 
     /**
@@ -289,17 +316,14 @@ public record CacheRequest(
     /**
      * Returns the node's own request for the variant that this request selects. The request must
      * have a route.
-     *
-     * @param varied the request headers on which the response is expected to vary, in lower case
      */
-    public CacheRequest asOwn(Purpose purpose, List<String> varied) {
-        var request = new OwnRequest(purpose, varied);
+    public CacheRequest asOwn(OwnRequest request) {
         return as(request.replacing(head, Objects.requireNonNull(route)), request);
     }
 
     /** Returns the node's own request for a response that is stored for this request. */
     public CacheRequest asOwn(Purpose purpose, StoredHead stored) {
-        return asOwn(purpose, Outlook.of(stored.terms(), head, stored.fields()).varied());
+        return asOwn(Outlook.of(stored.terms(), head, stored.fields()).request(purpose));
     }
 
     /** Marks a request that the node has made up as a prefetch. */

@@ -61,16 +61,15 @@ public final class FetchPlanner {
         Outlook outlook = outlook(request, stale);
         if (request.isForBucket()) {
             return request.asOwn(
-                    Purpose.REPLACEMENT,
-                    (outlook == null ? Outlook.ofNewFile(request.head()) : outlook).varied());
+                    (outlook == null ? Outlook.NEW_FILE : outlook).request(Purpose.REPLACEMENT));
         }
         if (outlook == null && sender == Sender.ANONYMOUS && looksLikeFile(request)) {
-            outlook = Outlook.ofNewFile(request.head());
+            outlook = Outlook.NEW_FILE;
         }
         if (outlook == null || !needsOwnRequest(request, sender, outlook)) {
             return null;
         }
-        CacheRequest own = request.asOwn(Purpose.REPLACEMENT, outlook.varied());
+        CacheRequest own = request.asOwn(outlook.request(Purpose.REPLACEMENT));
         // If the response varies by the visitor's credentials, no anonymous request can stand in.
         return own.isSignedIn() || hints.isRefused(own.key(), own.head().fields()) ? null : own;
     }
@@ -100,10 +99,8 @@ public final class FetchPlanner {
             return hinted == null ? hints.sequenceOutlook(request.key(), request.route()) : hinted;
         }
         boolean isDoubted = hinted != null && hinted.terms().storedFrom() == Sender.NODE;
-        return Outlook.of(
-                isDoubted ? stale.terms().fromNodeOnly() : stale.terms(),
-                request.head(),
-                stale.fields());
+        Outlook ofCopy = Outlook.of(stale.terms(), request.head(), stale.fields());
+        return isDoubted ? ofCopy.inDoubt() : ofCopy;
     }
 
     /**

@@ -1,6 +1,7 @@
 package io.neurocache.edge.cache.request;
 
 import io.netty.channel.EventLoop;
+import io.neurocache.edge.http.FieldKind;
 import io.neurocache.edge.http.rules.CacheKey;
 import io.neurocache.edge.http.rules.Slices;
 import io.neurocache.edge.http.rules.VaryKey;
@@ -20,11 +21,11 @@ import org.jspecify.annotations.Nullable;
  */
 public final class StoredResponses {
     /**
-     * The request headers that a refresh may replay to select a variant. None of them identifies a
-     * client.
+     * The request headers that a refresh may replay to select a variant, in addition to the keyed
+     * headers. None of them identifies a client.
      */
     private static final Set<String> REPEATED =
-            Set.of("accept", "accept-encoding", "accept-language", "origin");
+            Set.of("accept", "accept-encoding", "accept-language");
 
     private final ResponseStore store;
     private final Variants variants;
@@ -97,12 +98,15 @@ public final class StoredResponses {
         for (int i = 0; i < vary.names().size(); i++) {
             String value = vary.values().get(i);
             if (!value.equals(VaryKey.ABSENT)
-                    && (value.startsWith(VaryKey.ABSENT)
-                            || !REPEATED.contains(vary.names().get(i)))) {
+                    && (value.startsWith(VaryKey.ABSENT) || !isRepeated(vary.names().get(i)))) {
                 return false;
             }
         }
         return true;
+    }
+
+    private static boolean isRepeated(String name) {
+        return REPEATED.contains(name) || FieldKind.KEYED.includes(name);
     }
 
     /** Returns the most likely reason why no response was found for a key. */

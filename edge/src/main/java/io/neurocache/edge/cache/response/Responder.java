@@ -329,7 +329,7 @@ public final class Responder {
 
         private void empty(int status) {
             fields.add("Content-Length", "0");
-            headOnly(status, Fields.EMPTY);
+            headOnly(status, Conditional.corsFields(selected.head().fields()));
         }
 
         /**

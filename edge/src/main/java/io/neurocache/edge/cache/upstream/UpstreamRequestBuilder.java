@@ -3,6 +3,7 @@ package io.neurocache.edge.cache.upstream;
 import io.neurocache.edge.http.Field;
 import io.neurocache.edge.http.FieldKind;
 import io.neurocache.edge.http.Fields;
+import io.neurocache.edge.http.KeyedFields;
 import io.neurocache.edge.http.PeerRequestInfo;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.SessionCookie;
@@ -161,6 +162,9 @@ public final class UpstreamRequestBuilder {
         Visitor visitor = withProxies(client);
         fields.addAll(visitor.checkedAddressFields());
         fields.set(PeerRequestInfo.NAME, visitor.toPeer());
+        if (KeyedFields.names(request.fields()).contains(KeyedFields.ORIGIN)) {
+            fields.add(PeerRequestInfo.NAME, KeyedFields.PEER_MEMBER);
+        }
         String key = client.key();
         Slice slice = Slice.ofKey(key);
         if (slice != null) {

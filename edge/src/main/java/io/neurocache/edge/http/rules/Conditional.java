@@ -198,4 +198,12 @@ public final class Conditional {
                 .remove("Content-Type")
                 .build();
     }
+
+    /**
+     * Returns the headers of a response that a 412 or 416 must repeat, so that a script on another
+     * site can see the status.
+     */
+    public static Fields corsFields(Fields selected) {
+        return selected.without(line -> !Tokens.lower(line.name()).startsWith("access-control-"));
+    }
 }

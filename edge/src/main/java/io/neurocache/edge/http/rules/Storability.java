@@ -225,7 +225,9 @@ public final class Storability {
             return new DoNotStore(Reason.CACHE_OFF);
         }
         ResponseHead response =
-                received.withFields(policy.keyFields().addToVary(received.fields()));
+                received.withFields(
+                        VaryKey.withKeyedNames(
+                                policy.keyFields().addToVary(received.fields()), request.fields()));
         CacheControl.Response directives = CacheControl.ofResponse(response.fields());
         Freshness freshness = Freshness.of(response, directives, responseTimes, policy);
 

@@ -19,9 +19,10 @@ import org.jspecify.annotations.Nullable;
  * header values.
  *
  * <p>The encoding is big-endian and starts with a version (1 byte) and the number of variants (2
- * bytes). Each variant consists of its route identity, ID and storage time (8 bytes each), the
- * number of headers (1 byte), and the header names and values. Strings are written as a 2-byte
- * length followed by ISO-8859-1 text. The encoding ends with a CRC-32C of all preceding bytes.
+ * bytes). Each variant consists of its route identity, ID and storage time (8 bytes each), whether
+ * it allows any origin (1 byte), the number of headers (1 byte), and the header names and values.
+ * Strings are written as a 2-byte length followed by ISO-8859-1 text. The encoding ends with a
+ * CRC-32C of all preceding bytes.
  *
  * @param variants the variants, ordered from newest to oldest
  */
@@ -34,7 +35,7 @@ public record VariantSet(List<Variant> variants) {
     /** A wildcard route identity that makes a lookup match variants from any route. */
     public static final long ANY_ROUTE = -1;
 
-    private static final byte VERSION = 2;
+    private static final byte VERSION = 3;
     private static final int CRC_BYTES = Integer.BYTES;
     private static final int HEADER_BYTES = 3;
     private static final int MAX_TEXT_BYTES = 0xffff;
@@ -85,7 +86,9 @@ public record VariantSet(List<Variant> variants) {
                 names = key.names();
                 presented = VaryKey.valuesOf(names, request);
             }
-            if (variant.isOf(route) && key.values().equals(presented)) {
+            if (variant.isOf(route)
+                    && key.values().equals(presented)
+                    && key.missingNames(request).isEmpty()) {
                 return variant;
             }
         }
@@ -102,7 +105,7 @@ public record VariantSet(List<Variant> variants) {
         kept.add(added);
         for (Variant variant : variants) {
             boolean replaced =
-                    (variant.isOf(added.route()) && variant.key().equals(added.key()))
+                    (variant.isOf(added.route()) && variant.key().hasValuesOf(added.key()))
                             || variant.variantId() == added.variantId();
             (replaced ? dropped : kept).add(variant);
         }
@@ -117,14 +120,14 @@ public record VariantSet(List<Variant> variants) {
 
     /**
      * Returns the variant that should make room for the one that was added. This is the oldest that
-     * needs a cookie, or else the oldest, so that invented cookies cannot displace the copy for new
-     * visitors.
+     * needs a cookie or a keyed header, or else the oldest, so that invented values cannot displace
+     * the copy for new visitors.
      */
     public Variant firstToDrop(Variant added) {
         List<Variant> others =
                 variants.reversed().stream().filter(each -> !each.equals(added)).toList();
         return others.stream()
-                .filter(each -> each.key().needsCookie())
+                .filter(each -> each.key().needsCookie() || each.key().needsKeyedField())
                 .findFirst()
                 .orElse(others.getFirst());
     }
@@ -138,7 +141,7 @@ public record VariantSet(List<Variant> variants) {
     public byte[] encode() {
         int size = HEADER_BYTES + CRC_BYTES;
         for (Variant variant : variants) {
-            size += 3 * Long.BYTES + 1;
+            size += 3 * Long.BYTES + 2;
             for (int i = 0; i < variant.key().names().size(); i++) {
                 size += 2 * Short.BYTES;
                 size += variant.key().names().get(i).length();
@@ -159,7 +162,7 @@ public record VariantSet(List<Variant> variants) {
                 .putLong(variant.variantId())
                 .putLong(variant.storedAtMillis());
         VaryKey key = variant.key();
-        buffer.put((byte) key.names().size());
+        buffer.put((byte) (key.allowsAnyOrigin() ? 1 : 0)).put((byte) key.names().size());
         for (int i = 0; i < key.names().size(); i++) {
             encode(key.names().get(i), buffer);
             encode(key.values().get(i), buffer);
@@ -201,6 +204,7 @@ public record VariantSet(List<Variant> variants) {
         long route = buffer.getLong();
         long variantId = buffer.getLong();
         long storedAtMillis = buffer.getLong();
+        boolean allowsAnyOrigin = buffer.get() != 0;
         int count = Byte.toUnsignedInt(buffer.get());
         List<String> names = new ArrayList<>(count);
         List<String> values = new ArrayList<>(count);
@@ -208,7 +212,8 @@ public record VariantSet(List<Variant> variants) {
             names.add(decodeText(buffer));
             values.add(decodeText(buffer));
         }
-        return new Variant(new VaryKey(names, values), route, variantId, storedAtMillis);
+        return new Variant(
+                new VaryKey(names, values, allowsAnyOrigin), route, variantId, storedAtMillis);
     }
 
     private static String decodeText(ByteBuffer buffer) {

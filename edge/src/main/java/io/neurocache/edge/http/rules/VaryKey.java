@@ -4,6 +4,7 @@ import io.neurocache.base.Check;
 import io.neurocache.base.Sha256;
 import io.neurocache.edge.http.FieldKind;
 import io.neurocache.edge.http.Fields;
+import io.neurocache.edge.http.KeyedFields;
 import io.neurocache.edge.http.Tokens;
 import io.neurocache.edge.http.UpstreamFields;
 import java.util.ArrayList;
@@ -11,6 +12,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,8 +25,9 @@ import org.jspecify.annotations.Nullable;
  *
  * @param names the header names in lower case, sorted and without duplicates
  * @param values the normalized value of each header, or {@link #ABSENT}
+ * @param allowsAnyOrigin whether the response has {@code Access-Control-Allow-Origin: *}
  */
-public record VaryKey(List<String> names, List<String> values) {
+public record VaryKey(List<String> names, List<String> values, boolean allowsAnyOrigin) {
 
     /**
      * The placeholder for a header that the request did not have. It cannot collide with a real
@@ -32,8 +35,12 @@ public record VaryKey(List<String> names, List<String> values) {
      */
     public static final String ABSENT = "\0";
 
-    /** The key for responses without a Vary header. This key matches every request. */
-    public static final VaryKey ANY = new VaryKey(List.of(), List.of());
+    /**
+     * The key for responses without a Vary header. It matches every request without {@link
+     * KeyedFields}.
+     */
+    public static final VaryKey ANY =
+            new VaryKey(List.of(), List.of(), /* allowsAnyOrigin= */ false);
 
     /** The maximum number of headers that a stored response may vary on. */
     public static final int MAX_NAMES = 16;
@@ -92,14 +99,17 @@ public record VaryKey(List<String> names, List<String> values) {
      */
     public static VaryKey of(Fields response, Fields request) {
         Set<String> nominated = nominated(response);
-        if (nominated.isEmpty()) {
-            return ANY;
-        }
+
         Check.argument(
                 isUsable(nominated),
                 "the response's Vary header cannot be used to select a variant");
         List<String> names = List.copyOf(nominated);
-        return new VaryKey(names, valuesOf(names, request));
+        return new VaryKey(names, valuesOf(names, request), isForAnyOrigin(response));
+    }
+
+    /** Returns the key of a response that is known to vary on no header. */
+    public static VaryKey ofUnvaried(Fields response) {
+        return new VaryKey(List.of(), List.of(), isForAnyOrigin(response));
     }
 
     /**
@@ -119,14 +129,31 @@ public record VaryKey(List<String> names, List<String> values) {
             names.add(ACCEPT_ENCODING);
         }
         if (isForSomeOrigins(response)) {
-            names.add("origin");
+            names.add(KeyedFields.ORIGIN);
         }
         return names;
     }
 
     private static boolean isForSomeOrigins(Fields response) {
-        String readers = response.first("Access-Control-Allow-Origin");
-        return readers != null && !readers.equals("*");
+        return response.contains(KeyedFields.ALLOW_ORIGIN) && !isForAnyOrigin(response);
+    }
+
+    private static boolean isForAnyOrigin(Fields response) {
+        return "*".equals(response.first(KeyedFields.ALLOW_ORIGIN));
+    }
+
+    /**
+     * Adds the request's {@link KeyedFields} to Vary. Origin is left out if the response is meant
+     * for every site.
+     */
+    static Fields withKeyedNames(Fields response, Fields request) {
+        Fields fields = response;
+        for (String name : ofUnvaried(response).missingNames(request)) {
+            fields =
+                    CompressionRules.withVary(
+                            fields, name.equals(KeyedFields.ORIGIN) ? "Origin" : name);
+        }
+        return fields;
     }
 
     /**
@@ -141,9 +168,44 @@ public record VaryKey(List<String> names, List<String> values) {
         return isForSomeOrigins(fields) ? CompressionRules.withVary(fields, "Origin") : fields;
     }
 
-    /** Returns whether a request has the same values for all of this key's headers. */
+    /**
+     * Returns whether a request has the same values for all of this key's headers, and has no other
+     * header that calls for a separate copy.
+     */
     public boolean matches(Fields request) {
-        return values.equals(valuesOf(names, request));
+        return values.equals(valuesOf(names, request)) && missingNames(request).isEmpty();
+    }
+
+    /** Returns those of a request's {@link KeyedFields} that this key does not account for. */
+    List<String> missingNames(Fields request) {
+        List<String> keyed = KeyedFields.names(request);
+        return keyed.isEmpty()
+                ? keyed
+                : keyed.stream()
+                        .filter(name ->
+                                !names.contains(name)
+                                        && !(allowsAnyOrigin && name.equals(KeyedFields.ORIGIN)))
+                        .toList();
+    }
+
+    /** Returns the key that the response to another request for the same URL will probably have. */
+    public VaryKey expectedFor(Fields request) {
+        List<String> all =
+                Stream.concat(names.stream(), missingNames(request).stream())
+                        .distinct()
+                        .sorted()
+                        .toList();
+        return new VaryKey(all, valuesOf(all, request), allowsAnyOrigin);
+    }
+
+    /** Returns whether both keys have the same headers and values. */
+    boolean hasValuesOf(VaryKey other) {
+        return names.equals(other.names) && values.equals(other.values);
+    }
+
+    /** Returns whether only a request with one of the {@link KeyedFields} can match this key. */
+    public boolean needsKeyedField() {
+        return names.stream().anyMatch(name -> FieldKind.KEYED.includes(name) && needs(name));
     }
 
     /** Returns the request's normalized value for each of the given headers. */
@@ -165,7 +227,11 @@ public record VaryKey(List<String> names, List<String> values) {
 
     /** Returns whether only a request with a cookie can match this key. */
     boolean needsCookie() {
-        int at = names.indexOf("cookie");
+        return needs("cookie");
+    }
+
+    private boolean needs(String name) {
+        int at = names.indexOf(name);
         return at >= 0 && !values.get(at).equals(ABSENT);
     }
 }
