@@ -85,12 +85,13 @@ class Node(ExitStack):
 
 
 @contextmanager
-def cluster(size, logs, options=""):
+def cluster(size, logs, options="", env=None):
     """Yields the running nodes of a new cluster. The options are added to each node's command line."""
     members = [{"id": i + 1, "raft": f"127.0.0.1:{7000 + i}", "edge": f"127.0.0.1:{8080 + i}"} for i in range(size)]
     secret = secrets.token_hex(32)
 
     def start(node, member):
+        node.env |= env or {}
         home = Path(node.home)
         (home / "nodes.yaml").write_text(json.dumps({"nodes": members}))
         (home / "secret").touch(0o600)

@@ -134,6 +134,8 @@ final class NeurodTest {
             value = {
                 "3000|listen http 127.0.0.1:8088",
                 "3000 --observe|observe on",
+                "a.example=s3://files/site|/files/site; s3-region ",
+                "s3://files --not-found /error.html|not-found /error.html 404",
                 "3000 3001 --default-ttl 1m|origin http://localhost:3000, http://localhost:3001;"
                         + " default-ttl 1m",
                 "localhost:8080|edge-listen=127.0.0.1:8081",
@@ -159,6 +161,10 @@ final class NeurodTest {
                 "--listen 80|--listen: requires a site",
                 "3000 --origins a.yaml|--origins: cannot be combined",
                 "--observe|requires a site argument",
+                "s3://|a bucket must be s3://BUCKET",
+                "s3://files 3000|must not mix s3://",
+                "s3://files/../other|must be a plain path",
+                "s3://files --not-found /../a.html|must be an error page",
                 "3000 --default-ttl soon|default-ttl \"soon\": must be a whole number",
                 "a.example=3000 --acme a@b\",c:\"d|may only contain letters"
             })

@@ -59,4 +59,7 @@ public interface OriginClient {
      * monitored for as long as it has a health path or an outage.
      */
     default void configure(List<OriginGroup> groups) {}
+
+    /** Logs a failure that the caller has found in a response, at a limited rate. */
+    default void log(OriginFailure failure) {}
 }

@@ -53,6 +53,7 @@ public final class UrlPath {
     private static final String FRONT_CONTROLLER = "/index" + SCRIPT;
     private static final Pattern ENCODED_DOT = Pattern.compile("%2e", Pattern.CASE_INSENSITIVE);
     private static final Pattern RAW_BYTE = Pattern.compile("[\\x80-\\xff]");
+    private static final Pattern NOT_IN_FILE = Pattern.compile("//|[\\\\\\p{Cntrl}]");
     private static final Pattern SLASHES = Pattern.compile("/{2,}");
     private static final Pattern SEPARATORS = Pattern.compile("[/\\\\]");
     private static final Pattern PARAMETERS = Pattern.compile(";[^/]*+");
@@ -135,6 +136,14 @@ public final class UrlPath {
      */
     public boolean isAmbiguous() {
         return readings().isEmpty();
+    }
+
+    /**
+     * Returns whether the path can name a file, and no server would resolve it to a place outside
+     * the root. Such a path has no empty segments, dot segments, backslashes or control characters.
+     */
+    public boolean isFile() {
+        return !NOT_IN_FILE.matcher(decoded(path) + "/").find() && !isAmbiguous();
     }
 
     private boolean isPlain() {

@@ -123,7 +123,9 @@ public record Greeting(Edge edge, OperatorHandler handler, Origins origins, Prin
         if (diagnosis.verdict() == Diagnosis.Verdict.UNKNOWN) {
             // Origin failures are recorded only for client requests, so our own failed fetch leaves
             // the verdict unknown.
-            return "Unknown, because the origin did not respond. Check that it is running.";
+            return route != null && route.isBucket()
+                    ? "Unknown, because the bucket cannot be read. The log gives the reason."
+                    : "Unknown, because the origin did not respond. Check that it is running.";
         }
         boolean isCached = diagnosis.verdict() == Diagnosis.Verdict.CACHED;
         String text = (isCached ? "Cached" : diagnosis.title()) + ". " + diagnosis.text();
@@ -146,6 +148,11 @@ public record Greeting(Edge edge, OperatorHandler handler, Origins origins, Prin
      * result does not show whether a visitor's request would be cached.
      */
     private static String describeStatus(UrlReport report, OriginResponse response) {
+        Route route = report.route();
+        if (response.status() == 404 && route != null && route.notFound().isOn()) {
+            return "Not found. Check that the folder contains index.html, and that the node is"
+                    + " allowed to read it.";
+        }
         if (response.status() / 100 != 3) {
             return "The origin responded with status " + response.status() + ".";
         }

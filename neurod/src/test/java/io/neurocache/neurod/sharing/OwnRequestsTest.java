@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.neurocache.edge.client.OwnRequest;
 import io.neurocache.edge.client.Purpose;
 import io.neurocache.edge.http.glob.Glob;
+import io.neurocache.edge.model.config.NotFoundPage;
 import io.neurocache.edge.model.config.RouteKey;
 import io.neurocache.edge.model.config.Routes;
 import io.neurocache.edge.model.config.Rule;
@@ -50,7 +51,9 @@ class OwnRequestsTest {
     private final FakeOrigin origin =
             FakeOrigin.inMemory(
                     FakeOrigin.each((request, with) -> {
-                        boolean isNode = "192.88.99.1".equals(request.field("X-Forwarded-For"));
+                        boolean isNode =
+                                "192.88.99.1".equals(request.field("X-Forwarded-For"))
+                                        || "NeuroCache".equals(request.field("User-Agent"));
                         senders.add(isNode ? "node" : "visitor");
                         String answer = isNode ? toNode : toVisitor;
                         with.pause(Duration.ofMillis(10));
@@ -181,6 +184,8 @@ class OwnRequestsTest {
     private void serveBucket() {
         Rule rule =
                 Rules.of(Glob.of("**"), List.of(origin.address()))
+                        .with(RouteKey.NOT_FOUND, NotFoundPage.OFF)
+                        .with(RouteKey.ERROR_TTL, Duration.ZERO)
                         .with(RouteKey.S3, new S3Access("eu-central-1", "id", "secret", ""));
         rig.edge().activate(new Routes(List.of(rule)));
     }
@@ -209,7 +214,7 @@ class OwnRequestsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {403, 404, 503})
+    @ValueSource(ints = {400, 404, 503})
     void aBucketsErrorIsNotRequestedAgainForTheVisitor(int status) throws IOException {
         serveBucket();
         answer(status, "Content-Type: application/xml");

@@ -27,7 +27,6 @@ import io.neurocache.edge.model.coherence.Cluster;
 import io.neurocache.edge.model.coherence.TagHashes;
 import io.neurocache.edge.model.config.OriginGroup;
 import io.neurocache.edge.model.config.Route;
-import io.neurocache.edge.model.config.RouteKey;
 import io.neurocache.edge.model.config.UrlMap;
 import io.neurocache.edge.model.exchange.Visitor;
 import java.time.Duration;
@@ -99,8 +98,7 @@ public record FillRequest(
     /** Returns whose request the origin answers. */
     Sender sender() {
         Route route = client.route();
-        if (Slice.isKey(key())
-                || (own != null && route != null && route.find(RouteKey.S3) != null)) {
+        if (Slice.isKey(key()) || (own != null && route != null && route.isBucket())) {
             return Sender.IRRELEVANT;
         }
         if (own != null) {

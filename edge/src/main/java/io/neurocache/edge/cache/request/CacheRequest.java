@@ -294,7 +294,7 @@ public record CacheRequest(
     }
 
     boolean isForBucket() {
-        return route != null && route.find(RouteKey.S3) != null;
+        return route != null && route.isBucket();
     }
 
     /**

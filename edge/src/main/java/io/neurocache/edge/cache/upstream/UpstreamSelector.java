@@ -449,10 +449,29 @@ public final class UpstreamSelector {
     }
 
     /**
-     * Sends a request like {@link OriginClient#send}, and follows any redirects that the caller's
-     * route allows.
+     * Sends a request like {@link OriginClient#send}. It also finds the files of a static site, and
+     * follows any redirects that the caller's route allows.
      */
     public OriginCall askOrigin(
+            EventLoop loop,
+            OriginGroup group,
+            RequestHead head,
+            long bodyLength,
+            Caller caller,
+            OriginListener listener) {
+        boolean isStatic =
+                group.rules().notFound().isOn()
+                        && head.isRead()
+                        && bodyLength == 0
+                        && !head.fields().contains("Upgrade");
+        if (isStatic || group.rules().s3() != null) {
+            return new StaticSiteCall(this, loop, group, head, caller, listener).start();
+        }
+        return send(loop, group, head, bodyLength, caller, listener);
+    }
+
+    /** Works like {@link #askOrigin}, but requests exactly the given target. */
+    OriginCall send(
             EventLoop loop,
             OriginGroup group,
             RequestHead head,

@@ -4,12 +4,14 @@ import io.neurocache.base.Sha256;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.Tokens;
+import io.neurocache.edge.http.UrlPath;
 import io.neurocache.edge.model.config.S3Access;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.regex.MatchResult;
@@ -17,7 +19,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Signs requests for objects in private S3-compatible buckets, using AWS Signature Version 4.
+ * Prepares requests for S3-compatible buckets, and signs them with AWS Signature Version 4.
  *
  * <p>Clients must only be able to read objects. This class therefore signs only GET and HEAD
  * requests that specify an object key, and it removes their query strings. Without these
@@ -32,32 +34,51 @@ public final class S3Signer {
     private static final String ALGORITHM = "AWS4-HMAC-SHA256";
     private static final String NO_BODY = hex(Sha256.of(""));
 
+    /**
+     * The request headers that a bucket receives. Others could change what it does. For example,
+     * SeaweedFS checks the signature against {@code X-Forwarded-Host}.
+     */
+    private static final List<String> FORWARDED =
+            List.of(
+                    "Accept-Encoding",
+                    "Access-Control-Request-Headers",
+                    "Access-Control-Request-Method",
+                    "CDN-Loop",
+                    "If-Match",
+                    "If-Modified-Since",
+                    "If-None-Match",
+                    "If-Range",
+                    "If-Unmodified-Since",
+                    "Origin",
+                    "Range");
+
     private S3Signer() {}
 
     /**
-     * Returns a signed copy of a request that reads an object. Any other request is returned
-     * without a signature, so a private bucket will reject it with 403.
+     * Returns the request to send to a bucket. It is signed only if it reads an object and there
+     * are credentials.
      *
      * @param head the request, with the authority and target that the bucket's server will receive
      * @param bucketPath the prefix of the target, either {@code /bucket} or {@code /bucket/prefix}
+     * @param configured the fixed values of the route's {@code request-headers}
      */
     public static RequestHead sign(
-            S3Access access, RequestHead head, String bucketPath, Instant now) {
-        // Remove the client's x-amz-* headers, because servers reject them unless they are signed.
+            S3Access access, RequestHead head, String bucketPath, Fields configured, Instant now) {
         Fields.Builder fields =
-                head
-                        .fields()
-                        .without(line ->
-                                Tokens.lower(line.name()).startsWith("x-amz-")
-                                        || line.isNamed("Authorization"))
-                        .toBuilder();
+                head.fields().without(line -> !Tokens.isAmong(line.name(), FORWARDED)).toBuilder()
+                        .add("User-Agent", "NeuroCache")
+                        .setAll(configured);
         int query = head.target().indexOf('?');
         String raw = query < 0 ? head.target() : head.target().substring(0, query);
         String path = encode(ESCAPE.matcher(raw).replaceAll(S3Signer::decode));
-        if (!head.isRead() || !isObject(path, bucketPath)) {
-            return head.withFields(fields.build());
+        if (access.isPublic() || !head.isRead() || !isObject(path, bucketPath)) {
+            return head.withTarget(path).withFields(fields.build());
         }
         SortedMap<String, String> signed = new TreeMap<>();
+        // Servers reject x-amz-* headers that the signature does not cover.
+        configured
+                .without(line -> !Tokens.lower(line.name()).startsWith("x-amz-"))
+                .forEach((name, value) -> signed.put(Tokens.lower(name), value));
         signed.put("host", head.authority());
         signed.put("x-amz-content-sha256", NO_BODY);
         signed.put("x-amz-date", TIME.format(now));
@@ -67,24 +88,16 @@ public final class S3Signer {
         String authorization = authorization(access, head.method(), path, signed);
         signed.forEach((name, value) -> {
             if (!name.equals("host")) {
-                fields.add(name, value);
+                fields.set(name, value);
             }
         });
-        fields.add("Authorization", authorization);
+        fields.set("Authorization", authorization);
         return head.withTarget(path).withFields(fields.build());
     }
 
-    /**
-     * Returns whether a path refers to an object under {@code bucketPath}. Paths with dot segments
-     * or double slashes do not qualify, because they could point outside the bucket on servers that
-     * normalize paths.
-     */
     private static boolean isObject(String path, String bucketPath) {
-        String key = path.startsWith(bucketPath + "/") ? path.substring(bucketPath.length()) : "/";
-        return key.length() > 1
-                && !(key + "/").contains("//")
-                && !(key + "/").contains("/./")
-                && !(key + "/").contains("/../");
+        return path.startsWith(bucketPath + "/")
+                && UrlPath.of(path.substring(bucketPath.length())).isFile();
     }
 
     /**

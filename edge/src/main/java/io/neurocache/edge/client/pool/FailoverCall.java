@@ -555,8 +555,8 @@ final class FailoverCall extends PooledCall {
 
     /**
      * Returns the request to send to the current address. The address's path is prepended to the
-     * target, and the address's authority is used if the request has none. Requests to a private S3
-     * bucket always use the address's authority and are signed.
+     * target, and the address's authority is used if the request has none. Requests to an S3 bucket
+     * always use the address's authority and are prepared by {@link S3Signer}.
      */
     @Override
     public RequestHead addressedHead() {
@@ -573,7 +573,10 @@ final class FailoverCall extends PooledCall {
                         urls == null
                                 ? transfer.head().fields()
                                 : urls.toOrigin(transfer.head().fields(), address, host));
-        return s3 == null ? addressed : S3Signer.sign(s3, addressed, address.path(), Instant.now());
+        return s3 == null
+                ? addressed
+                : S3Signer.sign(
+                        s3, addressed, address.path(), group.site().healthFields(), Instant.now());
     }
 
     private long silenceNanos() {

@@ -8,6 +8,7 @@ import io.netty.util.concurrent.Ticker;
 import io.neurocache.edge.client.Caller;
 import io.neurocache.edge.client.OriginCall;
 import io.neurocache.edge.client.OriginClient;
+import io.neurocache.edge.client.OriginFailure;
 import io.neurocache.edge.client.OriginListener;
 import io.neurocache.edge.client.OriginOptions;
 import io.neurocache.edge.client.OriginStats;
@@ -165,6 +166,11 @@ public final class OriginPool implements OriginClient, AutoCloseable {
 
     HostResolver names() {
         return connections.names();
+    }
+
+    @Override
+    public void log(OriginFailure failure) {
+        calls.failures().failed(failure);
     }
 
     @Override

@@ -5,6 +5,8 @@ import io.neurocache.edge.cache.purging.Invalidator;
 import io.neurocache.edge.cache.upstream.UpstreamSelector;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.UploadStep;
+import io.neurocache.edge.http.rules.CacheGroups;
+import io.neurocache.edge.http.rules.CacheKey;
 import io.neurocache.edge.http.rules.CacheTag;
 import io.neurocache.edge.model.coherence.Cluster;
 import io.neurocache.edge.model.coherence.Cluster.Outcome;
@@ -12,6 +14,7 @@ import io.neurocache.edge.model.coherence.Cluster.Outcome.Committed;
 import io.neurocache.edge.model.coherence.Purge;
 import io.neurocache.edge.model.coherence.Purge.Target;
 import io.neurocache.edge.model.config.NameParser;
+import io.neurocache.edge.model.config.NotFoundPage;
 import io.neurocache.edge.model.config.Routes;
 import io.neurocache.edge.model.environment.EdgeContext;
 import io.neurocache.edge.model.exchange.BodyAggregator;
@@ -327,7 +330,10 @@ public final class ObjectApi {
         Stream<List<String>> groups =
                 switch (purge.target()) {
                     case KEYS ->
-                            split(all.flatMap(name -> routes.keysOf(name).stream()).distinct());
+                            split(
+                                    all.flatMap(name -> urlsOfFile(name, routes))
+                                            .flatMap(name -> routes.keysOf(name).stream())
+                                            .distinct());
                     case PREFIX ->
                             all.flatMap(name -> routes.prefixesOf(name).stream())
                                     .distinct()
@@ -335,7 +341,29 @@ public final class ObjectApi {
                     case TAGS -> split(all);
                     case ALL -> Stream.of(purge.names());
                 };
-        return groups.map(group -> new Purge(purge.target(), group, purge.isSoft())).toList();
+        List<Purge> parts =
+                groups.map(group -> new Purge(purge.target(), group, purge.isSoft())).toList();
+        // Any changed file may be a site's not-found page, or may have created or emptied a folder.
+        Stream<String> tags =
+                parts.stream()
+                        .filter(part -> part.target() != Target.TAGS)
+                        .flatMap(part -> part.names().stream())
+                        .filter(routes::isOnStaticSite)
+                        .map(name ->
+                                CacheGroups.tag(CacheKey.authority(name), CacheGroups.NOT_FOUND))
+                        .distinct();
+        return Stream.concat(
+                        parts.stream(),
+                        split(tags).map(group -> new Purge(Target.TAGS, group, purge.isSoft())))
+                .toList();
+    }
+
+    /** Returns both URLs of a static site's index page, or else only the given name. */
+    private static Stream<String> urlsOfFile(String name, Routes routes) {
+        return routes.isOnStaticSite(name)
+                ? Stream.of(NotFoundPage.withIndex(name), NotFoundPage.withoutIndex(name))
+                        .distinct()
+                : Stream.of(name);
     }
 
     /** Splits keys or tags into groups that each fit into one log entry. */

@@ -79,8 +79,8 @@ public record OriginAddress(boolean tls, String host, int port, String path, Str
         String scheme = schemeEnd < 0 ? "" : url.substring(0, schemeEnd).toLowerCase(Locale.ROOT);
         Check.argument(
                 scheme.equals("http") || scheme.equals("https"),
-                "an origin must be http://HOST[:PORT][/PATH], https://HOST[:PORT][/PATH], HOST:PORT"
-                        + " or unix:/PATH");
+                "an origin must be http://HOST[:PORT][/PATH], https://HOST[:PORT][/PATH],"
+                        + " HOST:PORT, s3://BUCKET[/FOLDER] or unix:/PATH");
         String rest = url.substring(schemeEnd + "://".length());
         Check.argument(
                 !rest.startsWith(UNIX + "/"),

@@ -22,6 +22,9 @@ public final class CacheGroups {
     /** The implicit group of every response that is not a {@linkplain StaticFiles static file}. */
     public static final String PAGES = "neurocache-pages";
 
+    /** The group of the responses that a static site sends in place of missing files. */
+    public static final String NOT_FOUND = "neurocache-not-found";
+
     private static final String TAG_PREFIX = "neurocache-group:";
 
     /** Matches a quoted or unquoted name up to the start of its parameters. */

@@ -62,7 +62,7 @@ public final class MediaTypes {
      * Returns a response's media type in lower case and without parameters, or an empty string if
      * it has none.
      */
-    static String of(Fields response) {
+    public static String of(Fields response) {
         String type = Objects.requireNonNullElse(response.first("Content-Type"), "");
         return Tokens.lower(
                 Tokens.trim(type.substring(0, Tokens.indexOf(type, ';', 0, type.length()))));

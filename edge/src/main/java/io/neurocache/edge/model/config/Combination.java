@@ -325,6 +325,7 @@ final class Combination {
                     case ANY -> true;
                     case OWN_ORIGIN ->
                             !isForOtherOrigin(each.rule) || each.rule.find(key) == SetCookie.REFUSE;
+                    case SAME_ORIGIN -> !namesOtherOrigin(each.rule);
                     case BESIDE_ORIGIN -> each.rule.equals(ofOrigin);
                 };
     }
@@ -334,10 +335,12 @@ final class Combination {
      * receive this request. Settings from a preset belong to the route that uses the preset.
      */
     private boolean isForOtherOrigin(Rule rule) {
+        return !rule.source().isSite() && namesOtherOrigin(rule);
+    }
+
+    private boolean namesOtherOrigin(Rule rule) {
         List<OriginAddress> own = owner(rule).find(RouteKey.ORIGIN);
-        return own != null
-                && !rule.source().isSite()
-                && (ofOrigin == null || !own.equals(ofOrigin.find(RouteKey.ORIGIN)));
+        return own != null && (ofOrigin == null || !own.equals(ofOrigin.find(RouteKey.ORIGIN)));
     }
 
     /**

@@ -74,6 +74,9 @@ public interface Mapping {
      */
     ErrorPage errorPage(String name);
 
+    /** Reads a list of origins, in which {@code s3://bucket} stands for that bucket's URL. */
+    List<OriginAddress> origins(String key);
+
     /**
      * Reads the {@code origin-tls} setting for the given origins and loads the files that it refers
      * to. Returns null if the setting is missing.

@@ -54,6 +54,7 @@ public record OriginGroup(
                         0,
                         responseTimeout,
                         null,
+                        NotFoundPage.OFF,
                         OriginRules.Http2.AUTO,
                         FetchCost.DEFAULT);
         var site = new OriginSite("", List.of(), "", Fields.EMPTY, tls);

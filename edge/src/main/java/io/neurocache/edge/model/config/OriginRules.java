@@ -15,8 +15,7 @@ import org.jspecify.annotations.Nullable;
  *     is not limited
  * @param headTimeout how long to wait for response headers when there is no other origin or stale
  *     response to fall back on. It must be at least as long as the response timeout.
- * @param s3 the credentials for signing requests to a private S3-compatible bucket, or null for
- *     ordinary origins
+ * @param s3 the credentials for an S3-compatible bucket, or null for ordinary origins
  */
 public record OriginRules(
         Balance balance,
@@ -24,6 +23,7 @@ public record OriginRules(
         int maxRequests,
         Duration headTimeout,
         @Nullable S3Access s3,
+        NotFoundPage notFound,
         Http2 http2,
         FetchCost cost) {
     public static final int MAX_WEIGHT = 1000;

@@ -40,6 +40,12 @@ public final class Route {
      */
     public static final String DEFAULT_SITE_TAG = "neurocache-site:default";
 
+    /** An estimate from Last-Modified would leave a site uncached just after each deployment. */
+    private static final Duration BUCKET_TTL = Duration.ofMinutes(10);
+
+    /** A missing file costs up to three requests, and a bucket's provider charges for each. */
+    private static final Duration BUCKET_ERROR_TTL = Duration.ofSeconds(10);
+
     private static final int IDENTITY_BITS = 48;
 
     private static final Glob EVERYTHING = Glob.of("**");
@@ -181,6 +187,7 @@ public final class Route {
                 get(RouteKey.MAX_REQUESTS),
                 get(RouteKey.RESPONSE_TIMEOUT, OriginRules.DEFAULT_HEAD_TIMEOUT),
                 find(RouteKey.S3),
+                notFound(),
                 get(RouteKey.HTTP2),
                 get(RouteKey.PRICE));
     }
@@ -203,7 +210,8 @@ public final class Route {
     }
 
     private StorePolicy newStorePolicy(KeyFields keyFields, boolean hasSecret) {
-        long defaultTtlSeconds = hasSecret ? 0 : StorePolicy.ESTIMATED;
+        long usualTtlSeconds = isBucket() ? BUCKET_TTL.toSeconds() : StorePolicy.ESTIMATED;
+        long defaultTtlSeconds = hasSecret ? 0 : usualTtlSeconds;
         Duration ttl = find(RouteKey.TTL);
         Duration lifetime = ttl == null ? find(RouteKey.DEFAULT_TTL) : ttl;
         Caching byDefault =
@@ -214,7 +222,8 @@ public final class Route {
                         byStatus.put(Integer.valueOf(status.replace("xx", "")), each.toSeconds()));
         return new StorePolicy(
                 lifetime == null ? defaultTtlSeconds : lifetime.toSeconds(),
-                get(RouteKey.ERROR_TTL).toMillis(),
+                (isBucket() ? get(RouteKey.ERROR_TTL, BUCKET_ERROR_TTL) : get(RouteKey.ERROR_TTL))
+                        .toMillis(),
                 get(RouteKey.SET_COOKIE),
                 // Disable caching if the origin is told who the user is, because it may personalize
                 // the response without marking it as private.
@@ -265,12 +274,30 @@ public final class Route {
                         + (followed.isEmpty() ? "" : " follows " + followed)
                         + (ignored.isEmpty() ? "" : " " + ignored)
                         + Objects.toString(buildTag(), "")
+                        + fileSettings()
                         + (storePolicy.caching() == Caching.DEFAULT_FOR_PAGES ? " guessed" : "")
                         + (sharing == StorePolicy.Sharing.SAFE ? "" : " " + sharing)
                         + (keyNormalizer.equals(KeyNormalizer.NONE) ? "" : " " + keyNormalizer)
                         + (keyNormalizer.host().isEmpty() ? "" : " " + new TreeSet<>(hosts));
         long hash = ByteBuffer.wrap(Sha256.of(text)).getLong();
         return Math.max(1, hash >>> (Long.SIZE - IDENTITY_BITS));
+    }
+
+    /** A node that lacks a private bucket's keys finds no files, and must not tell its peers so. */
+    private String fileSettings() {
+        S3Access access = find(RouteKey.S3);
+        return (notFound().isOn() ? " " + notFound() : "")
+                + (access != null && access.isPublic() ? " unsigned" : "");
+    }
+
+    /** Returns whether the origin is an S3 bucket. */
+    public boolean isBucket() {
+        return find(RouteKey.S3) != null;
+    }
+
+    /** Returns the page for missing files, which by default only a bucket has. */
+    public NotFoundPage notFound() {
+        return get(RouteKey.NOT_FOUND, isBucket() ? NotFoundPage.OF_BUCKET : NotFoundPage.OFF);
     }
 
     /**

@@ -51,8 +51,7 @@ public final class RouteKey<T> {
 
     private static final List<RouteKey<?>> KEYS = new ArrayList<>();
 
-    public static final RouteKey<List<OriginAddress>> ORIGIN =
-            list("origin", MAX_ORIGINS, OriginAddress::parse);
+    public static final RouteKey<List<OriginAddress>> ORIGIN = of("origin", Mapping::origins);
 
     public static final RouteKey<Redirect> REDIRECT = ofPath("redirect", Redirect::parse);
 
@@ -148,13 +147,17 @@ public final class RouteKey<T> {
             duration("restart-timeout", "0s", "30s").byDefault(Duration.ofSeconds(10));
 
     /**
-     * The region and credentials for signing requests to a private S3 bucket. The daemon supplies
-     * this value after looking up the credentials.
+     * The region and credentials for an S3 bucket. The daemon supplies this value after looking up
+     * the credentials.
      */
     public static final RouteKey<S3Access> S3 =
             RouteKey.<S3Access>supplied("s3-region")
-                    .shownAs(S3Access::region)
+                    .shownAs(access -> access.region() + (access.isPublic() ? " (no keys)" : ""))
                     .scope(Scope.BESIDE_ORIGIN);
+
+    /** The page for missing files. {@link Route#notFound} supplies the default. */
+    public static final RouteKey<NotFoundPage> NOT_FOUND =
+            string("not-found", NotFoundPage::parse).scope(Scope.SAME_ORIGIN);
 
     public static final RouteKey<FetchCost> PRICE =
             of("price", PriceSetting::read)
@@ -422,6 +425,8 @@ public final class RouteKey<T> {
          * any other rule, the value applies to every origin.
          */
         OWN_ORIGIN,
+        /** Like {@link #OWN_ORIGIN}, but a site's value applies only to the site's own origin. */
+        SAME_ORIGIN,
         /** The value must be set in the same rule as an origin, and applies only to that origin. */
         BESIDE_ORIGIN
     }

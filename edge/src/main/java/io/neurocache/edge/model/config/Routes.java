@@ -1,5 +1,6 @@
 package io.neurocache.edge.model.config;
 
+import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.FolderToken;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.UrlPath;
@@ -497,5 +498,17 @@ public final class Routes {
                 .map(each -> CacheKey.withoutScheme("//" + each + start))
                 .distinct()
                 .toList();
+    }
+
+    /** Returns whether a URL or URL prefix belongs to a route that has a {@link NotFoundPage}. */
+    public boolean isOnStaticSite(String name) {
+        if (!CacheKey.isPage(name)) {
+            return false;
+        }
+        var request =
+                new RequestHead(
+                        "GET", "", CacheKey.authority(name), CacheKey.target(name), Fields.EMPTY);
+        Route route = match(request.authority(), UrlPath.of(request.target()), request);
+        return route != null && route.notFound().isOn();
     }
 }

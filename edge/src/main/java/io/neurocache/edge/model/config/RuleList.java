@@ -16,6 +16,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -119,6 +120,19 @@ final class RuleList {
      */
     @Nullable Route match(String requested, UrlPath path, RequestHead request) {
         String authority = namesHosts ? HostMap.normalized(requested) : requested;
+        Route route = matchWithRewrite(authority, path, request);
+        if (route == null || !route.notFound().isOn()) {
+            return route;
+        }
+        String index = NotFoundPage.withIndex(path.target());
+        if (index.equals(path.target())) {
+            return route;
+        }
+        Route direct = matchWithRewrite(authority, UrlPath.of(index), request.withTarget(index));
+        return withRestrictionsOf(direct, route, authority, path, request);
+    }
+
+    private @Nullable Route matchWithRewrite(String authority, UrlPath path, RequestHead request) {
         Route route = match(authority, path, request, List.of());
         if (route == null) {
             return null;
@@ -133,18 +147,27 @@ final class RuleList {
         if (target == null) {
             return routeOf(child(root, UNSAFE_PATH, Match.CERTAIN));
         }
-        return isAlias ? withRestrictionsOf(target, route, authority, path, request) : route;
+        Route direct =
+                isAlias
+                        ? match(
+                                authority,
+                                UrlPath.of(target),
+                                request.withTarget(target),
+                                List.of())
+                        : null;
+        return withRestrictionsOf(direct, route, authority, path, request);
     }
 
     /**
-     * Adds the restrictions of a rewritten target to a route, because a rewrite makes a resource on
-     * the origin reachable under a second URL.
+     * Adds the restrictions of a resource's direct route to another route, because a rewrite or an
+     * index page makes that resource reachable under a second URL.
      */
     private @Nullable Route withRestrictionsOf(
-            String target, Route route, String authority, UrlPath path, RequestHead request) {
-
-        RequestHead rewritten = request.withTarget(target);
-        Route direct = match(authority, UrlPath.of(target), rewritten, List.of());
+            @Nullable Route direct,
+            Route route,
+            String authority,
+            UrlPath path,
+            RequestHead request) {
         if (direct == null || direct.restrictions().isEmpty()) {
             return route;
         }
@@ -153,7 +176,12 @@ final class RuleList {
         Rule refusal = direct.refusal();
         return refusal != null && refusal.match(authority, path, request) == Match.NONE
                 ? direct
-                : match(authority, path, request, direct.restrictions());
+                : match(
+                        authority,
+                        path,
+                        request,
+                        Stream.concat(direct.restrictions().stream(), route.restrictions().stream())
+                                .toList());
     }
 
     /**

@@ -117,6 +117,15 @@ public record UrlMap(Route route, String authority, String base) {
                 : own;
     }
 
+    /** Returns the public form of a target on the origin, or null if a rewrite cannot be undone. */
+    public @Nullable String publicTarget(String target) {
+        UrlChange rewrite = route.rewrite();
+        OriginAddress origin = route.origins().getFirst();
+        return rewrite == null || rewrite.isReversible()
+                ? publicPath(origin.path() + target, origin)
+                : null;
+    }
+
     private String publicUrl(String url, OriginAddress origin, RequestHead request) {
         Matcher absolute = ABSOLUTE.matcher(url);
         if (absolute.matches()) {

@@ -29,7 +29,7 @@ class S3SignerTest {
     private static RequestHead signed(String method, String target, String... fields) {
         RequestHead head =
                 new RequestHead(method, "https", "s3.example", target, Fields.of(fields));
-        return S3Signer.sign(ACCESS, head, "/bucket", TIME);
+        return S3Signer.sign(ACCESS, head, "/bucket", Fields.EMPTY, TIME);
     }
 
     /** The example "GET Object" of the Amazon S3 API reference. */
@@ -108,6 +108,37 @@ class S3SignerTest {
         assertThat(signed("PUT", "/bucket/a").fields().first("Authorization")).isNull();
         assertThat(signed("DELETE", "/bucket/a").fields().first("Authorization")).isNull();
         assertEquals("/bucket/a", signed("GET", "/bucket/a?acl").target());
+    }
+
+    @Test
+    void signsTheRoutesOwnAmzHeaders() {
+        var head = new RequestHead("GET", "https", "s3.example", "/bucket/a", Fields.EMPTY);
+        Fields sent =
+                S3Signer.sign(
+                                ACCESS,
+                                head,
+                                "/bucket",
+                                Fields.of("X-Amz-Request-Payer", "requester"),
+                                TIME)
+                        .fields();
+        assertThat(sent.all("x-amz-request-payer")).containsExactly("requester");
+        assertThat(sent.first("Authorization")).contains(";x-amz-request-payer,");
+    }
+
+    @Test
+    void aPublicBucketGetsNeitherCredentialsNorAQuery() {
+        var head =
+                new RequestHead(
+                        "GET",
+                        "https",
+                        "s3.example",
+                        "/bucket/a?acl",
+                        Fields.of("Authorization", "x"));
+        RequestHead sent =
+                S3Signer.sign(
+                        new S3Access("auto", "", "", ""), head, "/bucket", Fields.EMPTY, TIME);
+        assertEquals("/bucket/a", sent.target());
+        assertNull(sent.fields().first("Authorization"));
     }
 
     @Test

@@ -7,6 +7,7 @@ import io.neurocache.edge.client.Caller;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.address.OriginAddress;
+import io.neurocache.edge.model.config.NotFoundPage;
 import io.neurocache.edge.model.config.OriginGroup;
 import io.neurocache.edge.model.config.OriginRules;
 import io.neurocache.edge.model.config.OriginRules.Balance;
@@ -35,6 +36,7 @@ class LoadBalancerTest {
                         0,
                         second,
                         null,
+                        NotFoundPage.OFF,
                         OriginRules.Http2.AUTO,
                         FetchCost.DEFAULT);
         return new OriginGroup(List.of(addresses), second, second, "", rules, OriginSite.NONE);

@@ -14,6 +14,7 @@ import io.neurocache.edge.client.PoolCounters;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.address.OriginAddress;
+import io.neurocache.edge.model.config.NotFoundPage;
 import io.neurocache.edge.model.config.OriginGroup;
 import io.neurocache.edge.model.config.OriginRules;
 import io.neurocache.edge.model.config.OriginSite;
@@ -92,6 +93,7 @@ final class OriginRig implements AutoCloseable {
                 0,
                 OriginRules.DEFAULT_HEAD_TIMEOUT,
                 null,
+                NotFoundPage.OFF,
                 http2,
                 FetchCost.DEFAULT);
     }

@@ -21,7 +21,8 @@ final class CommandLineSites {
 
     private static final int DEFAULT_PORT = 8088;
 
-    private final Map<String, List<OriginAddress>> byHost = new LinkedHashMap<>();
+    private final Map<String, List<String>> byHost = new LinkedHashMap<>();
+    private final List<OriginAddress> addresses = new ArrayList<>();
 
     CommandLineSites(List<String> arguments, ConfigErrors errors) {
         for (String argument : arguments) {
@@ -32,8 +33,11 @@ final class CommandLineSites {
                         "expected an origin such as localhost:3000; pass a file of sites with"
                                 + " --origins, or a file of nodes with --config");
                 String host = parts.length == 1 ? HostMap.ANY : SitesReader.host(parts[0]);
-                OriginAddress origin = OriginAddress.parse(parts[parts.length - 1]);
-                byHost.computeIfAbsent(host, _ -> new ArrayList<>()).add(origin);
+                String text = parts[parts.length - 1];
+                OriginAddress origin = Buckets.OF_PROCESS.address(text, null);
+                addresses.add(origin);
+                byHost.computeIfAbsent(host, _ -> new ArrayList<>())
+                        .add(Buckets.isS3Url(text) ? text : origin.toString());
             } catch (IllegalArgumentException e) {
                 errors.add(ConfigErrors.quoted(argument), String.valueOf(e.getMessage()));
             }
@@ -59,8 +63,7 @@ final class CommandLineSites {
      */
     HostPort loopback(int first) {
         List<Integer> used =
-                byHost.values().stream()
-                        .flatMap(List::stream)
+                addresses.stream()
                         .filter(origin -> new HostPort(origin.host(), origin.port()).isLoopback())
                         .map(OriginAddress::port)
                         .toList();

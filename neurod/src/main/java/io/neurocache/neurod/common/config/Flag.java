@@ -22,6 +22,10 @@ enum Flag {
             "DURATION",
             "How long to cache responses that do not specify a lifetime. By default, the lifetime"
                     + " is estimated from the Last-Modified header."),
+    NOT_FOUND(
+            "PAGE",
+            "Page to serve in place of a missing file. Use \"/index.html 200\" for a single-page"
+                    + " application. Default for buckets: /404.html."),
     OBSERVE(
             "",
             "Send every request to the origin, and report what the cache would have saved and which"

@@ -8,19 +8,11 @@ import io.neurocache.edge.model.config.FixedResponse;
 import io.neurocache.edge.model.config.NamedPattern;
 import io.neurocache.edge.model.config.RouteKey;
 import io.neurocache.edge.model.config.Rule;
-import io.neurocache.edge.model.config.S3Access;
 import io.neurocache.edge.model.config.TlsSettings;
 import io.neurocache.edge.model.config.Units;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Locale;
-import java.util.Map;
 import java.util.function.Function;
-import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -35,9 +27,6 @@ final class RuleReader {
             List.of("host", "method", "header", "cookie", "query");
 
     private static final int MAX_PATHS = 64;
-    private static final String ACCESS_KEY = "aws_access_key_id";
-    private static final String SECRET_KEY = "aws_secret_access_key";
-    private static final String TOKEN = "aws_session_token";
 
     private int rateLimitCount;
 
@@ -156,8 +145,7 @@ final class RuleReader {
         }
         TlsSettings tls = mapping.originTls(origins);
         rule = tls == null ? rule : rule.with(RouteKey.ORIGIN_TLS, tls);
-        S3Access s3 = s3(mapping, origins);
-        return s3 == null ? rule : rule.with(RouteKey.S3, s3);
+        return Buckets.OF_PROCESS.withAccess(rule, mapping, "origin");
     }
 
     /** Reports keys that would have no effect because another key is present or missing. */
@@ -312,61 +300,5 @@ final class RuleReader {
                         + inner
                         + (isClosed || inner.endsWith("**") ? "" : "**");
         return pattern.matches("[\\w/.*{},-]+") ? pattern : "/img/** and *.{css,js}";
-    }
-
-    private static @Nullable S3Access s3(YamlMapping mapping, List<OriginAddress> origins) {
-        String region = mapping.string("s3-region", text -> text);
-        Path file = mapping.string("s3-credentials", mapping::path);
-        mapping.requireFor("s3-credentials", "s3-region");
-        if (region == null) {
-            return null;
-        }
-        if (origins.stream().anyMatch(origin -> origin.path().isEmpty())) {
-            mapping.addAtKey(
-                    "s3-region",
-                    "with s3-region, the origin must name the bucket: https://HOST/BUCKET");
-        }
-        if (mapping.has("s3-credentials") && file == null) {
-            return null;
-        }
-        try {
-            Map<String, String> values = file == null ? System.getenv() : credentials(file);
-            UnaryOperator<String> value =
-                    name ->
-                            values.getOrDefault(
-                                    file == null ? name.toUpperCase(Locale.ROOT) : name, "");
-            String accessKey = value.apply(ACCESS_KEY);
-            String secretKey = value.apply(SECRET_KEY);
-            if (accessKey.isEmpty() || secretKey.isEmpty()) {
-                mapping.addAtKey(
-                        file == null ? "s3-region" : "s3-credentials",
-                        file == null
-                                ? "s3-region requires AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY"
-                                        + " in the environment, or s3-credentials"
-                                : file + " must contain " + ACCESS_KEY + " and " + SECRET_KEY);
-                return null;
-            }
-            return new S3Access(region, accessKey, secretKey, value.apply(TOKEN));
-        } catch (IOException e) {
-            mapping.addAtValue("s3-credentials", "cannot read " + file);
-        } catch (IllegalArgumentException e) {
-            mapping.addAtKey("s3-region", String.valueOf(e.getMessage()));
-        }
-        return null;
-    }
-
-    /** Reads the first profile of a file in the format of {@code ~/.aws/credentials}. */
-    private static Map<String, String> credentials(Path file) throws IOException {
-        Map<String, String> values = new HashMap<>();
-        for (String line : Files.readAllLines(file)) {
-            int equals = line.indexOf('=');
-            if (line.startsWith("[") && !values.isEmpty()) {
-                break;
-            }
-            if (equals > 0 && !line.startsWith("#")) {
-                values.put(line.substring(0, equals).strip(), line.substring(equals + 1).strip());
-            }
-        }
-        return values;
     }
 }

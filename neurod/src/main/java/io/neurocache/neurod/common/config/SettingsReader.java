@@ -10,6 +10,7 @@ import io.neurocache.edge.client.PeerTransport;
 import io.neurocache.edge.http.address.HostPort;
 import io.neurocache.edge.model.config.Limit;
 import io.neurocache.edge.model.config.Limits;
+import io.neurocache.edge.model.config.NotFoundPage;
 import io.neurocache.edge.model.config.Units;
 import io.neurocache.edge.model.config.Zones;
 import io.neurocache.edge.model.tls.CertificateSource;
@@ -186,7 +187,8 @@ final class SettingsReader {
      */
     private String originsText(CommandLineSites sites) {
         boolean isObserved = Boolean.TRUE.equals(value(Flag.OBSERVE, Units::parseOnOrOff));
-        for (Flag option : List.of(Flag.ACME, Flag.LISTEN, Flag.DEFAULT_TTL, Flag.OBSERVE)) {
+        for (Flag option :
+                List.of(Flag.ACME, Flag.LISTEN, Flag.DEFAULT_TTL, Flag.NOT_FOUND, Flag.OBSERVE)) {
             boolean isSet = option == Flag.OBSERVE ? isObserved : options.has(option);
             if (isSet && !options.hasSites()) {
                 reject(
@@ -204,6 +206,10 @@ final class SettingsReader {
         String ttl = value(Flag.DEFAULT_TTL, CommandLineSites::word);
         if (ttl != null) {
             siteSettings.add("default-ttl: " + ttl);
+        }
+        NotFoundPage page = value(Flag.NOT_FOUND, NotFoundPage::parse);
+        if (page != null) {
+            siteSettings.add("not-found: " + page);
         }
         if (isObserved) {
             siteSettings.add("observe: on");

@@ -91,9 +91,10 @@ final class SitesReader {
             add(byHost, key, readSite(settings, hosts, byHost.line(key)));
             return;
         }
-        List<OriginAddress> origins = byHost.list(key, RouteKey.MAX_ORIGINS, OriginAddress::parse);
+        List<OriginAddress> origins = byHost.origins(key);
         if (!origins.isEmpty()) {
             Rule rule = defaults(byHost.line(key)).with(RouteKey.ORIGIN, origins);
+            rule = Buckets.OF_PROCESS.withAccess(rule, byHost, key);
             recognizable.addAll(hosts);
             add(byHost, key, new Site(hosts, false, false, List.of(rule)));
         }

@@ -408,6 +408,14 @@ final class YamlMapping implements Mapping {
     }
 
     @Override
+    public List<OriginAddress> origins(String key) {
+        return list(
+                key,
+                RouteKey.MAX_ORIGINS,
+                text -> Buckets.OF_PROCESS.address(text, Buckets.region(this)));
+    }
+
+    @Override
     public @Nullable TlsSettings originTls(List<OriginAddress> origins) {
         String key = RouteKey.ORIGIN_TLS.name();
         YamlMapping tls = mapping(key, List.of("server-name", "ca", "pin", "cert", "key"));

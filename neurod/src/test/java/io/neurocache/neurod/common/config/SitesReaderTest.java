@@ -13,6 +13,7 @@ import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.UrlPath;
 import io.neurocache.edge.http.address.OriginAddress;
 import io.neurocache.edge.http.rules.StorePolicy.Caching;
+import io.neurocache.edge.model.config.NotFoundPage;
 import io.neurocache.edge.model.config.OriginRules;
 import io.neurocache.edge.model.config.OriginRules.Balance;
 import io.neurocache.edge.model.config.OriginRules.Http2;
@@ -623,10 +624,26 @@ final class SitesReaderTest {
         Duration five = Duration.ofSeconds(5);
         FetchCost price = new FetchCost(.09, .4);
         assertEquals(
-                new OriginRules(Balance.URL, List.of(3, 1), 100, five, null, Http2.AUTO, price),
+                new OriginRules(
+                        Balance.URL,
+                        List.of(3, 1),
+                        100,
+                        five,
+                        null,
+                        NotFoundPage.OFF,
+                        Http2.AUTO,
+                        price),
                 match(routes, "a.example", "p").originGroup().rules());
         assertEquals(
-                new OriginRules(Balance.CLIENT, List.of(3, 1), 100, five, null, Http2.ON, price),
+                new OriginRules(
+                        Balance.CLIENT,
+                        List.of(3, 1),
+                        100,
+                        five,
+                        null,
+                        NotFoundPage.OFF,
+                        Http2.ON,
+                        price),
                 match(routes, "a.example", "api").originGroup().rules());
         assertEquals(
                 new OriginRules(
@@ -635,6 +652,7 @@ final class SitesReaderTest {
                         100,
                         five,
                         new S3Access("eu-central-1", "id", "secret", ""),
+                        NotFoundPage.parse("/404.html"),
                         Http2.OFF,
                         FetchCost.DEFAULT),
                 match(routes, "a.example", "files/x").originGroup().rules());

@@ -1,0 +1,86 @@
+package io.neurocache.edge.cache.upstream;
+
+import io.neurocache.edge.http.Fields;
+import io.neurocache.edge.http.ResponseHead;
+import io.neurocache.edge.http.Tokens;
+import io.neurocache.edge.http.rules.MediaTypes;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/** Interprets the responses of a storage bucket and adapts them for browsers. */
+final class BucketResponses {
+    /** Matches the error codes that show a mistake in the configuration, whatever was requested. */
+    private static final Pattern SETUP_ERROR =
+            Pattern.compile(
+                    "<Code>(NoSuchBucket|InvalidBucketName|AllAccessDisabled|AccountProblem|InvalidAccessKeyId|SignatureDoesNotMatch|ExpiredToken|InvalidToken|InvalidTokenId|Unauthorized|RequestTimeTooSkewed|AuthorizationHeaderMalformed|InvalidRegionName|IllegalLocationConstraintException|PermanentRedirect|TemporaryRedirect)</Code>");
+
+    /** Matches the headers that describe the storage, such as an object's owner. */
+    private static final Pattern INTERNAL =
+            Pattern.compile("(?i)(x-amz|x-goog|x-minio|x-seaweedfs|seaweed)-.*");
+
+    private static final Set<String> FOLDER_TYPES =
+            Set.of("application/x-directory", "httpd/unix-directory");
+
+    /** The types that an object gets if its uploader does not choose one. */
+    private static final Set<String> UNSET_TYPES =
+            Set.of("", "binary/octet-stream", "application/x-www-form-urlencoded");
+
+    private static final String CONTENT_TYPE = "Content-Type";
+
+    private BucketResponses() {}
+
+    /** Returns whether a response describes a folder instead of a file. */
+    static boolean isFolder(ResponseHead response) {
+        return FOLDER_TYPES.contains(MediaTypes.of(response.fields()));
+    }
+
+    /** Describes an error that only the operator can fix, or returns null for any other error. */
+    static @Nullable String setupError(ResponseHead response, CharSequence body) {
+        Matcher code = SETUP_ERROR.matcher(body);
+        if (!code.find()) {
+            return null;
+        }
+        String region = response.fields().first("x-amz-bucket-region");
+        return "the bucket responded with "
+                + code.group(1)
+                + "; check its name, region and keys"
+                + (region == null ? "" : " (its region is " + Tokens.printable(region) + ")");
+    }
+
+    /** Removes the headers that visitors have no use for. */
+    static Fields withoutInternals(Fields object) {
+        return object.without(line -> INTERNAL.matcher(line.name()).matches());
+    }
+
+    /**
+     * Returns the headers for a file of a static site, with a generic type replaced by the type of
+     * the file's extension.
+     *
+     * @param requested the target that the visitor requested
+     * @param file the target of the file that was found for it
+     */
+    static Fields ofSiteFile(ResponseHead response, String requested, String file) {
+        Fields.Builder fields = response.fields().toBuilder();
+        String type = MediaTypes.ofName(file);
+        if ("text/html".equals(type) && response.fields().contains("ETag")) {
+            // Browsers would estimate a lifetime from the date, and miss the next deployment.
+            fields.remove("Last-Modified");
+        }
+        if (response.status() == 304) {
+            fields.remove(CONTENT_TYPE);
+        } else if (type != null) {
+            String stated = MediaTypes.of(response.fields());
+            // Applications store uploads as application/octet-stream so that they cannot run
+            // scripts.
+            boolean mayBeUpload =
+                    requested.equals(file) && (type.endsWith("html") || type.endsWith("xml"));
+            if (UNSET_TYPES.contains(stated)
+                    || (stated.equals("application/octet-stream") && !mayBeUpload)) {
+                fields.set(CONTENT_TYPE, type);
+            }
+        }
+        return fields.build();
+    }
+}

@@ -1,0 +1,292 @@
+package io.neurocache.edge.cache.upstream;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.EventLoop;
+import io.netty.handler.codec.http.HttpResponseStatus;
+import io.neurocache.edge.client.Caller;
+import io.neurocache.edge.client.OriginCall;
+import io.neurocache.edge.client.OriginFailure;
+import io.neurocache.edge.client.OriginListener;
+import io.neurocache.edge.http.Fields;
+import io.neurocache.edge.http.RequestHead;
+import io.neurocache.edge.http.ResponseHead;
+import io.neurocache.edge.http.Tokens;
+import io.neurocache.edge.http.UrlPath;
+import io.neurocache.edge.http.rules.CacheGroups;
+import io.neurocache.edge.http.rules.MediaTypes;
+import io.neurocache.edge.http.rules.StaleIfError;
+import io.neurocache.edge.http.rules.StaticFiles;
+import io.neurocache.edge.model.config.NotFoundPage;
+import io.neurocache.edge.model.config.OriginGroup;
+import io.neurocache.edge.model.config.UrlMap;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A request to an origin that only stores files, such as a bucket. The listener sees the single
+ * response that a web server would send, which takes up to one request for each {@link Step}.
+ *
+ * <p>Status 403 counts as a missing file, because Amazon S3 sends it instead of 404 to clients that
+ * may not list the bucket. A bucket's error documents never reach the listener, because they can
+ * contain its name and parts of the credentials.
+ */
+final class StaticSiteCall extends ForwardingCall {
+    /**
+     * The amount of an unwanted body that is read to find its error code and keep the connection.
+     */
+    private static final int MAX_SKIPPED_BYTES = 16 << 10;
+
+    private static final List<String> DATE_CONDITIONS =
+            List.of("If-Modified-Since", "If-Unmodified-Since");
+    private static final List<String> OTHER_CONDITIONS =
+            List.of("If-Match", "If-None-Match", "If-Range", "Range");
+
+    /** The headers of an error page that apply to its own URL, but not to a missing file. */
+    private static final List<String> OF_PAGE_ITSELF =
+            List.of("Accept-Ranges", "Cache-Control", "ETag", "Expires");
+
+    private static final List<String> KEPT_FROM_ERROR =
+            List.of("Access-Control-Allow-Origin", "Content-Range", "Retry-After", "Vary");
+    private static final Fields GROUP =
+            Fields.of("Cache-Groups", '"' + CacheGroups.NOT_FOUND + '"');
+
+    /** The files to look for, in order. */
+    private enum Step {
+        /** The requested file, or the index page if the path ends in a slash. */
+        FILE,
+        /** The index page of a folder with the requested name, which causes a redirect. */
+        FOLDER,
+        /** The route's {@link NotFoundPage}. */
+        SUBSTITUTE
+    }
+
+    private final UpstreamSelector upstreams;
+    private final EventLoop loop;
+    private final OriginGroup group;
+    private final RequestHead request;
+    private final Caller caller;
+    private final OriginListener listener;
+    private final NotFoundPage page;
+    private final boolean isBucket;
+    private final String path;
+    private boolean isCanceled;
+
+    StaticSiteCall(
+            UpstreamSelector upstreams,
+            EventLoop loop,
+            OriginGroup group,
+            RequestHead request,
+            Caller caller,
+            OriginListener listener) {
+        this.upstreams = upstreams;
+        this.loop = loop;
+        this.group = group;
+        this.request = request;
+        this.caller = caller;
+        this.listener = listener;
+        this.page = group.rules().notFound();
+        this.isBucket = group.rules().s3() != null;
+        this.path = request.target().split("\\?", 2)[0];
+    }
+
+    OriginCall start() {
+        String file = page.isOn() ? NotFoundPage.withIndex(request.target()) : request.target();
+        if (!request.isRead() && !request.method().equals("OPTIONS")) {
+            loop.execute(() -> respond(405, Fields.of("Allow", "GET, HEAD, OPTIONS")));
+        } else if (file.startsWith("/") && UrlPath.of(file).isFile()) {
+            send(Step.FILE, request.withTarget(file));
+        } else {
+            loop.execute(() -> respond(404, Fields.EMPTY));
+        }
+        return this;
+    }
+
+    @Override
+    public void cancel() {
+        isCanceled = true;
+        super.cancel();
+    }
+
+    private void send(Step step, RequestHead head) {
+        forwardTo(new Attempt(step, head).call);
+    }
+
+    /** Takes the next step after a file was not found. */
+    private void tryNext(Step failed, Fields ofError) {
+        if (failed == Step.FILE && folderUrl() != null) {
+            send(
+                    Step.FOLDER,
+                    unconditional().withMethod("GET").withTarget(path + "/" + NotFoundPage.INDEX));
+        } else if (failed == Step.SUBSTITUTE || !hasSubstitute()) {
+            respond(404, ofError.toBuilder().addAll(GROUP).build());
+        } else {
+            // A date could match by accident, because the client may have it from another file.
+            RequestHead head =
+                    page.status() == 200
+                            ? request.withFields(without(request.fields(), DATE_CONDITIONS))
+                            : unconditional();
+            send(Step.SUBSTITUTE, head.withTarget(page.path()));
+        }
+    }
+
+    /** Returns the public URL with a slash added to its path, or null if it cannot be a folder. */
+    private @Nullable String folderUrl() {
+        if (!page.isOn() || path.endsWith("/") || path.endsWith(".html")) {
+            return null;
+        }
+        String target = path + "/" + request.target().substring(path.length());
+        UrlMap urls = caller.urls();
+        return urls == null ? target : urls.publicTarget(target);
+    }
+
+    /** An application's page must not pass for a missing script, image or other file. */
+    private boolean hasSubstitute() {
+        String type = MediaTypes.ofName(path);
+        boolean isPage = type == null ? !StaticFiles.hasExtension(path) : type.equals("text/html");
+        return page.isOn() && (isPage || page.status() == 404);
+    }
+
+    private RequestHead unconditional() {
+        return request.withFields(
+                without(without(request.fields(), DATE_CONDITIONS), OTHER_CONDITIONS));
+    }
+
+    private static Fields without(Fields fields, List<String> names) {
+        return fields.without(line -> Tokens.isAmong(line.name(), names));
+    }
+
+    /** Sends a response that consists of the status in plain text. */
+    private void respond(int status, Fields more) {
+        byte[] body =
+                (HttpResponseStatus.valueOf(status) + "\n").getBytes(StandardCharsets.US_ASCII);
+        Fields fields =
+                more.toBuilder()
+                        .add("Content-Type", "text/plain")
+                        .add("Content-Length", Integer.toString(body.length))
+                        .build();
+        boolean hasBody = !request.method().equals("HEAD");
+        // The listener may cancel the call in any of its callbacks.
+        if (!isCanceled) {
+            listener.head(new ResponseHead(status, fields), hasBody ? body.length : 0);
+        }
+        if (!isCanceled && hasBody) {
+            listener.data(Unpooled.wrappedBuffer(body));
+        }
+        if (!isCanceled) {
+            listener.end(Fields.EMPTY);
+        }
+    }
+
+    /** The request for one file. Its response is either passed to the listener or skipped. */
+    private final class Attempt implements OriginListener {
+        private final Step step;
+        private final String file;
+        private final OriginCall call;
+        private final StringBuilder skippedBody = new StringBuilder();
+        private @Nullable ResponseHead skipped;
+
+        Attempt(Step step, RequestHead head) {
+            this.step = step;
+            this.file = head.target();
+            this.call = upstreams.send(loop, group, head, 0, caller, this);
+        }
+
+        @Override
+        public void head(ResponseHead head, long bodyLength) {
+            boolean isFound = head.status() / 100 == 2 || head.status() == 304;
+            if (step == Step.FOLDER || isMissing(head) || (isBucket && !isFound)) {
+                skipped = head;
+            } else {
+                listener.head(isFound && request.isRead() ? adapted(head) : head, bodyLength);
+            }
+        }
+
+        private boolean isMissing(ResponseHead head) {
+            return request.isRead()
+                    && (head.status() == 403
+                            || head.status() == 404
+                            || BucketResponses.isFolder(head));
+        }
+
+        private ResponseHead adapted(ResponseHead head) {
+            Fields fields =
+                    BucketResponses.withoutInternals(
+                            page.isOn()
+                                    ? BucketResponses.ofSiteFile(head, request.target(), file)
+                                    : head.fields());
+            if (step == Step.FILE) {
+                return head.withFields(fields);
+            }
+            fields = fields.toBuilder().remove("Last-Modified").addAll(GROUP).build();
+            return page.status() == 200
+                    ? head.withFields(fields)
+                    : new ResponseHead(404, without(fields, OF_PAGE_ITSELF));
+        }
+
+        @Override
+        public void data(ByteBuf data) {
+            if (skipped == null) {
+                listener.data(data);
+                return;
+            }
+            skippedBody.append(data.toString(StandardCharsets.ISO_8859_1));
+            data.release();
+            if (skippedBody.length() > MAX_SKIPPED_BYTES) {
+                call.cancel();
+                end(Fields.EMPTY);
+            }
+        }
+
+        @Override
+        public void end(Fields trailers) {
+            ResponseHead head = skipped;
+            if (head == null) {
+                listener.end(trailers);
+            } else {
+                // Continue in a later task, when the connection is free for the next request.
+                loop.execute(() -> proceed(head));
+            }
+        }
+
+        private void proceed(ResponseHead head) {
+            if (isCanceled) {
+                return;
+            }
+            String setupError = BucketResponses.setupError(head, skippedBody);
+            Fields kept =
+                    head.fields().without(line -> !Tokens.isAmong(line.name(), KEPT_FROM_ERROR));
+            if (head.status() == 200 && !isMissing(head)) {
+                respond(
+                        301,
+                        kept.toBuilder()
+                                .addAll(GROUP)
+                                .add("Location", Objects.requireNonNull(folderUrl()))
+                                .build());
+            } else if (setupError != null) {
+                fail(setupError);
+            } else if (isMissing(head)
+                    || (step == Step.FOLDER && !StaleIfError.isOutage(head.status()))) {
+                tryNext(step, kept);
+            } else if (head.status() < 400) {
+                fail("the bucket responded with a redirect; check its region and endpoint");
+            } else {
+                respond(head.status(), kept);
+            }
+        }
+
+        /** Reports an outage, so that expired copies are served instead of being removed. */
+        private void fail(String detail) {
+            var failure = new OriginFailure(OriginFailure.Kind.UNREACHABLE, upstream(), detail);
+            upstreams.origins().log(failure);
+            listener.failed(failure);
+        }
+
+        @Override
+        public void failed(OriginFailure failure) {
+            listener.failed(failure);
+        }
+    }
+}

@@ -1,0 +1,69 @@
+package io.neurocache.edge.model.config;
+
+import io.neurocache.base.Check;
+import io.neurocache.edge.http.Tokens;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * The file that a static site serves in place of a missing one. A route that has such a page also
+ * serves index pages and redirects folders.
+ *
+ * @param path the file's path on the origin, without the origin's base path
+ * @param status 404 for an error page, or 200 for a single-page application
+ */
+public record NotFoundPage(String path, int status) {
+    /** The setting of a route that is not a static site. */
+    public static final NotFoundPage OFF = new NotFoundPage("", 404);
+
+    /** The name of the file that is served for a path that ends in a slash. */
+    public static final String INDEX = "index.html";
+
+    static final NotFoundPage OF_BUCKET = new NotFoundPage("/404.html", 404);
+
+    private static final Pattern SYNTAX =
+            Pattern.compile("((?:/(?!\\.)[\\w.~-]++)++)(?: +(200|404))?");
+
+    /**
+     * Parses the value of {@code not-found}.
+     *
+     * @throws IllegalArgumentException if the value is invalid
+     */
+    public static NotFoundPage parse(String text) {
+        if (Units.asOnOrOff(text).equals("off")) {
+            return OFF;
+        }
+        Matcher parts = SYNTAX.matcher(text);
+        Check.argument(
+                parts.matches(),
+                "must be an error page such as /404.html, an application's page such as"
+                        + " \"/index.html 200\", or off");
+        return new NotFoundPage(parts.group(1), "200".equals(parts.group(2)) ? 200 : 404);
+    }
+
+    public boolean isOn() {
+        return !path.isEmpty();
+    }
+
+    /** Appends the name of the index page to a URL or target whose path ends in a slash. */
+    public static String withIndex(String url) {
+        int end = Tokens.indexOf(url, '?', 0, url.length());
+        return url.startsWith("/", end - 1)
+                ? url.substring(0, end) + INDEX + url.substring(end)
+                : url;
+    }
+
+    /** Removes the name of the index page from a URL or target, if its path ends with that name. */
+    public static String withoutIndex(String url) {
+        int end = Tokens.indexOf(url, '?', 0, url.length());
+        int start = end - INDEX.length();
+        return url.startsWith("/" + INDEX, start - 1)
+                ? url.substring(0, start) + url.substring(end)
+                : url;
+    }
+
+    @Override
+    public String toString() {
+        return isOn() ? path + " " + status : "off";
+    }
+}

@@ -1,0 +1,303 @@
+package io.neurocache.neurod.sharing;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.neurocache.edge.model.config.Routes;
+import io.neurocache.edge.testing.Conversation;
+import io.neurocache.edge.testing.EdgeRig;
+import io.neurocache.edge.testing.FakeOrigin;
+import io.neurocache.edge.testing.VirtualEdge;
+import io.neurocache.neurod.common.config.OriginsFile;
+import java.io.IOException;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Tests what visitors get from a static site in a bucket, and what the bucket receives. */
+class BucketSiteTest {
+    private static final String FOLDER = "/bucket/site";
+    private static final String APPLICATION = "not-found: /index.html 200";
+
+    @TempDir Path folder;
+
+    private final Map<String, String> files =
+            new ConcurrentHashMap<>(
+                    Map.of(
+                            "/index.html",
+                            "home",
+                            "/docs/index.html",
+                            "docs",
+                            "/404.html",
+                            "sorry"));
+    private final Map<String, String> types = new ConcurrentHashMap<>();
+    private volatile String missing = error(403, "AccessDenied");
+    private final FakeOrigin bucket =
+            FakeOrigin.inMemory(
+                    FakeOrigin.each((request, with) -> {
+                        String response = respond(request);
+                        with.send(
+                                request.method().equals("HEAD")
+                                        ? response.substring(0, response.indexOf("\r\n\r\n") + 4)
+                                        : response);
+                    }));
+    private VirtualEdge rig;
+
+    @BeforeEach
+    void start() throws Exception {
+        Files.writeString(folder.resolve("keys"), "aws_access_key_id=a\naws_secret_access_key=b");
+        rig = VirtualEdge.start(folder, site(""));
+    }
+
+    @AfterEach
+    void stop() throws IOException {
+        try (bucket) {
+            rig.close();
+        }
+    }
+
+    private Routes site(String keys) throws Exception {
+        return routes("s3-region: r, s3-credentials: keys, " + keys);
+    }
+
+    private Routes routes(String keys) throws Exception {
+        String text =
+                "sites: [{ hosts: '*', origin: '%s', check-hits: off, %s }]"
+                        .formatted(bucket.address() + FOLDER, keys);
+        return OriginsFile.read(Files.writeString(folder.resolve("origins.yaml"), text)).routes();
+    }
+
+    private String respond(Conversation.Request request) {
+        String key = request.target().replace(FOLDER, "");
+        String body = files.get(key);
+        if (body == null) {
+            return missing;
+        }
+        String tag = "\"" + body.hashCode() + "\"";
+        String headers =
+                FakeOrigin.lines(
+                        "ETag: " + tag,
+                        "Last-Modified: Mon, 01 Jan 2001 00:00:00 GMT",
+                        "x-amz-meta-owner: alice",
+                        "Content-Type: " + types.getOrDefault(key, "binary/octet-stream"));
+        String known = request.field("If-None-Match");
+        boolean isUnchanged =
+                known == null ? request.field("If-Modified-Since") != null : known.equals(tag);
+        return isUnchanged ? response(304, headers, "") : response(200, headers, body);
+    }
+
+    private static String error(int status, String code) {
+        return response(status, "Content-Type: application/xml", "<Code>" + code + "</Code>");
+    }
+
+    private static String response(int status, String headers, String body) {
+        return FakeOrigin.lines(
+                "HTTP/1.1 " + status + " X", headers, "Content-Length: " + body.length(), "", body);
+    }
+
+    /** Returns the status, followed by the location or the body. */
+    private String get(String target, String... headers) throws IOException {
+        HttpResponse<String> response = rig.get(target, headers);
+        return response.statusCode()
+                + " "
+                + response.headers().firstValue("Location").orElse(response.body().strip());
+    }
+
+    private void purge(String path) throws IOException {
+        String body = "{\"keys\":[\"http://127.0.0.1:" + rig.port() + path + "\"]}";
+        assertThat(
+                        rig.send("POST", "/purge", body, "Authorization", "Bearer " + EdgeRig.TOKEN)
+                                .statusCode())
+                .isEqualTo(200);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "/, 200 home, 1",
+        "/docs/?a, 200 docs, 1",
+        "/docs?a=b, 301 /docs/?a=b, 2",
+        "/nothing, 404 sorry, 3",
+        "/nothing/, 404 sorry, 2"
+    })
+    void pagesRedirectsAndErrorsAreCached(String target, String expected, int requests)
+            throws IOException {
+        assertThat(get(target)).isEqualTo(expected);
+        assertThat(get(target, "Cookie", "session=1")).isEqualTo(expected);
+        assertThat(bucket.requests()).hasSize(requests);
+        assertThat(bucket.connections()).isEqualTo(1);
+    }
+
+    @Test
+    void errorsLastTenSecondsAndFilesTenMinutes() throws IOException {
+        get("/");
+        get("/new");
+        files.putAll(Map.of("/index.html", "changed", "/new", "new"));
+        rig.pass(Duration.ofSeconds(11));
+        assertThat(List.of(get("/"), get("/new"))).containsExactly("200 home", "200 new");
+        files.remove("/new");
+        rig.pass(Duration.ofMinutes(11));
+        assertThat(List.of(get("/"), get("/new"))).containsExactly("200 changed", "404 sorry");
+    }
+
+    @Test
+    void aFolderMarkerIsNotAFile() throws IOException {
+        files.putAll(Map.of("/docs", "", "/docs/index.html", "long".repeat(50_000)));
+        types.put("/docs", "application/x-directory");
+        assertThat(get("/docs")).isEqualTo("301 /docs/");
+    }
+
+    @Test
+    void aRedirectLeadsToThePublicPath() throws Exception {
+        rig.edge().activate(site("routes: [{ path: '/v1/**', rewrite: '/**' }]"));
+        assertThat(get("/v1/docs")).isEqualTo("301 /v1/docs/");
+    }
+
+    @Test
+    void anyOriginCanBeAStaticSite() throws Exception {
+        rig.edge().activate(routes("not-found: /404.html"));
+        assertThat(List.of(get("/"), get("/docs"), get("/a")))
+                .containsExactly("200 home", "301 /docs/", "404 sorry");
+    }
+
+    @Test
+    void anApplicationsPageReplacesNeitherFilesNorTheErrorsOfAnotherOrigin() throws Exception {
+        rig.edge()
+                .activate(
+                        site(
+                                APPLICATION
+                                        + ", routes: [{ path: '/api/**', origin: '"
+                                        + bucket.address()
+                                        + "' }]"));
+        assertThat(get("/users/j.doe")).isEqualTo("200 home");
+        assertThat(get("/old.js")).startsWith("404");
+        assertThat(get("/api/users")).startsWith("403");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"/404.html, 404 sorry", "/index.html 200, 200 home"})
+    void theDateOfADeletedFileDoesNotValidateItsSubstitute(String page, String expected)
+            throws Exception {
+        rig.edge().activate(site("cache: off, not-found: " + page));
+        assertThat(get("/gone", "If-Modified-Since", "Mon, 01 Jan 2024 00:00:00 GMT"))
+                .isEqualTo(expected);
+        assertThat(rig.send("HEAD", "/docs", "").statusCode()).isEqualTo(301);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"/index.html", "/"})
+    void aPurgeCoversEveryUrlOfAPage(String purged) throws Exception {
+        rig.edge().activate(site(APPLICATION));
+        for (String version : List.of("first", "second")) {
+            files.put("/index.html", version);
+            purge(purged);
+            assertThat(List.of(get("/"), get("/index.html"), get("/users/1")))
+                    .containsOnly("200 " + version);
+        }
+    }
+
+    @Test
+    void purgingANewIndexPageRemovesTheErrorsForItsFolder() throws IOException {
+        assertThat(List.of(get("/new"), get("/new/"))).containsOnly("404 sorry");
+        files.put("/new/index.html", "new");
+        purge("/new/index.html");
+        assertThat(List.of(get("/new"), get("/new/"))).containsExactly("301 /new/", "200 new");
+    }
+
+    @Test
+    void aRestrictionOnAnIndexPageCoversItsFolder() throws Exception {
+        rig.edge().activate(site("routes: [{ path: '/docs/*.html', allow: 10.0.0.0/8 }]"));
+        assertThat(get("/docs/")).startsWith("403");
+        assertThat(get("/")).isEqualTo("200 home");
+    }
+
+    @Test
+    void noRequestListsTheBucketLeavesTheFolderOrWrites() throws Exception {
+        rig.edge().activate(site("not-found: off"));
+        for (String target :
+                List.of(
+                        "/",
+                        "/?list-type=2",
+                        "/docs/",
+                        "/docs%2f",
+                        "//docs",
+                        "/..%2fa",
+                        "/%252e%252e/a",
+                        "/%5ca",
+                        "/..;/a",
+                        "/a%00")) {
+            assertThat(rig.ask("GET", "a.example", target)).as(target).startsWith("HTTP/1.1 40");
+        }
+        for (String method : List.of("PUT", "POST", "DELETE")) {
+            assertThat(rig.send(method, "/index.html", "x").statusCode()).isEqualTo(405);
+        }
+        assertThat(bucket.requests()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"GET", "HEAD", "OPTIONS"})
+    void aForwardedRequestCarriesNothingOfTheVisitor(String method) throws Exception {
+        rig.edge().activate(site("cache: off"));
+        rig.ask(
+                method,
+                "mine.example",
+                "/?versionId=mine",
+                "Cookie: a=mine",
+                "X-Other: mine",
+                "User-Agent: mine",
+                "Origin: https://b.example");
+        Conversation.Request sent = bucket.requests().getFirst();
+        assertThat(sent.target()).isEqualTo(FOLDER + "/index.html");
+        assertThat(sent.fields()).noneMatch(line -> line.matches("(?i).*(mine|forwarded).*"));
+        assertThat(sent.field("Origin")).isEqualTo("https://b.example");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "403, SignatureDoesNotMatch",
+        "400, ExpiredToken",
+        "404, NoSuchBucket",
+        "301, PermanentRedirect",
+        "503, SlowDown"
+    })
+    void anUnusableBucketIsAnOutage(int status, String code) throws IOException {
+        get("/");
+        files.clear();
+        missing = error(status, code);
+        rig.pass(Duration.ofMinutes(11));
+        assertThat(get("/")).isEqualTo("200 home");
+        assertThat(get("/docs/")).startsWith("50").doesNotContain(code);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "/a.css, application/octet-stream, text/css",
+        "/a.html, binary/octet-stream, text/html",
+        "/a.html, application/octet-stream, application/octet-stream",
+        "/a.js, text/plain, text/plain"
+    })
+    void aGenericTypeIsReplacedEvenAfterRevalidation(String path, String stored, String served)
+            throws IOException {
+        files.put(path, "a");
+        types.put(path, stored);
+        get(path);
+        rig.pass(Duration.ofMinutes(11));
+        assertThat(rig.get(path).headers().firstValue("Content-Type")).hasValue(served);
+    }
+
+    @Test
+    void aPageHasNeitherStorageHeadersNorADateToEstimateFrom() throws IOException {
+        assertThat(rig.ask("GET", "a.example", "/"))
+                .containsIgnoringCase("ETag")
+                .doesNotContainIgnoringCase("x-amz", "Last-Modified");
+    }
+}
