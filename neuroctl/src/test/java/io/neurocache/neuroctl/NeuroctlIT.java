@@ -34,6 +34,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
+import java.util.function.IntUnaryOperator;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -86,9 +87,41 @@ class NeuroctlIT {
                             case 3 -> new Reply.Failed(ErrorCode.NOT_FOUND, "no");
                             default -> new Reply.Failed(ErrorCode.UNAUTHORIZED, "end");
                         };
-        assertEquals(5, against(replies, "watch", "a"));
+        assertEquals(5, against(counting(replies, _ -> 1), "watch", "a"));
         assertEquals("put\ta\t2\ndel\ta\t\n", out.toString(UTF_8));
+        assertThat(err.toString(UTF_8)).doesNotContain("skipped");
         assertEquals(2, run(out, "watch"));
+    }
+
+    /**
+     * Adds replies to countWrites, given the number for each round. A negative number is unknown.
+     */
+    private static Function<Request, Reply> counting(
+            Function<Request, Reply> replies, IntUnaryOperator writes) {
+        return request -> {
+            if (request instanceof KvRequest.CountWrites count) {
+                int number = writes.applyAsInt((int) count.since());
+                return new Reply.Counted(Math.max(0, number), count.since() + 1, number >= 0);
+            }
+            return replies.apply(request);
+        };
+    }
+
+    @Test
+    @Tag("long")
+    void aWatchSaysHowManyChangesItHasSkipped() throws IOException {
+        AtomicInteger reads = new AtomicInteger();
+        Function<Request, Reply> replies =
+                _ ->
+                        reads.incrementAndGet() <= 4
+                                ? new Reply.Found(ByteString.utf8(reads.toString()), 1)
+                                : new Reply.Failed(ErrorCode.UNAUTHORIZED, "end");
+        // The first change is counted one round after it was printed.
+        List<Integer> writes = List.of(0, 0, 11, -1, 0);
+        assertEquals(5, against(counting(replies, writes::get), "watch", "a", "--quiet"));
+        assertThat(err.toString(UTF_8))
+                .startsWith("warning: skipped 9 changes;")
+                .containsOnlyOnce("warning: may have skipped changes;");
     }
 
     @Test
@@ -108,7 +141,7 @@ class NeuroctlIT {
                         + " >>'"
                         + file
                         + "'; [ $NEURO_WATCH_EVENT = put ]";
-        assertEquals(1, against(replies, "watch", "a", "--exec", command));
+        assertEquals(1, against(counting(replies, _ -> 1), "watch", "a", "--exec", command));
         assertEquals("put a two words\ntwo words\ndel a \n\n", Files.readString(file));
         assertEquals("", out.toString(UTF_8));
         assertThat(err.toString(UTF_8))
@@ -354,7 +387,7 @@ class NeuroctlIT {
                         reads.incrementAndGet() < 3
                                 ? keys.apply(request)
                                 : new Reply.Failed(ErrorCode.UNAUTHORIZED, "end");
-        assertThat(against(replies, "watch", "--prefix", "k")).isOne();
+        assertThat(against(counting(replies, _ -> 1), "watch", "--prefix", "k")).isOne();
         assertThat(err.toString(UTF_8)).contains("cannot watch more than 1000 keys");
     }
 

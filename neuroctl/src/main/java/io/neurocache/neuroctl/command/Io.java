@@ -17,6 +17,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
+import org.shredzone.acme4j.toolbox.JSON;
 
 /**
  * The context in which a command runs. It provides the standard streams, the settings, and clients
@@ -69,6 +70,12 @@ public record Io(
             out.flush(); // Flush first so that the message appears after the data.
             err.println(message);
         }
+    }
+
+    /** Prints a warning to stderr, even if {@code --quiet} is given. */
+    public void warn(String message) throws IOException {
+        out.flush();
+        err.println("warning: " + message);
     }
 
     /**

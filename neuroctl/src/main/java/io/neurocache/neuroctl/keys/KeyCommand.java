@@ -391,20 +391,55 @@ public sealed interface KeyCommand extends Action {
             if (command != null && command.isBlank()) {
                 throw CommandException.usage("--exec requires a command");
             }
+            Reply.Counted counted = countWrites(0, io);
             Map<ByteString, ByteString> known = read(io);
+            // The balance is negative if a write arrives between counting and reading, because that
+            // write is then reported one round before it is counted.
+            long unreported = 0;
             while (true) {
                 io.pause(1);
+                counted = countWrites(counted.index(), io);
                 Map<ByteString, ByteString> current = read(io);
-                for (Map.Entry<ByteString, ByteString> each : current.entrySet()) {
-                    if (!Objects.equals(known.remove(each.getKey()), each.getValue())) {
-                        report("put", each.getKey(), each.getValue(), io);
-                    }
-                }
-                for (ByteString deleted : known.keySet()) {
-                    report("del", deleted, ByteString.EMPTY, io);
-                }
+                unreported += counted.writes() - reportDifferences(known, current, io);
                 known = current;
+                if (!counted.complete()) {
+                    io.warn(
+                            "may have skipped changes; the cluster no longer remembers all writes"
+                                    + " since the last check");
+                    unreported = 0;
+                } else if (unreported > 0) {
+                    io.warn(
+                            "skipped %d %s; watch sees only the latest value of each key"
+                                    .formatted(unreported, unreported == 1 ? "change" : "changes"));
+                    unreported = 0;
+                }
             }
+        }
+
+        private Reply.Counted countWrites(long since, Io io) throws IOException {
+            ByteString start =
+                    key != null ? key(key) : ByteString.utf8(Objects.requireNonNull(prefix));
+            return io.client().countWrites(start, key != null, since);
+        }
+
+        /** Reports each key that differs between two reads, and returns the number of such keys. */
+        private int reportDifferences(
+                Map<ByteString, ByteString> known, Map<ByteString, ByteString> current, Io io)
+                throws IOException {
+            int count = 0;
+            for (Map.Entry<ByteString, ByteString> each : current.entrySet()) {
+                if (!each.getValue().equals(known.get(each.getKey()))) {
+                    report("put", each.getKey(), each.getValue(), io);
+                    count++;
+                }
+            }
+            for (ByteString name : known.keySet()) {
+                if (!current.containsKey(name)) {
+                    report("del", name, ByteString.EMPTY, io);
+                    count++;
+                }
+            }
+            return count;
         }
 
         private Map<ByteString, ByteString> read(Io io) throws IOException {

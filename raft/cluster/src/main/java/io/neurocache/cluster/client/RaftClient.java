@@ -132,6 +132,16 @@ public final class RaftClient implements AutoCloseable {
     }
 
     /**
+     * Counts recent writes as described in {@link KvRequest.CountWrites}.
+     *
+     * @throws IOException if the arguments are invalid, or if the request fails or times out
+     */
+    public Reply.Counted countWrites(ByteString prefix, boolean exact, long since)
+            throws IOException {
+        return call(Reply.Counted.class, id -> new KvRequest.CountWrites(id, prefix, exact, since));
+    }
+
+    /**
      * Purges cached objects on all nodes as described in {@link EdgeRequest.Purge}. The reply lists
      * the nodes that have not acknowledged the purge yet.
      *

@@ -87,6 +87,24 @@ public sealed interface KvRequest extends Request {
         }
     }
 
+    /**
+     * Counts the recent writes to some keys, so that a client that polls them can tell whether it
+     * has missed any. The read is linearizable.
+     *
+     * @param prefix the prefix that the keys must start with, or an empty string to match all keys
+     * @param exact whether to match only the key that equals the prefix
+     * @param since the log index after which to count
+     */
+    @JsonTypeName("countWrites")
+    record CountWrites(
+            long id, @Default ByteString prefix, @Default boolean exact, @Default long since)
+            implements KvRequest, Request.Read {
+        public CountWrites {
+            Limits.checkPage(prefix, ByteString.EMPTY, 1);
+            Limits.checkNotNegative("since", since);
+        }
+    }
+
     private static ByteSink begin(ByteSink sink, String op, long id, ByteString key) {
         sink.ascii("{\"id\":").number(id).ascii(",\"op\":\"").ascii(op).write('"');
         return sink.field("key").string(key);

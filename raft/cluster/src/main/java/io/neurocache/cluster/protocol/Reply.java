@@ -87,6 +87,14 @@ public sealed interface Reply {
     record Found(ByteString value, long index) implements Reply {}
 
     /**
+     * Contains the number of writes that match a {@link KvRequest.CountWrites} request.
+     *
+     * @param index the log index up to which the server has counted
+     * @param complete whether the server still remembers all writes in the requested period
+     */
+    record Counted(int writes, long index, boolean complete) implements Reply {}
+
+    /**
      * Contains one page of scan results.
      *
      * @param more whether there are more keys after this page

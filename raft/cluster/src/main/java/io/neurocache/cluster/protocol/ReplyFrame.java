@@ -30,6 +30,7 @@ public record ReplyFrame(long id, Reply reply) {
             List.of(
                     Map.entry("found", Reply.Purged.class),
                     Map.entry("items", Reply.Scanned.class),
+                    Map.entry("writes", Reply.Counted.class),
                     Map.entry("member", Reply.Joined.class),
                     Map.entry("members", Reply.Members.class),
                     Map.entry("status", Reply.Status.class),
@@ -99,6 +100,7 @@ public record ReplyFrame(long id, Reply reply) {
             case Reply.Scanned scanned -> scanned(ok(sink), scanned);
             case Reply.Purged _,
                     Reply.Piece _,
+                    Reply.Counted _,
                     Reply.Status _,
                     Reply.Members _,
                     Reply.Joined _,

@@ -29,6 +29,7 @@ final class AnonymousRights {
             case KvRequest.KeyWrite write -> !ReservedKeys.contains(write.key());
             case KvRequest.Get get -> !ReservedKeys.contains(get.key());
             case KvRequest.Scan scan -> !ReservedKeys.contains(scan.prefix());
+            case KvRequest.CountWrites count -> !ReservedKeys.contains(count.prefix());
             case EdgeRequest.Purge _, LeaseRequest.Pending _, ServerRequest.Status _ -> true;
             default -> false;
         };

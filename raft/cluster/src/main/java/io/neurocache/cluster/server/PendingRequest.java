@@ -4,6 +4,8 @@ import io.neurocache.cluster.protocol.EdgeRequest;
 import io.neurocache.cluster.protocol.KvRequest;
 import io.neurocache.cluster.protocol.Reply;
 import io.neurocache.cluster.protocol.Request;
+import io.neurocache.cluster.protocol.ReservedKeys;
+import io.neurocache.raft.ByteString;
 import io.neurocache.raft.server.Confirmation;
 import io.neurocache.raft.wire.ErrorCode;
 import io.neurocache.raft.wire.ErrorReply;
@@ -96,5 +98,10 @@ final class PendingRequest implements Confirmation {
             handler.purges.release(this);
             sink.reply(this, reply);
         }
+    }
+
+    /** Returns whether the client may learn anything about a key. */
+    boolean maySee(ByteString key) {
+        return !isAnonymous() || !ReservedKeys.contains(key);
     }
 }

@@ -202,7 +202,7 @@ final class RequestHandler implements RaftListener {
             case KvRequest.Get get -> read(pendingRequest, get.read());
             case KvRequest.Scan scan -> read(pendingRequest, scan.read());
 
-            case LeaseRequest.Pending _ -> driver.read(pendingRequest);
+            case KvRequest.CountWrites _, LeaseRequest.Pending _ -> driver.read(pendingRequest);
             case ServerRequest.Status _ -> pendingRequest.reply(new Reply.Status(status.now()));
             case ServerRequest.Members _ ->
                     pendingRequest.reply(new Reply.Members(status.members()));
@@ -262,6 +262,8 @@ final class RequestHandler implements RaftListener {
             case KvRequest.Scan scan when pendingRequest.isAnonymous() ->
                     state.kv().scanOrdinaryKeys(scan, index);
             case KvRequest.Scan scan -> state.kv().scan(scan, index);
+            case KvRequest.CountWrites count ->
+                    state.kv().countWrites(count, pendingRequest::maySee);
 
             case LeaseRequest.Renew renew -> caches.grant(renew, index);
             case LeaseRequest.Pending purge ->

@@ -31,7 +31,7 @@ public final class RequestMetrics {
                         case KvRequest.Put _ -> 1;
                         case KvRequest.Del _ -> 2;
                         case KvRequest.Cas _ -> 3;
-                        case KvRequest.Scan _ -> 4;
+                        case KvRequest.Scan _, KvRequest.CountWrites _ -> 4;
                     });
             latencies.record(nanos);
         }

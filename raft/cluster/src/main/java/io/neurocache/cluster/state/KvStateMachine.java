@@ -27,6 +27,7 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -48,6 +49,7 @@ public final class KvStateMachine {
     int clusterVersion = 1;
 
     private final RequestReader reader = new RequestReader();
+    private final RecentWrites recentWrites = new RecentWrites();
     private long appliedIndex;
     private long configIndex;
     private long appliedTerm;
@@ -313,8 +315,7 @@ public final class KvStateMachine {
         }
         return switch (write) {
             case KvRequest.Put put -> set(put.key(), put.value(), index);
-            case KvRequest.Del del ->
-                    table.remove(del.key()) ? new Reply.Done() : KvResult.NOT_FOUND;
+            case KvRequest.Del del -> delete(del.key(), index);
             case KvRequest.Cas cas -> {
                 Content actual = content(cas.key());
                 yield actual.equals(cas.expect())
@@ -324,8 +325,17 @@ public final class KvStateMachine {
         };
     }
 
+    private Reply delete(ByteString key, long index) {
+        if (!table.remove(key)) {
+            return KvResult.NOT_FOUND;
+        }
+        recentWrites.add(index, key);
+        return new Reply.Done();
+    }
+
     private Reply set(ByteString key, ByteString value, long index) {
         table.put(new KvEntry(key, value, index));
+        recentWrites.add(index, key);
         return new Reply.Written(index);
     }
 
@@ -364,6 +374,12 @@ public final class KvStateMachine {
         return ScanPage.ofKeys(table, scan, key -> !ReservedKeys.contains(key));
     }
 
+    /** Counts the applied writes that match a request, among the keys that the client may see. */
+    public Reply.Counted countWrites(
+            KvRequest.CountWrites request, Predicate<ByteString> isVisible) {
+        return recentWrites.count(request, isVisible, appliedIndex);
+    }
+
     /**
      * Freezes the current state so that it can be written as a snapshot. This copies the sessions,
      * which take at most 16 MiB, and opens a view of the table. The caller must close the result.
@@ -386,6 +402,7 @@ public final class KvStateMachine {
         SnapshotMeta meta = SnapshotReader.parse(in, new SnapshotReader(this)::document);
         appliedIndex = meta.lastIncludedIndex();
         configIndex = appliedIndex;
+        recentWrites.startAfter(appliedIndex);
         catalog.setMembers(meta.configuration());
         return meta;
     }

@@ -46,6 +46,7 @@ public final class RandomRequests {
                     Map.entry("del", "key client? seq?"),
                     Map.entry("cas", "key expect value client? seq?"),
                     Map.entry("get", "key read?"),
+                    Map.entry("countWrites", "prefix?"),
                     Map.entry("scan", "prefix? after? limit? keysOnly? read?"),
                     Map.entry("purge", "target soft?"),
                     Map.entry("prefetch", "keys members?"),

@@ -124,6 +124,16 @@ class AnonymousClientsIT {
         }
     }
 
+    @Test
+    void writesToReservedKeysAreNotCounted() throws IOException {
+        ByteString prefix = ByteString.utf8("neuro");
+        try (RaftClient anonymous = client(PortSecurity.NONE);
+                RaftClient operator = client(PortSecurity.ofOperator(SECRET))) {
+            assertEquals(0, anonymous.countWrites(prefix, false, 0).writes());
+            assertThat(operator.countWrites(prefix, false, 0).writes()).isPositive();
+        }
+    }
+
     private static List<String> firstKey(RaftClient client, String prefix, String after)
             throws IOException {
         return client

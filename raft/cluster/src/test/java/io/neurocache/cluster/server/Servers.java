@@ -317,6 +317,7 @@ final class Servers implements AutoCloseable {
                     Reply.Leased _,
                     Reply.Found _,
                     Reply.Scanned _,
+                    Reply.Counted _,
                     Reply.Status _,
                     Reply.Piece _,
                     Reply.Members _,

@@ -1,5 +1,6 @@
 package io.neurocache.cluster.state;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -229,5 +230,33 @@ class KvStateMachineTest {
 
         int length = rig.ask("{\"id\":1,\"op\":\"scan\"}").length();
         assertTrue(length < Frames.MAX_BYTES, "length " + length);
+    }
+
+    private void write(String op, String key) {
+        rig.ask("{\"id\":1,\"op\":\"%s\",\"key\":\"%s\",\"value\":\"\"}".formatted(op, key));
+    }
+
+    private Reply.Counted count(boolean exact, long since) {
+        var request = new KvRequest.CountWrites(1, ByteString.utf8("a"), exact, since);
+        return rig.machine.countWrites(request, key -> !key.text().equals("a-hidden"));
+    }
+
+    @Test
+    void countsTheSuccessfulWritesToMatchingKeys() {
+        List.of("a", "ab", "b", "a-hidden").forEach(key -> write("put", key));
+        write("del", "ab");
+        write("del", "ab");
+        assertEquals(new Reply.Counted(3, 6, true), count(false, 0));
+        assertEquals(new Reply.Counted(2, 6, true), count(false, 1));
+        assertEquals(new Reply.Counted(1, 6, true), count(true, 0));
+    }
+
+    @Test
+    void aCountIsIncompleteOnceAWriteHasBeenDropped() {
+        for (int i = 0; i <= RecentWrites.MAX_WRITES; i++) {
+            write("put", "b");
+        }
+        assertThat(count(false, 0).complete()).isFalse();
+        assertThat(count(false, 1).complete()).isTrue();
     }
 }
