@@ -141,8 +141,7 @@ public final class CacheInspector {
      *
      * @param listener receives the key of each uploaded object that is stored or removed from now
      *     on
-     * @param losses receives the key of each uploaded object that is removed while it is still
-     *     valid. It is called before {@code listener}.
+     * @param losses receives the key of each uploaded object that is removed because it is corrupt
      * @param expiries receives the key and the {@linkplain StoredHead#asOfIndex log index} of each
      *     uploaded object that is removed after it has expired
      */

@@ -205,7 +205,8 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
 
         compressor = new Compressor(context, objects);
         resolver = new StagedPutResolver(objects.stagedPuts(), cluster, objectCatalog, environment);
-        Uploads uploads = new UploadLocator(context, objects.stagedPuts(), resolver);
+        Uploads uploads =
+                new UploadLocator(context, objects.stagedPuts(), resolver, upstreams::peerSet);
         var hints = new KeyHints(objects.clock(), store);
         var allowance = new OriginAllowance(clock);
         inspections = environment.worker("edge-catalog");

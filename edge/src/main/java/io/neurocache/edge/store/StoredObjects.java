@@ -120,8 +120,7 @@ public final class StoredObjects implements AutoCloseable {
      * Registers a listener that receives the key of every uploaded object that is stored or removed
      * from now on. The callbacks may run on any thread.
      *
-     * @param losses receives the key of each uploaded object that is removed while still valid. It
-     *     is called before {@code listener}.
+     * @param losses receives the key of each uploaded object that is removed because it is corrupt
      * @param expiries receives the key and the {@linkplain StoredHead#asOfIndex log index} of each
      *     uploaded object that is removed after it has expired
      */
@@ -156,7 +155,8 @@ public final class StoredObjects implements AutoCloseable {
 
     private boolean isLostUpload(long removed) {
         StoredHead head = store.head(removed);
-        if (head == null || !head.isUpload()) {
+        // Unlike an evicted object, a corrupt object is marked as discarded before it is removed.
+        if (head == null || !head.isUpload() || !store.slab().isDiscarded(removed)) {
             return false;
         }
         byte[] slabKey = store.slab().key(removed);

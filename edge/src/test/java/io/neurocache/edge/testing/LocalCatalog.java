@@ -50,7 +50,9 @@ public final class LocalCatalog implements ObjectCatalog {
     public void supersede(
             Held held, long version, List<Integer> others, Consumer<Cluster.Outcome> callback) {
         Purge purge = Purges.key(held.key());
-        uploads.put(purge, index -> new Known(held.key(), held.size(), List.of(1), index, version));
+        uploads.put(
+                purge,
+                index -> new Known(held.key(), held.size(), List.of(1), index, version, false));
 
         cluster.purge(purge, callback);
     }

@@ -37,7 +37,8 @@ public final class SharedCatalog {
                                         entry.size(),
                                         holders,
                                         entry.putIndex(),
-                                        entry.version()));
+                                        entry.version(),
+                                        false));
                     }
                 }
                 answer.accept(found);

@@ -130,8 +130,8 @@ public final class CatalogReporter {
     private final SequencedMap<String, Integer> due = new LinkedHashMap<>();
 
     /**
-     * The keys in {@link #due} whose uploaded object was removed while it was still valid. Guarded
-     * by {@code this}.
+     * The keys in {@link #due} whose uploaded object was lost through a failure. Guarded by {@code
+     * this}.
      */
     private final Set<String> lostCopies = new HashSet<>();
 
@@ -418,11 +418,11 @@ public final class CatalogReporter {
      * Handles the entry for an object that no edge holds. The leader removes such entries, because
      * edges do not report the copies that disappear when a node leaves or the whole cache is
      * purged. An uploaded object stays listed for at least a week, in case a node that held it
-     * rejoins.
+     * rejoins, unless the object is expendable.
      */
     private void reviewUnheld(CacheEntry entry) {
         String key = entry.key().text();
-        boolean isOrphan = entry.putIndex() > 0;
+        boolean isOrphan = entry.putIndex() > 0 && !entry.isExpendable();
         if (isOrphan && ++orphans == previousOrphans + 1) {
             LOG.warn(
                     "some uploaded objects, including {}, are unavailable because all nodes that"
@@ -437,13 +437,15 @@ public final class CatalogReporter {
 
     /**
      * Returns whether an object that is missing from the slab counts as lost, meaning that it was
-     * uploaded and is not known to have expired or been purged.
+     * uploaded and is not known to have expired or been purged or evicted.
      */
     private boolean isLost(CacheEntry entry) {
         // The first review finds the copies that were lost while the node was down, for example in
         // a power failure.
         boolean isUnexplained =
-                reviewTick == 0 && cluster.activePurges().last() <= entry.putIndex();
+                reviewTick == 0
+                        && cluster.activePurges().last() <= entry.putIndex()
+                        && !isDue(entry.key().text());
         return (hasLostDisk || isUnexplained)
                 && entry.putIndex() > 0
                 && !isExpiredUpload(cache.find(entry.key().text()));
@@ -479,6 +481,10 @@ public final class CatalogReporter {
         }
     }
 
+    private synchronized boolean isDue(String key) {
+        return due.containsKey(key);
+    }
+
     private synchronized void markDue(String key, int count) {
         due.merge(key, count, CatalogReporter::sum);
     }
@@ -508,8 +514,7 @@ public final class CatalogReporter {
             StoredObject stored = find(key);
             if (wasLost && stored == null) {
                 lost.add(key);
-            }
-            if (stored != null && (count != UNLIST || stored.isUpload())) {
+            } else if (stored != null && (count != UNLIST || stored.isUpload())) {
                 long expires = stored.expiresMillis() / 1000;
                 Held held = new Held(key, stored.bytes(), stored.checksum(), expires);
                 placed.add(RaftCatalog.placed(held, Math.max(0, count)));
@@ -517,12 +522,15 @@ public final class CatalogReporter {
                 removed.add(ByteString.utf8(key));
             }
         });
-        if (placed.isEmpty() && removed.isEmpty()) {
+        if (placed.isEmpty() && removed.isEmpty() && lost.isEmpty()) {
             pauseIfIdle();
             return;
         }
+        List<ByteString> lostKeys = lost.stream().map(ByteString::utf8).toList();
         raft.sendToLeader(
-                id -> new EdgeRequest.Place(id, member, applied, placed, removed, expired),
+                id ->
+                        new EdgeRequest.Place(
+                                id, member, applied, placed, removed, expired, lostKeys),
                 reply -> {
                     if (reply instanceof Reply.Written(long index)) {
                         reportedIndex = index;

@@ -41,7 +41,8 @@ public record RaftCatalog(ClusterAccess cluster, int member) implements ObjectCa
                 entry.object().size(),
                 entry.edges(),
                 entry.putIndex(),
-                entry.version());
+                entry.version(),
+                entry.isExpendable());
     }
 
     static PlacedObject placed(Held held, int hits) {

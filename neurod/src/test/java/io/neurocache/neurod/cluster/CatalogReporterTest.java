@@ -23,8 +23,12 @@ import io.neurocache.edge.testing.VirtualEdge;
 import io.neurocache.raft.ByteString;
 import io.neurocache.raft.wire.ByteSink;
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -284,14 +288,31 @@ class CatalogReporterTest {
     }
 
     @Test
-    void evictingTheLastUploadCopyCountsAsLoss() throws IOException {
+    void evictedUploadsLeaveTheCatalogWithoutCountingAsLost() throws IOException {
         edge.pass(SECOND);
         String body = "x".repeat(2 << 20);
-        for (int i = 0; edge.edge().counters().evictions.sum() == 0; i++) {
+        for (int i = 0; edge.edge().counters().evictions.sum() < 3; i++) {
             assertThat(edge.send("PUT", "/cache/large" + i, body).statusCode()).isEqualTo(201);
+            edge.pass(SECOND);
         }
+        assertThat((long) entries()).isEqualTo(edge.edge().objectCount());
+        assertThat(edge.edge().counters().uploadsLost.sum()).isZero();
+    }
+
+    @Test
+    @Tag("long")
+    void aCorruptLastCopyCountsAsLost() throws IOException {
         edge.pass(SECOND);
-        assertThat(edge.edge().counters().uploadsLost.sum()).isPositive();
+        upload("a");
+        Path slab = folder.resolve("slab");
+        String content = Files.readString(slab, StandardCharsets.ISO_8859_1);
+        try (FileChannel file = FileChannel.open(slab, StandardOpenOption.WRITE)) {
+            for (int at = content.indexOf("mine"); at >= 0; at = content.indexOf("mine", at + 1)) {
+                file.write(ByteBuffer.allocate(1), at);
+            }
+        }
+        edge.pass(REVIEW.multipliedBy(2));
+        assertThat(edge.edge().counters().uploadsLost.sum()).isOne();
     }
 
     @Test

@@ -26,7 +26,8 @@ class RaftCatalogTest {
                     7,
                     6,
                     81,
-                    List.of(edges));
+                    List.of(edges),
+                    false);
         }
 
         @Override
@@ -45,7 +46,7 @@ class RaftCatalogTest {
     void convertsCatalogEntries() {
         String key = "host/\u00e9";
         assertEquals(
-                List.of(List.of(new ObjectCatalog.Known(key, 5, List.of(1, 3), 6, 81))),
+                List.of(List.of(new ObjectCatalog.Known(key, 5, List.of(1, 3), 6, 81, false))),
                 results(callback -> catalog.locate(List.of(key), callback)));
         assertEquals(
                 ByteString.wrap(HASH),

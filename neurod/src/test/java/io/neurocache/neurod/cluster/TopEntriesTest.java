@@ -23,7 +23,7 @@ class TopEntriesTest {
      */
     private static CacheEntry entry(int number) {
         List<Integer> edges = number % 2 == 0 ? List.of(1) : List.of();
-        return new CacheEntry(ByteString.utf8("" + number), OBJECT, number, 1, 0, 0, edges);
+        return new CacheEntry(ByteString.utf8("" + number), OBJECT, number, 1, 0, 0, edges, false);
     }
 
     private static FakeClusterAccess catalog(int size) {

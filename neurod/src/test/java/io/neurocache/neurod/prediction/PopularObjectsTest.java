@@ -74,7 +74,14 @@ class PopularObjectsTest implements PredictionListener {
         private CacheEntry entry(int key) {
             var object = new CacheObject(bodyBytes, ByteString.utf8("hash"), Long.MAX_VALUE);
             return new CacheEntry(
-                    ByteString.utf8("" + key), object, 5, 1, putIndex, putIndex, List.of(PEER));
+                    ByteString.utf8("" + key),
+                    object,
+                    5,
+                    1,
+                    putIndex,
+                    putIndex,
+                    List.of(PEER),
+                    false);
         }
     }
 

@@ -37,6 +37,7 @@ import io.neurocache.edge.model.exchange.Exchange;
 import io.neurocache.edge.model.exchange.ExchangeHandler;
 import io.neurocache.edge.model.insight.EvictionPolicy;
 import io.neurocache.edge.model.tls.PeerKey;
+import io.neurocache.edge.store.ResponseStore;
 import io.neurocache.edge.testing.Unobserved;
 import io.neurocache.neurod.cluster.CatalogReporter;
 import io.neurocache.neurod.cluster.EdgeMembership;
@@ -314,6 +315,15 @@ final class SimEdge implements EdgeEnvironment, EdgeClock {
     /** Makes the eviction policy reject all new objects. */
     void stopAdmitting() {
         isAdmitting = false;
+    }
+
+    /** Evicts an upload directly, because the simulated disk is too small to fill the cache. */
+    void evictUpload(String key) {
+        assertThat(core())
+                .extracting("store")
+                .isInstanceOfSatisfying(
+                        ResponseStore.class,
+                        store -> assertThat(store.slab().remove(CacheKey.bytes(key))).isTrue());
     }
 
     /** Makes each new object evict all others. */

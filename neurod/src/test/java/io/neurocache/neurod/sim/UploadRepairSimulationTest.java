@@ -317,6 +317,32 @@ class UploadRepairSimulationTest {
                 });
     }
 
+    @SeededTest
+    @Tag("long")
+    void evictionIsNotAProblemEvenIfTheRemainingHolderDies(Seeds seeds) {
+        simulate(
+                seeds,
+                1,
+                () -> {
+                    // Drained nodes make no copies, just like nodes whose caches are full.
+                    List.of(1, 2, 3, 4, 5, 6).forEach(cluster::drain);
+                    cluster.runFor(2);
+                    for (int i = 0; i < UPLOADS; i++) {
+                        Objects.requireNonNull(nodes.edge(FIRST)).evictUpload("u" + i);
+                    }
+                    cluster.runFor(15);
+                    assertThat(sum(edge -> edge.uploads().atRisk())).isZero();
+                    assertThat(sum(edge -> edge.counters().uploadsLost.sum())).isZero();
+
+                    List.of(5, 6).forEach(cluster::kill);
+                    assertThat(IntStream.range(0, UPLOADS)).anyMatch(i -> copies(i) == 0);
+                    expectEverywhere(i -> copies(i) == 0 ? "404" : "first");
+                    List.of(5, 6).forEach(cluster::remove);
+                    cluster.runFor(15);
+                    assertThat(sum(edge -> edge.uploads().orphaned())).isZero();
+                });
+    }
+
     /** The seed is fixed, because some seeds choose a size limit that rejects the large upload. */
     @Test
     @Tag("long")

@@ -3,6 +3,7 @@ package io.neurocache.edge.handler.write;
 import io.neurocache.edge.cache.UploadBackoff;
 import io.neurocache.edge.cache.Uploads;
 import io.neurocache.edge.cache.request.CacheRequest;
+import io.neurocache.edge.cache.upstream.PeerSet;
 import io.neurocache.edge.model.coherence.Cluster;
 import io.neurocache.edge.model.coherence.ObjectCatalog;
 import io.neurocache.edge.model.coherence.ObjectCatalog.Known;
@@ -40,17 +41,23 @@ public final class UploadLocator implements Uploads {
     private final StagedPuts stagedPuts;
     private final StagedPutResolver resolver;
     private final UploadBackoff backoff;
+    private final Supplier<PeerSet> edges;
 
     /**
      * Creates a locator that uses {@code resolver} to confirm and publish the objects in {@code
      * stagedPuts}.
      */
-    public UploadLocator(EdgeContext context, StagedPuts stagedPuts, StagedPutResolver resolver) {
+    public UploadLocator(
+            EdgeContext context,
+            StagedPuts stagedPuts,
+            StagedPutResolver resolver,
+            Supplier<PeerSet> edges) {
         this.cluster = context.cluster();
         this.catalog = context.catalog();
 
         this.stagedPuts = stagedPuts;
         this.resolver = resolver;
+        this.edges = edges;
         this.backoff = new UploadBackoff(cluster);
     }
 
@@ -70,6 +77,19 @@ public final class UploadLocator implements Uploads {
         exchange.setListener(search);
         catalog.locate(
                 List.of(request.key()), found -> exchange.execute(() -> search.located(found)));
+    }
+
+    /**
+     * Returns whether a request should wait for an object's holders. An expendable object counts as
+     * absent while its holder is down, because build tools stop using a cache that returns errors.
+     */
+    private boolean isWorthFetching(Known known) {
+        PeerSet all = edges.get();
+        return known.isUpload()
+                && (!known.isExpendable()
+                        || known.holders().stream()
+                                .anyMatch(holder ->
+                                        holder == all.self() || all.canServe().test(holder)));
     }
 
     /**
@@ -101,7 +121,7 @@ public final class UploadLocator implements Uploads {
             if (isClosed) {
                 return;
             }
-            if (!found.isEmpty() && found.getFirst().isUpload()) {
+            if (!found.isEmpty() && isWorthFetching(found.getFirst())) {
                 listed(found.getFirst());
             } else if (request.route() != null || request.peer() != null) {
                 // This edge does not need to be certain that the object is absent, because the

@@ -169,7 +169,7 @@ public final class UploadRepair implements AutoCloseable {
             noUploadsIndex = -1;
             Peer source = shouldCopy(upload, edges) ? source(upload, edges) : null;
             if (source != null) {
-                publishFindings(atRisk + (lacksCopies(upload) && isCurrent(upload) ? 1 : 0));
+                publishFindings(atRisk + (lacksCopies(upload) && mustBeKept(upload) ? 1 : 0));
                 int next = i + 1;
                 EventLoop loop = loops.next();
                 loop.execute(
@@ -229,18 +229,19 @@ public final class UploadRepair implements AutoCloseable {
         scheduleBatch("", PASS_PAUSE);
     }
 
-    private boolean isCurrent(Known upload) {
+    /** Returns whether the operator has to be told if an object lacks copies. */
+    private boolean mustBeKept(Known upload) {
         // Check the active purges here, because an unavailable holder cannot report that a prefix
         // purge has removed its copy.
         Verdict verdict =
                 context.cluster()
                         .activePurges()
                         .verdict(upload.putIndex(), upload.key(), new long[0]);
-        return verdict == Verdict.CURRENT;
+        return verdict == Verdict.CURRENT && !upload.isExpendable();
     }
 
     private void count(Known upload) {
-        if (!isCurrent(upload)) {
+        if (!mustBeKept(upload)) {
             return;
         }
         if (upload.holders().isEmpty()) {

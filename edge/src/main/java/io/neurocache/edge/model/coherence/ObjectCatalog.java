@@ -64,8 +64,16 @@ public interface ObjectCatalog {
      * @param putIndex the log index of the PUT that uploaded the object, or 0 if it was fetched
      *     from an origin
      * @param version the version of the uploaded object, or 0 if it was fetched from an origin
+     * @param isExpendable whether eviction has reduced an uploaded object to a single copy, so that
+     *     its loss is not a problem
      */
-    record Known(String key, long size, List<Integer> holders, long putIndex, long version) {
+    record Known(
+            String key,
+            long size,
+            List<Integer> holders,
+            long putIndex,
+            long version,
+            boolean isExpendable) {
 
         /** Returns whether the object was uploaded and at least one edge still holds it. */
         public boolean isUpload() {

@@ -125,7 +125,7 @@ public final class EdgeCounters extends Counters {
     public final LongAdder uploadsLost =
             cache(
                     "uploads_lost",
-                    "Uploaded objects whose last copy was evicted or lost on this node.");
+                    "Uploaded objects whose last copy was lost through a failure of this node.");
 
     public final LongAdder evictions =
             counter("storage", "evictions", "Objects evicted to free space.");

@@ -16,8 +16,8 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests which passes of the upload repair may skip listing the catalog. */
 class UploadRepairTest {
     private static final Duration PASS = Duration.ofSeconds(5);
-    private static final Known PAGE = new Known("page", 1, List.of(), 0, 0);
-    private static final Known ORPHAN = new Known("upload", 1, List.of(), 1, 1);
+    private static final Known PAGE = new Known("page", 1, List.of(), 0, 0, false);
+    private static final Known ORPHAN = new Known("upload", 1, List.of(), 1, 1, false);
 
     @TempDir Path folder;
 

@@ -457,6 +457,7 @@ public final class JoinApi {
         Predicate<CacheEntry> isOnlyHere =
                 entry ->
                         entry.putIndex() > 0
+                                && !entry.isExpendable()
                                 && entry.edges().contains(settings.id())
                                 && entry.edges().stream().noneMatch(peers::contains);
 

@@ -51,10 +51,9 @@ final class UploadCheck {
             findings.add(
                     Kind.UPLOADS_LOST
                             .of(
-                                    "Some uploads are gone because their last copy was evicted or"
-                                            + " lost in a disk failure.",
-                                    "Upload the objects again. To avoid eviction, keep uploads"
-                                            + " below half of each node's cache size.")
+                                    "Some uploads are gone because their last copy was lost in a"
+                                            + " disk or power failure.",
+                                    "Check the cache disks, and upload the objects again.")
                             .times(newLosses));
         }
     }

@@ -19,6 +19,8 @@ import java.util.stream.Stream;
  * @param version the version of the uploaded object, or 0 if the object was not uploaded
  * @param edges the IDs of up to {@value #MAX_EDGES} members that hold the object, in ascending
  *     order
+ * @param isExpendable whether eviction has reduced an uploaded object to a single copy. The cluster
+ *     does not treat it as a problem if such an object lacks a second copy or disappears.
  */
 public record CacheEntry(
         ByteString key,
@@ -27,7 +29,8 @@ public record CacheEntry(
         long index,
         @JsonProperty("put") @Default long putIndex,
         @Default long version,
-        List<Integer> edges) {
+        List<Integer> edges,
+        @JsonProperty("expendable") @Default boolean isExpendable) {
     /**
      * The maximum number of edges in an entry. Adding another edge drops the edge with the lowest
      * ID.
@@ -40,7 +43,7 @@ public record CacheEntry(
 
     /** Returns a blank entry for an object, with no holders, hits or upload recorded. */
     public static CacheEntry unknown(ByteString key, CacheObject object) {
-        return new CacheEntry(key, object, 0, 0, 0, 0, List.of());
+        return new CacheEntry(key, object, 0, 0, 0, 0, List.of(), false);
     }
 
     /**
@@ -53,7 +56,14 @@ public record CacheEntry(
         PlacedObject placed = upload.placed();
         CacheEntry entry =
                 new CacheEntry(
-                        placed.key(), placed.object(), 0, at, at, upload.version(), List.of());
+                        placed.key(),
+                        placed.object(),
+                        0,
+                        at,
+                        at,
+                        upload.version(),
+                        List.of(),
+                        false);
         for (long member : upload.members()) {
             entry = entry.placed(placed.object(), (int) member, 0, at);
         }
@@ -74,7 +84,14 @@ public record CacheEntry(
      */
     public CacheEntry placed(CacheObject now, int member, int hits, long at) {
         return new CacheEntry(
-                key, now, accessCount + hits, at, putIndex, version, including(member));
+                key,
+                now,
+                accessCount + hits,
+                at,
+                putIndex,
+                version,
+                including(member),
+                isExpendable && isHeldBy(member));
     }
 
     private List<Integer> including(int member) {
@@ -93,6 +110,24 @@ public record CacheEntry(
      */
     public CacheEntry restrictedTo(Predicate<Integer> members) {
         List<Integer> held = edges.stream().filter(members).toList();
-        return new CacheEntry(key, object, accessCount, index, putIndex, version, held);
+        return new CacheEntry(
+                key, object, accessCount, index, putIndex, version, held, isExpendable);
+    }
+
+    /** Returns a copy of this entry without the given member, which has evicted the object. */
+    public CacheEntry evictedBy(int member) {
+        if (!isHeldBy(member)) {
+            return this;
+        }
+        List<Integer> rest = edges.stream().filter(edge -> edge != member).toList();
+        return new CacheEntry(
+                key,
+                object,
+                accessCount,
+                index,
+                putIndex,
+                version,
+                rest,
+                putIndex > 0 && rest.size() == 1);
     }
 }

@@ -132,6 +132,8 @@ public sealed interface EdgeRequest extends Request, Request.Write {
      *     or no longer reports
      * @param expired up to {@link Limits#MAX_PLACED} uploaded objects that have expired; the
      *     cluster stops listing any edge as holding them
+     * @param lost the keys of up to {@link Limits#MAX_PLACED} uploaded objects that the edge has
+     *     lost through a failure
      */
     @JsonTypeName("place")
     record Place(
@@ -140,7 +142,8 @@ public sealed interface EdgeRequest extends Request, Request.Write {
             long applied,
             List<PlacedObject> placed,
             List<ByteString> removed,
-            @Default List<Expired> expired)
+            @Default List<Expired> expired,
+            @Default List<ByteString> lost)
             implements EdgeRequest, Request.ServerWrite {
         public Place {
             Limits.checkMember(member);
@@ -150,16 +153,17 @@ public sealed interface EdgeRequest extends Request, Request.Write {
                     Limits.checkList(
                             "removed", removed, 0, Limits.MAX_PLACED, Limits::checkPurgeName);
             expired = Limits.checkList("expired", expired, 0, Limits.MAX_PLACED, _ -> {});
+            lost = Limits.checkList("lost", lost, 0, Limits.MAX_PLACED, Limits::checkPurgeName);
         }
 
-        /** Creates a report without expired uploads. */
+        /** Creates a report without expired or lost uploads. */
         public Place(
                 long id,
                 int member,
                 long applied,
                 List<PlacedObject> placed,
                 List<ByteString> removed) {
-            this(id, member, applied, placed, removed, List.of());
+            this(id, member, applied, placed, removed, List.of(), List.of());
         }
 
         /**

@@ -7,6 +7,7 @@ import io.neurocache.cluster.protocol.PlacedObject;
 import io.neurocache.raft.ByteString;
 import io.neurocache.raft.Configuration;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -108,7 +109,15 @@ final class Catalog {
     void place(long index, EdgeRequest.Place place) {
         place.expired().forEach(this::expire);
         place.placed().forEach(placed -> place(index, place.member(), placed, place.applied()));
-        place.removed().forEach(key -> remove(key, place.member(), place.applied()));
+        for (ByteString key : place.removed()) {
+            remove(key, place.applied(), entry -> entry.evictedBy(place.member()));
+        }
+        for (ByteString key : place.lost()) {
+            remove(
+                    key,
+                    place.applied(),
+                    entry -> entry.restrictedTo(edge -> edge != place.member()));
+        }
     }
 
     private void place(long index, int member, PlacedObject placed, long applied) {
@@ -150,10 +159,10 @@ final class Catalog {
         }
     }
 
-    private void remove(ByteString key, int member, long applied) {
+    private void remove(ByteString key, long applied, UnaryOperator<CacheEntry> removal) {
         CacheEntry known = get(key);
         if (known != null && known.putIndex() <= applied) {
-            CacheEntry rest = known.restrictedTo(edge -> edge != member);
+            CacheEntry rest = removal.apply(known);
             if (rest.edges().isEmpty()) {
                 drop(CatalogCells.key(key));
             } else {

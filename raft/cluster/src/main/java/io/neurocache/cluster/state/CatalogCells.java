@@ -19,6 +19,8 @@ import java.util.List;
  * value   size (8 bytes), hash (4), expires (8), access count (8), index and version of the PUT
  *         (8 each), number of edges (1), edge IDs (4 each), the full cache key if it was shortened
  * </pre>
+ *
+ * <p>The highest bit of the number of edges is set if the entry is expendable.
  */
 final class CatalogCells {
     static final byte MARK = 1;
@@ -33,6 +35,8 @@ final class CatalogCells {
     private static final int KEY_PREFIX_BYTES = MAX_BYTES - 1 - DIGEST_BYTES;
 
     private static final int FIXED_BYTES = 5 * Long.BYTES + CacheObject.HASH_BYTES + 1;
+
+    private static final int EXPENDABLE = 0x80;
 
     private CatalogCells() {}
 
@@ -61,7 +65,8 @@ final class CatalogCells {
         value.putLong(entry.object().size()).put(entry.object().hash().buffer());
         value.putLong(entry.object().expires());
         value.putLong(entry.accessCount());
-        value.putLong(entry.putIndex()).putLong(entry.version()).put((byte) edges.size());
+        value.putLong(entry.putIndex()).putLong(entry.version());
+        value.put((byte) (edges.size() | (entry.isExpendable() ? EXPENDABLE : 0)));
         edges.forEach(value::putInt);
         if (keyBytes > 0) {
             value.put(entry.key().buffer());
@@ -81,7 +86,8 @@ final class CatalogCells {
         long putIndex = value.getLong();
         long version = value.getLong();
         List<Integer> edges = new ArrayList<>();
-        for (int left = value.get(); left > 0; left--) {
+        int count = Byte.toUnsignedInt(value.get());
+        for (int left = count & ~EXPENDABLE; left > 0; left--) {
             edges.add(value.getInt());
         }
         byte[] fullKey = new byte[value.remaining()];
@@ -93,6 +99,14 @@ final class CatalogCells {
                         : ByteString.wrap(
                                 tableKey.backing(), tableKey.offset() + 1, tableKey.length() - 1);
         CacheObject object = new CacheObject(size, ByteString.wrap(hash), expires);
-        return new CacheEntry(key, object, accessCount, cell.index(), putIndex, version, edges);
+        return new CacheEntry(
+                key,
+                object,
+                accessCount,
+                cell.index(),
+                putIndex,
+                version,
+                edges,
+                (count & EXPENDABLE) != 0);
     }
 }

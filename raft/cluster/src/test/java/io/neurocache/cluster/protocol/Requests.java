@@ -126,7 +126,8 @@ public final class Requests {
                         keys().list().ofMaxSize(3),
                         keys().map(key -> new EdgeRequest.Place.Expired(key, 7))
                                 .list()
-                                .ofMaxSize(3))
+                                .ofMaxSize(3),
+                        keys().list().ofMaxSize(3))
                 .as(EdgeRequest.Place::new);
     }
 

@@ -82,7 +82,7 @@ class LeaderRequestsTest {
         var object = new CacheObject(2, ByteString.wrap(new byte[CacheObject.HASH_BYTES]), 1);
         var placed = List.of(new PlacedObject(ByteString.utf8("a"), object, 3));
         leaderRequests.send(
-                id -> new EdgeRequest.Place(id, 1, 0, placed, List.of(), List.of()),
+                id -> new EdgeRequest.Place(id, 1, 0, placed, List.of()),
                 true,
                 5 * SECOND,
                 0,

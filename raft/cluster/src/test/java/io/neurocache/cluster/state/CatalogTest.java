@@ -1,6 +1,7 @@
 package io.neurocache.cluster.state;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
@@ -160,11 +161,11 @@ class CatalogTest {
         var expired = List.of(new EdgeRequest.Place.Expired(ByteString.utf8("a"), 3));
         put(3, 1, 1, "a");
         place(4, 2, 1, "a");
-        catalog.place(5, new EdgeRequest.Place(0, 1, 4, List.of(), List.of(), expired));
+        catalog.place(5, new EdgeRequest.Place(0, 1, 4, List.of(), List.of(), expired, List.of()));
         assertEquals(0, catalog.count());
 
         put(6, 1, 1, "a");
-        catalog.place(7, new EdgeRequest.Place(0, 2, 6, List.of(), List.of(), expired));
+        catalog.place(7, new EdgeRequest.Place(0, 2, 6, List.of(), List.of(), expired, List.of()));
         assertEquals(List.of(1), edges("a"));
     }
 
@@ -291,5 +292,26 @@ class CatalogTest {
                                 1, ByteString.EMPTY, ByteString.EMPTY, 10, true, Consistency.STALE),
                         0);
         assertEquals(1, ((Reply.Scanned) all).items().size());
+    }
+
+    @Test
+    void anUploadIsExpendableOnlyWhileEvictionHasLeftItOneCopy() {
+        put(1, 1, 1, "a");
+        remove(2, 2, "a");
+        assertThat(entry("a").isExpendable()).as("n2 had no copy").isFalse();
+        place(3, 2, 1, "a");
+        place(4, 3, 1, "a");
+        remove(5, 3, "a");
+        assertThat(entry("a").isExpendable()).as("two copies are left").isFalse();
+
+        remove(6, 2, "a");
+        place(7, 1, 1, "a");
+        assertThat(entry("a").isExpendable()).isTrue();
+
+        place(8, 2, 1, "a");
+        List<ByteString> lost = List.of(ByteString.utf8("a"));
+        catalog.place(9, new EdgeRequest.Place(0, 2, 8, List.of(), List.of(), List.of(), lost));
+        assertThat(edges("a")).containsExactly(1);
+        assertThat(entry("a").isExpendable()).as("a failure is not an eviction").isFalse();
     }
 }
