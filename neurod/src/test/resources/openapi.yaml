@@ -40,11 +40,11 @@ paths:
     parameters: [{ name: key, in: path, required: true, schema: { type: string } }]
     get:
       operationId: getObject
-      summary: Returns an object from the cache or its origin.
+      summary: Returns an object from the cache or its origin. Requires a token if uploads are private.
       responses: { "200": { description: The object's content. }, "404": &absent { description: There is no such object. } }
     put:
       operationId: putObject
-      summary: Stores an object on two nodes. Requires the admin scope.
+      summary: Stores an object on two nodes. Requires the upload or admin scope.
       requestBody: { content: { "*/*": {} } }
       responses:
         "201": { description: The object was created. }

@@ -288,12 +288,12 @@ final class EdgeHandler implements ExchangeHandler {
         switch (request.method()) {
             case "GET", "HEAD" -> readObject(exchange, key);
             case "PUT" -> {
-                if (isAllowed(exchange, LoopbackRight.UPLOAD)) {
+                if (!isDenied(exchange, accessControl.checkObject(request, key))) {
                     objectApi.put(exchange, key);
                 }
             }
             case "DELETE" -> {
-                if (isAllowed(exchange, LoopbackRight.PURGE)) {
+                if (!isDenied(exchange, accessControl.checkObject(request, key))) {
                     objectApi.delete(exchange, key);
                 }
             }
@@ -313,6 +313,11 @@ final class EdgeHandler implements ExchangeHandler {
                 CacheRequest.ofKey(active, exchange.request(), key, fills.lastNumber());
         Route route = routed.route();
         exchange.routed(route, routed.key());
+        if (active.areUploadsPrivate()
+                && routed.peer() == null
+                && !mayRead(exchange, routed.key())) {
+            return;
+        }
         if (route == null || !active.objectsUseSite() || isPeerOrOperator(exchange)) {
             gate.enter(exchange, routed, () -> cache.serve(exchange, routed));
         } else if (route.origins().isEmpty()) {
@@ -320,6 +325,14 @@ final class EdgeHandler implements ExchangeHandler {
         } else {
             gate.enter(exchange, routed, () -> cache.serve(exchange, routed.withoutRoute()));
         }
+    }
+
+    /** Returns whether the client may read a private object, and responds with an error if not. */
+    private boolean mayRead(Exchange exchange, String key) {
+        // Only the request as it was sent still has the token.
+        RequestHead sent = exchange.sent();
+        return !isDenied(exchange, accessControl.checkTransport(sent, exchange.visitor()))
+                && !isDenied(exchange, accessControl.checkObject(sent, key));
     }
 
     private boolean isPeerOrOperator(Exchange exchange) {

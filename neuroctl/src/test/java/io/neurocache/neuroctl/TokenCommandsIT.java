@@ -161,4 +161,18 @@ class TokenCommandsIT {
         assertEquals(0, run("token", "list"));
         assertThat(out.toString(UTF_8)).contains("unknown");
     }
+
+    @Test
+    void aPrefixBecomesPartOfTheScope() {
+        assertEquals(0, run("token", "create", "--scope", "upload"));
+        assertEquals(0, run("token", "create", "--scope", "upload", "--prefix", "a/"));
+        assertEquals(0, run("token", "create", "--scope", "read", "--prefix", "/cache/a/"));
+        assertEquals(2, run("token", "create", "--scope", "admin", "--prefix", "a/"));
+        for (String invalid : List.of("", "a b", "a/*", "/a/")) {
+            assertEquals(2, run("token", "create", "--scope", "upload", "--prefix", invalid));
+        }
+        assertThat(TokenList.of(stored).tokens())
+                .map(TokenList.Token::scope)
+                .containsExactly("upload:/cache/", "upload:/cache/a/", "read:/cache/a/");
+    }
 }

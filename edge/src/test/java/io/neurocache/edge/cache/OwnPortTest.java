@@ -15,7 +15,9 @@ import io.neurocache.edge.testing.EdgeRig;
 import io.neurocache.edge.testing.FakeOrigin;
 import io.neurocache.edge.testing.Rules;
 import io.neurocache.edge.testing.VirtualEdge;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -99,6 +101,35 @@ class OwnPortTest {
             assertEquals(
                     List.of("sandbox"),
                     rig.get("/cache/a.html", "Range", "bytes=0-").headers().allValues(policy));
+        }
+    }
+
+    @Test
+    void privateUploadsAreServedOnlyToTokensAndPeers() throws Exception {
+        String password =
+                "Authorization: Basic "
+                        + Base64.getEncoder()
+                                .encodeToString(
+                                        (":" + EdgeRig.TOKEN).getBytes(StandardCharsets.UTF_8));
+        try (FakeOrigin origin = FakeOrigin.inMemory(FakeOrigin.ok(PAGE));
+                VirtualEdge rig =
+                        VirtualEdge.start(
+                                folder,
+                                site(HostMap.ANY, true, origin)
+                                        .withPrivateUploads()
+                                        .withSiteListeners())) {
+            assertEquals(201, rig.send("PUT", "/cache/a", "secret").statusCode());
+            String peer = rig.expectPeer(0).replace("page, ", "");
+            for (String field : List.of(TOKEN, password, peer)) {
+                assertThat(rig.ask("GET", HOST, "/cache/a", field)).as(field).contains("secret");
+            }
+            assertThat(rig.ask("GET", HOST, "/cache/missing", password)).startsWith("HTTP/1.1 404");
+            assertThat(origin.requests()).isEmpty();
+
+            String forgedPeer = peer.replaceFirst("key=:.{4}", "key=:AAAA");
+            assertThat(rig.ask("GET", HOST, "/cache/a", forgedPeer)).startsWith("HTTP/1.1 401");
+            assertThat(rig.ask("HEAD", HOST, "/cache/missing")).startsWith("HTTP/1.1 401");
+            assertEquals(401, rig.get("/cache/a").statusCode(), "even on loopback");
         }
     }
 }

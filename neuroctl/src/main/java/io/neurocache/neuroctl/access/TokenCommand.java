@@ -32,6 +32,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -54,9 +55,10 @@ public sealed interface TokenCommand extends Action {
     @Command(
             name = "token create",
             header = "Create and print a token that is valid on all nodes.",
-            customSynopsis = "--scope read|purge|admin [--name TEXT]",
+            customSynopsis = "--scope read|upload|purge|admin [--prefix P] [--name TEXT]",
             footer = {
                 "neuroctl token create --scope purge --name \"deploy script\"",
+                "neuroctl token create --scope upload --prefix gradle/",
                 "neuroctl token create --scope read > /etc/prometheus/neurocache-token"
             })
     final class Create implements TokenCommand {
@@ -69,6 +71,7 @@ public sealed interface TokenCommand extends Action {
         /** The values accepted by {@code --scope}. */
         enum Scope {
             READ,
+            UPLOAD,
             PURGE,
             ADMIN
         }
@@ -78,9 +81,17 @@ public sealed interface TokenCommand extends Action {
                 required = true,
                 paramLabel = "SCOPE",
                 description =
-                        "Access level: read (monitoring only), purge (read and purge) or admin"
-                                + " (full access).")
+                        "Access level: read, upload (only objects under /cache/), purge (read and"
+                                + " purge) or admin.")
         Scope scope = Scope.READ;
+
+        @Option(
+                names = "--prefix",
+                paramLabel = "P",
+                description =
+                        "Limit a read or upload token to the objects whose path starts with"
+                                + " /cache/P.")
+        @Nullable String prefix;
 
         @Option(
                 names = "--name",
@@ -97,6 +108,7 @@ public sealed interface TokenCommand extends Action {
                 throw CommandException.usage(
                         "--name must be a single line of at most 100 characters");
             }
+            String scopeName = scopeName();
             String urls = urls(io);
             SecureRandom random = new SecureRandom();
             byte[] bytes = new byte[SECRET_BYTES];
@@ -105,7 +117,7 @@ public sealed interface TokenCommand extends Action {
             String base64 = Base64.getUrlEncoder().withoutPadding().encodeToString(bytes);
             String secret = PREFIX + base64 + "." + authority;
             String id = HexFormat.of().toHexDigits(random.nextInt());
-            String scopeName = scope.name().toLowerCase(Locale.ROOT);
+
             String hash = Sha256.hex(secret);
             long now = Instant.now().getEpochSecond();
             change(
@@ -131,7 +143,27 @@ public sealed interface TokenCommand extends Action {
             } catch (RaftClientException e) {
                 io.info("some nodes may not accept the token yet: " + e.getMessage());
             }
-            io.info("to use the token on another machine: neuroctl login " + urls);
+            io.info(
+                    scopeName.contains(TokenList.OBJECTS)
+                            ? "to use the token, send it as a password or bearer token to " + urls
+                            : "to use the token on another machine: neuroctl login " + urls);
+        }
+
+        private String scopeName() throws CommandException {
+            String label = scope.name().toLowerCase(Locale.ROOT);
+            if (prefix == null) {
+                return scope == Scope.UPLOAD ? label + TokenList.OBJECTS : label;
+            }
+            if (scope != Scope.READ && scope != Scope.UPLOAD) {
+                throw CommandException.usage("--prefix requires --scope read or --scope upload");
+            }
+            if (!prefix.matches("(/cache/|(?!/))[!-~&&[^*?#]]{1,200}")) {
+                throw CommandException.usage(
+                        "--prefix must be the start of a key, such as gradle/",
+                        "use up to 200 ASCII characters, without spaces, wildcards or a leading"
+                                + " slash");
+            }
+            return label + TokenList.OBJECTS + prefix.replaceFirst("^/cache/", "");
         }
 
         /**

@@ -9,6 +9,7 @@ import io.neurocache.edge.handler.access.AccessControl;
 import io.neurocache.edge.handler.access.AccessTokens;
 import io.neurocache.edge.handler.access.AccessTokens.Scope;
 import io.neurocache.edge.handler.access.BrowserSessions;
+import io.neurocache.edge.handler.access.ObjectGrant;
 import io.neurocache.edge.model.coherence.Purge;
 import io.neurocache.edge.model.config.Units;
 import io.neurocache.raft.ByteString;
@@ -122,14 +123,22 @@ public final class ClusterTokens {
      */
     private void share() {
         Map<String, Scope> scopes = new HashMap<>();
+        Map<String, ObjectGrant> grants = new HashMap<>();
         for (TokenList.Token token : TokenList.of(current).tokens()) {
+            if (authorities.get().stream().noneMatch(token::isOf)) {
+                continue;
+            }
+            String[] parts = token.scope().split(TokenList.OBJECTS, 2);
+            if (parts.length == 2) {
+                grants.put(token.sha256(), new ObjectGrant(parts[1], parts[0].equals("upload")));
+            }
             for (Scope scope : Scope.values()) {
-                if (Units.label(scope).equals(token.scope())
-                        && authorities.get().stream().anyMatch(token::isOf)) {
+                if (Units.label(scope).equals(token.scope())) {
                     scopes.put(token.sha256(), scope);
                 }
             }
         }
         tokens.replaceShared(scopes);
+        tokens.replaceObjectGrants(grants);
     }
 }

@@ -17,6 +17,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 final class ClusterTokensTest {
     private final SharedSecret secret =
@@ -26,12 +28,13 @@ final class ClusterTokensTest {
     private final AccessControl access =
             new AccessControl(new AccessTokens(AccessToken.of(own)), false, InstantSource.system());
     private boolean isRemoved;
+    private String scope = "admin";
 
     private final class OneToken extends FakeClusterAccess {
         @Override
         public void readValue(ByteString key, Consumer<Optional<Content>> callback) {
             String authority = TokenList.authorityOf(secret.authority().hash());
-            var token = new TokenList.Token("id", "admin", Sha256.hex(created), authority, 1, "");
+            var token = new TokenList.Token("id", scope, Sha256.hex(created), authority, 1, "");
             Content list = new Content.Value(new TokenList(List.of(token)).stored());
             callback.accept(Optional.of(key.equals(TokenList.KEY) ? list : new Content.Absent()));
         }
@@ -59,5 +62,25 @@ final class ClusterTokensTest {
         isRemoved = false;
         tokens.refresh();
         assertThat(accepts(created)).isTrue();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "upload:/cache/, PUT, true",
+        "upload:/cache/a/, PUT, true",
+        "upload:/cache/b/, PUT, false",
+        "read:/cache/a/, GET, true",
+        "read:/cache/a/, PUT, false"
+    })
+    void aTokenWithAPrefixIsValidOnlyForObjects(String stored, String method, boolean isAllowed) {
+        scope = stored;
+        var tokens = new ClusterTokens(new OneToken(), access, () -> false);
+        tokens.useSecret(secret);
+        tokens.refresh();
+
+        Fields fields = Fields.of("Authorization", "Bearer " + created);
+        var request = new RequestHead(method, "https", "node", "/cache/a/1", fields);
+        assertThat(access.checkObject(request, "a/1") == null).isEqualTo(isAllowed);
+        assertThat(accepts(created)).isFalse();
     }
 }

@@ -9,7 +9,9 @@ import io.neurocache.edge.model.exchange.Visitor;
 import java.net.InetAddress;
 import java.net.NetworkInterface;
 import java.net.SocketException;
+import java.nio.charset.StandardCharsets;
 import java.time.InstantSource;
+import java.util.List;
 import java.util.Locale;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -25,6 +27,10 @@ import org.jspecify.annotations.Nullable;
  * rights are withheld if a header such as {@code Via} or {@code X-Forwarded-For} shows that a proxy
  * forwarded the request, or if {@code Origin} indicates a cross-site write. To prevent DNS
  * rebinding, they are also withheld if the requested host is not a loopback name.
+ *
+ * <p>For objects under {@code /cache/}, a token may also be sent as a Basic password, which is all
+ * that many build tools support. Browsers are excluded from this, because they remember a password
+ * and add it to the requests of any page.
  *
  * <p>A valid token is rejected if it was sent over the network in clear text, so that its owner
  * finds out that it has been exposed.
@@ -69,6 +75,17 @@ public final class AccessControl {
                         "This request requires a token. Send it as Authorization: Bearer TOKEN.",
                         Fields.of("WWW-Authenticate", CHALLENGE));
 
+        private static final Denial NO_TOKEN_OR_PASSWORD =
+                new Denial(
+                        401,
+                        "This request requires a token. Send it as the password, with any user"
+                                + " name, or as Authorization: Bearer TOKEN.",
+                        Fields.of(
+                                "WWW-Authenticate",
+                                "Basic realm=\"neurocache\"",
+                                "WWW-Authenticate",
+                                CHALLENGE));
+
         private static final Denial OTHER_SITE =
                 new Denial(403, "Cross-site requests to this node are not allowed.", Fields.EMPTY);
 
@@ -94,6 +111,14 @@ public final class AccessControl {
                                 + DashboardHosts.PREFIX
                                 + "\", or send a token.",
                         Fields.EMPTY);
+
+        private static Denial outside(ObjectGrant grant) {
+            String message =
+                    "This token can only %s objects whose path starts with /cache/%s."
+                            .formatted(
+                                    grant.mayWrite() ? "read and write" : "read", grant.prefix());
+            return new Denial(403, message, Fields.EMPTY);
+        }
 
         /** Returns a denial that tells the client which scope it needs (RFC 6750 §3.1). */
         private static Denial forbidden(Scope needed) {
@@ -161,6 +186,49 @@ public final class AccessControl {
         return hasLoopbackRights(request) ? null : check(right.scope, request);
     }
 
+    /**
+     * Checks whether a request may upload or delete an object under {@code /cache/}, or read an
+     * object that is private.
+     *
+     * @return null if the request is allowed, or else the reason for the denial
+     */
+    public @Nullable Denial checkObject(RequestHead request, String key) {
+        @Nullable String secret = objectSecret(request);
+        @Nullable ObjectGrant grant = tokens.objectGrantOf(secret);
+        if (grant != null) {
+            return grant.permits(request, key) ? null : Denial.outside(grant);
+        }
+        RequestHead asBearer =
+                secret == null
+                        ? request
+                        : request.withFields(
+                                request.without("Authorization").fields().toBuilder()
+                                        .add("Authorization", BEARER + secret)
+                                        .build());
+        @Nullable Denial denial =
+                switch (request.method()) {
+                    case "GET", "HEAD" -> check(Scope.READ, asBearer);
+                    case "DELETE" -> check(LoopbackRight.PURGE, asBearer);
+                    default -> check(LoopbackRight.UPLOAD, asBearer);
+                };
+        return Denial.UNAUTHORIZED.equals(denial) && !isFromBrowser(request)
+                ? Denial.NO_TOKEN_OR_PASSWORD
+                : denial;
+    }
+
+    /** Returns the token in a request for an object, or null if it has none that may be used. */
+    private @Nullable String objectSecret(RequestHead request) {
+        List<String> values = request.fields().all("Authorization");
+        if (values.size() != 1 || isFromOtherSite(request)) {
+            return null;
+        }
+        @Nullable String secret =
+                isFromBrowser(request)
+                        ? bearer(values.getFirst())
+                        : bearerOrPassword(values.getFirst());
+        return isToken(secret) ? secret : null;
+    }
+
     private boolean hasLoopbackRights(RequestHead request) {
         return isLoopbackOnly
                 && isDirect(request)
@@ -181,6 +249,10 @@ public final class AccessControl {
         }
         @Nullable Scope granted = scopeOf(request);
         if (granted == null) {
+            @Nullable ObjectGrant grant = tokens.objectGrantOf(bearer(request));
+            if (grant != null) {
+                return Denial.outside(grant);
+            }
             if (isAwaitingConfiguration && hasToken(request)) {
                 return Denial.NOT_CONFIGURED;
             }
@@ -296,14 +368,19 @@ public final class AccessControl {
     public boolean hasToken(RequestHead request) {
         if (request.fields().contains("Authorization")) {
             for (String value : request.fields().all("Authorization")) {
-                @Nullable String secret = bearer(value);
-                if (secret != null
-                        && (AccessTokens.isGenerated(secret) || tokens.find(secret) != null)) {
+                if (isToken(bearerOrPassword(value))) {
                     return true;
                 }
             }
         }
         return false;
+    }
+
+    private boolean isToken(@Nullable String secret) {
+        return secret != null
+                && (AccessTokens.isGenerated(secret)
+                        || tokens.find(secret) != null
+                        || tokens.objectGrantOf(secret) != null);
     }
 
     /**
@@ -394,6 +471,14 @@ public final class AccessControl {
         return value.regionMatches(true, 0, BEARER, 0, BEARER.length())
                 ? value.substring(BEARER.length()).trim()
                 : null;
+    }
+
+    private static @Nullable String bearerOrPassword(String value) {
+        String credentials =
+                new String(PasswordCheck.credentials(value), StandardCharsets.ISO_8859_1);
+        int colon = credentials.indexOf(':');
+        // A password that was read from a file often ends with a line break.
+        return colon < 0 ? bearer(value) : credentials.substring(colon + 1).trim();
     }
 
     /**

@@ -12,7 +12,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The set of tokens that a node accepts. The node's own token and the tokens derived from the
- * cluster secret have full access, while tokens created by operators each have a {@link Scope}.
+ * cluster secret have full access, while tokens created by operators each have a {@link Scope} or
+ * an {@link ObjectGrant}.
  *
  * <p>Tokens are identified by their SHA-256 hash in lowercase hexadecimal, because the node does
  * not store the secrets of the tokens that operators create. This class is thread-safe.
@@ -27,6 +28,7 @@ public final class AccessTokens {
     private volatile String local = "";
     private volatile List<String> derived = List.of();
     private volatile Map<String, Scope> shared = Map.of();
+    private volatile Map<String, ObjectGrant> objectGrants = Map.of();
 
     /**
      * The level of access that a token grants. Each scope includes the scopes declared before it.
@@ -53,6 +55,21 @@ public final class AccessTokens {
      */
     public void replaceShared(Map<String, Scope> scopes) {
         shared = Map.copyOf(scopes);
+    }
+
+    /**
+     * Replaces the tokens that are limited to objects. They have no scope, so every other part of
+     * the API rejects them.
+     *
+     * @param grants the rights of each token, keyed by the token's hash
+     */
+    public void replaceObjectGrants(Map<String, ObjectGrant> grants) {
+        objectGrants = Map.copyOf(grants);
+    }
+
+    /** Returns the rights of a token that is limited to objects, or null for any other secret. */
+    @Nullable ObjectGrant objectGrantOf(@Nullable String secret) {
+        return secret == null ? null : objectGrants.get(Sha256.hex(secret));
     }
 
     /** Replaces the tokens that are derived from the cluster's secret. */

@@ -209,7 +209,10 @@ public final class PasswordCheck implements AutoCloseable {
         return true;
     }
 
-    private static byte[] credentials(@Nullable String authorization) {
+    /**
+     * Decodes Basic credentials to {@code user:password}. Any other value yields an empty array.
+     */
+    static byte[] credentials(@Nullable String authorization) {
         if (authorization == null
                 || !authorization.regionMatches(true, 0, BASIC, 0, BASIC.length())) {
             return new byte[0];

@@ -62,6 +62,7 @@ public final class Routes {
     private final RuleList general;
     private final List<Listed> all;
     private final boolean sitesHaveListeners;
+    private final boolean areUploadsPrivate;
 
     /** The key normalizers from earlier configurations, grouped by {@link KeyRule#host}. */
     private final Map<String, Set<KeyNormalizer>> former;
@@ -89,7 +90,7 @@ public final class Routes {
      * @throws IllegalArgumentException if there are more than {@link #MAX_ROUTES} rules in total
      */
     public Routes(HostMap<Site> sites, List<Rule> list, List<AddressRange> trustedProxies) {
-        this(sites, list, trustedProxies, false, LocalState.NONE);
+        this(sites, list, trustedProxies, false, false, LocalState.NONE);
     }
 
     private Routes(
@@ -97,6 +98,7 @@ public final class Routes {
             List<Rule> list,
             List<AddressRange> trustedProxies,
             boolean sitesHaveListeners,
+            boolean areUploadsPrivate,
             LocalState local) {
         long configured =
                 sites.values().stream()
@@ -116,17 +118,22 @@ public final class Routes {
         listed.addAll(general.listed());
         this.all = List.copyOf(listed);
         this.sitesHaveListeners = sitesHaveListeners;
+        this.areUploadsPrivate = areUploadsPrivate;
         this.former = Map.of();
     }
 
     private Routes(
-            Routes routes, boolean sitesHaveListeners, Map<String, Set<KeyNormalizer>> former) {
+            Routes routes,
+            boolean sitesHaveListeners,
+            boolean areUploadsPrivate,
+            Map<String, Set<KeyNormalizer>> former) {
         this.sites = routes.sites;
         this.trustedProxies = routes.trustedProxies;
         this.ofSites = routes.ofSites;
         this.general = routes.general;
         this.all = routes.all;
         this.sitesHaveListeners = sitesHaveListeners;
+        this.areUploadsPrivate = areUploadsPrivate;
         this.former = former;
     }
 
@@ -134,7 +141,17 @@ public final class Routes {
      * Returns a copy of this table for a configuration in which the sites have dedicated listeners.
      */
     public Routes withSiteListeners() {
-        return new Routes(this, true, former);
+        return new Routes(this, true, areUploadsPrivate, former);
+    }
+
+    /** Returns a copy of this table in which reading an object under /cache/ requires a token. */
+    public Routes withPrivateUploads() {
+        return new Routes(this, sitesHaveListeners, true, former);
+    }
+
+    /** Returns whether reading an object under /cache/ requires a token. */
+    public boolean areUploadsPrivate() {
+        return areUploadsPrivate;
     }
 
     /**
@@ -162,7 +179,7 @@ public final class Routes {
         for (KeyRule rule : rules) {
             byHost.computeIfAbsent(rule.host(), _ -> new LinkedHashSet<>()).add(rule.normalizer());
         }
-        return new Routes(this, sitesHaveListeners, byHost);
+        return new Routes(this, sitesHaveListeners, areUploadsPrivate, byHost);
     }
 
     /** Returns every way in which these routes may normalize a URL to form its cache key. */
@@ -217,7 +234,8 @@ public final class Routes {
 
     /** Returns a copy of this table for use by the edge that has the given state. */
     public Routes withLocalState(LocalState local) {
-        return new Routes(sites, list(), trustedProxies, sitesHaveListeners, local);
+        return new Routes(
+                sites, list(), trustedProxies, sitesHaveListeners, areUploadsPrivate, local);
     }
 
     /**
@@ -229,6 +247,7 @@ public final class Routes {
                 list(),
                 trustedProxies,
                 sitesHaveListeners,
+                areUploadsPrivate,
                 LocalState.NONE);
     }
 

@@ -1,5 +1,6 @@
 package io.neurocache.edge.handler.access;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
@@ -16,6 +17,8 @@ import io.neurocache.edge.model.exchange.Visitor;
 import io.neurocache.edge.testing.EdgeRig;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
+import java.nio.charset.StandardCharsets;
+import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -450,5 +453,66 @@ class AccessControlTest {
         }
         assertNull(accessControl.startSession(first, false));
         assertNotNull(accessControl.startSession(ofAdministrator, false));
+    }
+
+    private static RequestHead withPassword(String method, String password, String... fields) {
+        String basic =
+                Base64.getEncoder()
+                        .encodeToString(("ci:" + password).getBytes(StandardCharsets.UTF_8));
+        Fields all = Fields.of(fields).toBuilder().add("Authorization", "Basic " + basic).build();
+        return new RequestHead(method, "https", "node", "/cache/a", all);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "a/, true, PUT, a/b, 200",
+        "a/, true, DELETE, a/b, 200",
+        "a/, true, PUT, ab, 403",
+        "a/, true, GET, b/a/, 403",
+        "a/, false, HEAD, a/b, 200",
+        "a/, false, PUT, a/b, 403",
+        "a/, false, DELETE, a/b, 403",
+        "h, true, DELETE, https://shop.example/, 403"
+    })
+    void aTokenForAPrefixReachesOnlyItsObjects(
+            String prefix, boolean mayWrite, String method, String key, int status) {
+        tokens.replaceObjectGrants(Map.of(SHA256_OF_SHARED, new ObjectGrant(prefix, mayWrite)));
+        AccessControl.Denial denial = accessControl.checkObject(withPassword(method, SHARED), key);
+        assertEquals(status, denial == null ? ALLOWED : denial.status());
+
+        RequestHead bearer = request("node", "Authorization", "Bearer " + SHARED);
+        assertEquals(403, accessControl.check(Scope.READ, bearer).status());
+        assertNull(accessControl.startSession(bearer, true));
+        assertNull(accessControl.signInLink(bearer));
+    }
+
+    @Test
+    void aTokenIsAPasswordOnlyForObjects() {
+        assertNull(accessControl.checkObject(withPassword("PUT", TOKEN), "a"));
+        assertEquals(
+                UNAUTHORIZED, accessControl.check(Scope.READ, withPassword("GET", TOKEN)).status());
+        assertTrue(accessControl.hasToken(withPassword("GET", TOKEN)), "no origin gets it");
+        assertThat(
+                        accessControl
+                                .checkObject(withPassword("PUT", "wr\nong"), "a")
+                                .fields()
+                                .all("WWW-Authenticate"))
+                .containsExactly("Basic realm=\"neurocache\"", AccessControl.CHALLENGE);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "Sec-Fetch-Site, same-origin",
+        "Sec-Fetch-Site, none",
+        "Origin, https://other.example"
+    })
+    void aBrowserCannotUseAPasswordAndIsNotAskedForOne(String name, String value) {
+        tokens.replaceObjectGrants(Map.of(SHA256_OF_SHARED, new ObjectGrant("", true)));
+        for (String token : List.of(TOKEN, SHARED)) {
+            AccessControl.Denial denial =
+                    accessControl.checkObject(withPassword("PUT", token, name, value), "a");
+            assertThat(denial.fields().all("WWW-Authenticate"))
+                    .containsExactly(AccessControl.CHALLENGE);
+        }
     }
 }

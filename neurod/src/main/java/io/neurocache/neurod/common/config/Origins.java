@@ -150,6 +150,9 @@ public record Origins(
             }
             site.rules().forEach(rule -> lines.add("  " + rule.describe(rule.keys())));
         }
+        if (routes.areUploadsPrivate()) {
+            lines.add("reading objects under /cache/ requires a token");
+        }
         if (!routes.list().isEmpty()) {
             lines.add(routes.sites().values().isEmpty() ? "routes:" : "routes for other hosts:");
             routes.list().forEach(rule -> lines.add("  " + rule.describe(rule.keys())));

@@ -11,6 +11,7 @@ import io.neurocache.edge.model.config.RouteKey;
 import io.neurocache.edge.model.config.Routes;
 import io.neurocache.edge.model.config.Rule;
 import io.neurocache.edge.model.config.Site;
+import io.neurocache.edge.model.config.Units;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.nio.file.Path;
@@ -35,7 +36,14 @@ import org.yaml.snakeyaml.nodes.Tag;
  */
 public final class OriginsFile {
     private static final List<String> FILE_KEYS =
-            List.of("sites", "listen", "origins", "trusted-proxies", "acme", "notify");
+            List.of(
+                    "sites",
+                    "listen",
+                    "origins",
+                    "trusted-proxies",
+                    "acme",
+                    "notify",
+                    "private-uploads");
 
     /**
      * A placeholder path for the cluster's shared configuration when it is parsed from a string.
@@ -99,7 +107,7 @@ public final class OriginsFile {
         if (mapping == null) {
             return Origins.NONE;
         }
-        if (!mapping.has("sites") && !mapping.has("origins")) {
+        if (Stream.of("sites", "origins", "private-uploads").noneMatch(mapping::has)) {
             mapping.addAtStart("missing key \"sites\"");
         }
         SitesReader sites = new SitesReader();
@@ -130,9 +138,11 @@ public final class OriginsFile {
         }
         List<AddressRange> trustedProxies =
                 mapping.list("trusted-proxies", Routes.MAX_TRUSTED_PROXIES, AddressRange::parse);
+        Boolean isPrivate = mapping.string("private-uploads", Units::parseOnOrOff);
         try {
+            var table = new Routes(byHost, routes, trustedProxies);
             return new Origins(
-                    new Routes(byHost, routes, trustedProxies),
+                    Boolean.TRUE.equals(isPrivate) ? table.withPrivateUploads() : table,
                     listeners,
                     new HostMap<>(sites.certificates),
                     new HostMap<>(sites.clientAuthorities),
@@ -163,7 +173,7 @@ public final class OriginsFile {
     static boolean resembles(Node root) {
         return root instanceof SequenceNode list
                 ? list.getValue().stream().anyMatch(OriginsFile::resembles)
-                : Stream.of("sites", "origins", "pattern")
+                : Stream.of("sites", "origins", "pattern", "private-uploads")
                         .anyMatch(key -> YamlMapping.hasKey(root, key));
     }
 

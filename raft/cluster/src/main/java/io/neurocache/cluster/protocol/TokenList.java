@@ -21,13 +21,18 @@ public record TokenList(List<Token> tokens) {
 
     public static final int MAX_TOKENS = 1000;
 
+    /** Separates a scope from a key prefix, as in {@code upload:/cache/gradle/}. */
+    public static final String OBJECTS = ":/cache/";
+
     private static final int FIELDS = 6;
 
     /**
      * The stored description of one access token.
      *
      * @param id the identifier by which operators refer to the token
-     * @param scope one of {@code read}, {@code purge} or {@code admin}
+     * @param scope one of {@code read}, {@code purge} or {@code admin}. A token that is limited to
+     *     objects has {@code read} or {@code upload}, followed by {@link #OBJECTS} and the prefix
+     *     of their keys.
      * @param sha256 the hash of the secret, in lowercase hexadecimal
      * @param authority the first 32 digits of the hash of the cluster's CA; the token ends with the
      *     same digits
