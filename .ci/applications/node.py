@@ -47,14 +47,14 @@ class Node(ExitStack):
         eventually(lambda: process.poll() is not None or self.expect_output("Home page"))
         expect(process.poll() is None, f"{command} exited:\n{self.output()}")
 
-    def start_service(self, command):
+    def start_service(self, command, ready="Home page"):
         """Runs the command without a terminal, and returns its process once the node is ready."""
         self.log.touch()
-        earlier_starts = self.output().count("Home page")
+        earlier_starts = self.output().count(ready)
         process = self.enter_context(background(*shlex.split(command), log=self.log, cwd=self.home, env=self.env))
 
         def expect_ready():
-            expect(self.output().count("Home page") > earlier_starts, f"the node is not ready:\n{self.output()}")
+            expect(self.output().count(ready) > earlier_starts, f"the node is not ready:\n{self.output()}")
 
         eventually(lambda: process.poll() is not None or expect_ready())
         expect(process.poll() is None, f"{command} exited:\n{self.output()}")
@@ -96,7 +96,8 @@ def cluster(size, logs, options="", env=None):
         (home / "nodes.yaml").write_text(json.dumps({"nodes": members}))
         (home / "secret").touch(0o600)
         (home / "secret").write_text(secret)
-        node.start_service(f"neurod --id {member['id']} --config nodes.yaml --raft-secret-file secret {options}")
+        node.start_service(
+            f"neurod --id {member['id']} --config nodes.yaml --raft-secret-file secret {options}", ready="ready on")
         eventually(lambda: node.shell(f"curl --fail --silent {node.api_url}/health"))
 
     with ExitStack() as stack:

@@ -169,10 +169,18 @@ final class Combination {
         return matched.stream()
                 .filter(each -> {
                     Conditions conditions = each.rule.conditions();
-                    List<RouteKey<?>> keys = each.rule.keys();
                     return (sharesHosts ? !conditions.isEmpty() : conditions.dependOnRequest())
-                            && (keys.isEmpty() || !BEFORE_CACHE.containsAll(keys));
+                            && !appliesOnlyBeforeCache(each.rule);
                 });
+    }
+
+    /** Returns whether all the keys that a rule sets or lifts are in {@link #BEFORE_CACHE}. */
+    private static boolean appliesOnlyBeforeCache(Rule rule) {
+        List<String> names = BEFORE_CACHE.stream().map(RouteKey::name).toList();
+        return !rule.keys().isEmpty()
+                && names.containsAll(rule.get(RouteKey.LIFT, List.of()))
+                && rule.keys().stream()
+                        .allMatch(key -> key.equals(RouteKey.LIFT) || BEFORE_CACHE.contains(key));
     }
 
     /**

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.neurocache.edge.testing.Conversation;
 import io.neurocache.edge.testing.FakeOrigin;
 import io.neurocache.edge.testing.VirtualEdge;
+import io.neurocache.neurod.docs.MarkdownFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -69,6 +70,19 @@ final class EchoSite implements AutoCloseable {
                                         .toString());
         Path file = Files.writeString(folder.resolve("origins.yaml"), text);
         edge = VirtualEdge.start(folder, OriginsFile.read(file).routes());
+    }
+
+    /** Runs the first configuration in a guide that mentions the host. */
+    static EchoSite ofGuide(Path folder, String guide, String host)
+            throws IOException, ConfigException {
+        Path page = MarkdownFiles.PROJECT.resolve("docs/guides").resolve(guide);
+        String yaml =
+                MarkdownFiles.blocks(page, "yaml").stream()
+                        .map(lines -> String.join("\n", lines))
+                        .filter(text -> text.contains(host))
+                        .findFirst()
+                        .orElseThrow();
+        return new EchoSite(folder, host, yaml);
     }
 
     private FakeOrigin echo(String name) {

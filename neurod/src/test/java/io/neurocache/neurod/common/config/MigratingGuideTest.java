@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.neurocache.neurod.common.config.EchoSite.Response;
-import io.neurocache.neurod.docs.MarkdownFiles;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -34,15 +33,7 @@ class MigratingGuideTest {
 
     private EchoSite site(String host) throws Exception {
         Files.writeString(folder.resolve("500.html"), "<p>Back soon");
-        Path guide = MarkdownFiles.PROJECT.resolve("docs/guides/migrating.md");
-        return new EchoSite(
-                folder,
-                host,
-                MarkdownFiles.blocks(guide, "yaml").stream()
-                        .map(lines -> String.join("\n", lines))
-                        .filter(text -> text.contains(host))
-                        .findFirst()
-                        .orElseThrow());
+        return EchoSite.ofGuide(folder, "migrating.md", host);
     }
 
     @ParameterizedTest

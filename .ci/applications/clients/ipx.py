@@ -1,0 +1,42 @@
+"""Runs the image resizer recipe with IPX."""
+
+from guide import example
+from node import Node
+from system import INSTALLS, REPOSITORY, SUITE, background, eventually, expect, expect_listener, install_npm_project, run
+
+
+def install():
+    install_npm_project(SUITE / "sites/ipx")
+
+
+def check(directory, logs, record):
+    origins, image = directory / "origins.yaml", directory / "image"
+    origins.write_text(example("recipes.md", "img.example") + "listen: [{ https: 8843 }]\n")
+
+    def get(path, accept="*/*"):
+        return run(
+            "curl", "--silent", "--insecure", "--resolve", "img.example:8843:127.0.0.1", "--output", image,
+            "--header", f"Accept: {accept}", "--write-out", "%{http_code} %header{cache-status}",
+            f"https://img.example:8843{path}")
+
+    def expect_cached(accept, wanted):
+        get("/640/sites.png", accept)
+        response = get("/640/sites.png?again", accept)
+        expect("; hit" in response, f"the second request got {response}")
+        describe = "require('sharp')(process.argv[1]).metadata().then(it => console.log(it.format, it.width))"
+        found = run("node", "-e", describe, image, cwd=INSTALLS / "ipx").strip()
+        expect(found == wanted, f"the image is {found}")
+
+    def expect_no_other_options():
+        for path in "/641/sites.png", "/w_9/sites.png", "/640,blur_9/sites.png":
+            expect(get(path).startswith("4"), f"{path} was not rejected")
+
+    command = example("recipes.md", "ipx serve").replace("/srv/images", str(REPOSITORY / "docs/images"))
+    resizer = background("sh", "-c", command, log=logs / "origin.log", cwd=INSTALLS / "ipx")
+    with resizer, Node(logs / "node.log") as node:
+        eventually(lambda: expect_listener(8888))
+        node.start_service(f"neurod --origins {origins}", ready="ready on")
+        record("a resized image is cached", lambda: expect_cached("*/*", "png 640"))
+        record("a browser gets WebP", lambda: expect_cached("image/webp,*/*;q=0.8", "webp 640"))
+        record("other clients still get PNG", lambda: expect_cached("*/*", "png 640"))
+        record("visitors cannot choose other options", expect_no_other_options)

@@ -1,0 +1,85 @@
+package io.neurocache.neurod.common.config;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.neurocache.neurod.common.config.EchoSite.Response;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Runs the configurations in docs/guides/recipes.md and docs/guides/build-cache.md. */
+@Tag("long")
+class RecipesGuideTest {
+    private static final String ALLOW_ORIGIN = "Access-Control-Allow-Origin";
+    private static final String PUBLIC = "Cache-Control: public, max-age=60";
+
+    @TempDir Path folder;
+
+    @ParameterizedTest
+    @CsvSource({
+        "https://photos.example/, true",
+        "'https://photos.example/a/b?c=1,2', true",
+        "https://partner.example/, true",
+        "https://evil.test/, false",
+        "https://photos.example.evil.test/, false",
+        "'https://evil.test/,https://photos.example/', false"
+    })
+    void onlyTheListedSitesMayEmbedACachedImage(String page, boolean isAllowed) throws Exception {
+        try (EchoSite site = EchoSite.ofGuide(folder, "recipes.md", "photos.example")) {
+            site.responds(200, PUBLIC);
+            site.store("/images/a.png");
+            Response response = site.get("/images/a.png", "Referer: " + page);
+            assertThat(response.status()).isEqualTo(isAllowed ? 200 : 403);
+            assertThat(response.isHit()).isEqualTo(isAllowed);
+            assertThat(site.get("/", "Referer: " + page).status()).isEqualTo(200);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "https://shop.example, true",
+        "https://blog.example, true",
+        "https://shop.example.evil.test, false",
+        "http://shop.example, false",
+        "null, false"
+    })
+    void onlyTheListedSitesGetCorsFromTheOneCachedCopy(String origin, boolean isAllowed)
+            throws Exception {
+        try (EchoSite site = EchoSite.ofGuide(folder, "recipes.md", "assets.example")) {
+            site.responds(200, PUBLIC, ALLOW_ORIGIN + ": *");
+            assertThat(site.get("/a.woff2").field("Vary")).contains("Origin");
+
+            Response response = site.get("/a.woff2", "Origin: " + origin);
+            assertThat(response.isHit()).isTrue();
+            assertThat(response.field(ALLOW_ORIGIN)).isEqualTo(isAllowed ? origin : null);
+
+            Response preflight = site.send("OPTIONS", "/api", "Origin: " + origin);
+            assertThat(preflight.status()).isEqualTo(204);
+            assertThat(preflight.field(ALLOW_ORIGIN)).isEqualTo(isAllowed ? origin : null);
+            assertThat(preflight.field("Access-Control-Allow-Methods")).contains("POST");
+            assertThat(site.send("POST", "/api", "Origin: " + origin).received("Origin"))
+                    .isEqualTo(origin);
+        }
+    }
+
+    @Test
+    void theResizerGetsOnlyTheListedWidths() throws Exception {
+        try (EchoSite site = EchoSite.ofGuide(folder, "recipes.md", "img.example")) {
+            site.responds(200, "Content-Type: image/jpeg");
+            assertThat(site.get("/640/pets/cat.jpg?a").body())
+                    .contains(" /w_640,f_auto/pets/cat.jpg\n");
+            assertThat(site.get("/640/pets/cat.jpg?b").isHit()).isTrue();
+            assertThat(site.get("/641/pets/cat.jpg").status()).isEqualTo(404);
+        }
+    }
+
+    @Test
+    void theBuildCacheRequiresATokenForReads() throws Exception {
+        try (EchoSite site = EchoSite.ofGuide(folder, "build-cache.md", "private-uploads")) {
+            assertThat(site.get("/cache/a").status()).isEqualTo(401);
+        }
+    }
+}
