@@ -57,7 +57,8 @@ def main():
     elif options.isolated and options.soak:
         soak.check(options.soak, new_log_directory("soak"))
     elif options.isolated and options.day:
-        comparison.check({name: new_log_directory(f"day/{name}") for name in names}, options.minutes)
+        logs = {name: new_log_directory(f"day/{name}") for name in names}
+        comparison.check(logs, options.minutes, RESULTS / "day/day.svg")
     elif options.isolated:
         check(names)
     else:

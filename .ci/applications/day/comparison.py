@@ -9,7 +9,7 @@ from concurrent.futures import ProcessPoolExecutor
 from pathlib import Path
 from threading import BrokenBarrierError
 
-from day import traffic
+from day import chart, traffic
 from day.caches import PORT, NeuroCache, Nginx, Varnish
 from day.recording import record
 from day.replay import Replay
@@ -31,15 +31,20 @@ def install_tools():
     install_npm_project(SUITE / "day/recorder")
 
 
-def check(logs_by_site, minutes):
-    problems = []
+def check(logs_by_site, minutes, chart_file):
+    tables, problems = [], []
     for name, logs in logs_by_site.items():
         try:
             with tempfile.TemporaryDirectory() as directory:
                 comparison = Comparison(SITES[name], Path(directory), logs, round(minutes * 60))
-                problems += [f"{name}: {problem}" for problem in comparison.run()]
+                table, found = comparison.run()
+                tables.append(table)
+                problems += [f"{name}: {problem}" for problem in found]
         except Failure as failure:
             problems.append(f"{name} could not finish the day: {failure}")
+    if tables:
+        chart_file.write_text(chart.draw(tables, time.strftime("%F")))
+        print(f"The chart is in {chart_file}")
     expect(not problems, "\n  ".join(["the day did not go well:", *problems]))
 
 
@@ -56,7 +61,7 @@ class Comparison:
         directory.chmod(0o755)
 
     def run(self):
-        """Prints and saves the table, and returns the problems."""
+        """Prints and saves the table, and returns it along with the problems."""
         print(f"== {self.kind.name}: creating the site and recording its pages")
         self._record()
         print(f"== {self.kind.name}: replaying {len(self.clicks)} clicks in {self.seconds} s")
@@ -75,7 +80,7 @@ class Comparison:
                         table.add(cache.name, title, str(value))
         (self.logs / "results.md").write_text(f"{table}\n")
         print(f"\n{table}")
-        return problems
+        return table, problems
 
     def _record(self):
         """Creates the site, and records its pages without a cache in front of it."""
