@@ -92,8 +92,8 @@ class Plot:
 def eviction():
     rows = tables("benchmarks/README.md", "Cost saved")[0]
     traces = list(dict.fromkeys(row[0] for row in rows))
-    plot = Plot("eviction.svg", 840, 640, "Origin cost saved by the learned policy, the best fixed policy, LRU and Belady",
-                "Twenty cells: five traces at four cache sizes. The learned policy is ahead of the best of ten fixed policies in 17 of "
+    plot = Plot("eviction.svg", 840, 530, "Origin cost saved by the learned policy, the best fixed policy, LRU and Belady",
+                "Sixteen cases: four traces at four cache sizes. The learned policy is ahead of the best of ten fixed policies in 14 of "
                 "them and ahead of LRU in all; Belady, which knows the future, is ahead of everything.")
     left, right, top, step, gap = 214, 806, 76, 22, 14
 
@@ -119,7 +119,7 @@ def eviction():
         for css, value, words in (("hollow", belady, "Belady"), ("second", lru, "LRU"), ("best", best, "best policy"),
                                   ("ours", learned, "ppo")):
             plot.dot(at(value), y, css, 5, f"{trace} {size}, {words}: {value:.4f}")
-    plot.text(left, bottom + 44, "five traces; sizes are shares of the footprint, all objects of a trace together", "soft")
+    plot.text(left, bottom + 44, "Cache sizes are percentages of the total size of a trace's objects.", "soft")
     plot.save()
 
 
