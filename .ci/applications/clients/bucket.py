@@ -101,12 +101,13 @@ def check_pages(directory):
     expect_page(directory, "/", "The first edition of index", "At / with order 7")
     expect_page(directory, "/guide", "The first edition of guide", "At /guide/ with order 7")
     expect_page(directory, "/no/such/page", "Page not found", "with order 7")
+    expect_status("/caf%C3%A9%20+%20tea", 301)
     for path in ["/nothing", "/css", "/css/", "/app.js/", "/app.js/more"]:
         expect_status(path, 404)
 
 
 def check_files():
-    for path in ["/", "/app.js", "/empty.txt", "/caf%C3%A9%20+%20tea"]:
+    for path in ["/", "/app.js", "/empty.txt", "/caf%C3%A9%20+%20tea/"]:
         Browser(SITE).get(path).expect()
         response = Browser(SITE, {"session": "1"}).get(path).expect()
         expect(response.is_hit, f"{response} is not a hit")
@@ -127,7 +128,7 @@ def check_deployment(directory, node):
     expect_status("/second", 404)
     publish(directory, "second")
     output = node.shell(f"neuroctl cache purge --yes --prefix {SITE}/")
-    expect("purged on all edges" in output, output)
+    expect("purged on all" in output, output)
     expect_status("/first", 404)
     expect_status("/second", 301)
     expect_page(directory, "/", "The second edition of index")

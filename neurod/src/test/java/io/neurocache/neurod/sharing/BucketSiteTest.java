@@ -157,6 +157,13 @@ class BucketSiteTest {
     }
 
     @Test
+    void aDirectoryInSeaweedFsIsToldFromAnEmptyFile() throws IOException {
+        missing = response(200, "ETag: \"\"", "");
+        files.put("/empty", "");
+        assertThat(List.of(get("/docs"), get("/empty"))).containsExactly("301 /docs/", "200 ");
+    }
+
+    @Test
     void aRedirectLeadsToThePublicPath() throws Exception {
         rig.edge().activate(site("routes: [{ path: '/v1/**', rewrite: '/**' }]"));
         assertThat(get("/v1/docs")).isEqualTo("301 /v1/docs/");

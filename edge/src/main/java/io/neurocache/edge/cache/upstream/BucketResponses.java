@@ -33,7 +33,11 @@ final class BucketResponses {
 
     /** Returns whether a response describes a folder instead of a file. */
     static boolean isFolder(ResponseHead response) {
-        return FOLDER_TYPES.contains(MediaTypes.of(response.fields()));
+        Fields fields = response.fields();
+        // SeaweedFS presents a directory as an empty file with an empty entity tag.
+        return FOLDER_TYPES.contains(MediaTypes.of(fields))
+                || ("\"\"".equals(fields.first("ETag"))
+                        && "0".equals(fields.first("Content-Length")));
     }
 
     /** Describes an error that only the operator can fix, or returns null for any other error. */

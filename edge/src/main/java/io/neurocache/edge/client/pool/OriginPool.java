@@ -19,6 +19,7 @@ import io.neurocache.edge.client.transport.OriginTls;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.address.OriginAddress;
 import io.neurocache.edge.model.config.OriginGroup;
+import io.neurocache.edge.model.config.S3Access;
 import io.neurocache.edge.model.config.TlsSettings;
 import java.util.List;
 import java.util.Set;
@@ -152,6 +153,7 @@ public final class OriginPool implements OriginClient, AutoCloseable {
 
     @Override
     public void configure(List<OriginGroup> groups) {
+        groups.forEach(this::warnIfUnsigned);
         configured = groups;
         if (hasHealthPaths()) {
             startSweeps();
@@ -166,6 +168,17 @@ public final class OriginPool implements OriginClient, AutoCloseable {
 
     HostResolver names() {
         return connections.names();
+    }
+
+    /** A private bucket looks empty to a node that has no keys, so the operator needs a hint. */
+    private void warnIfUnsigned(OriginGroup group) {
+        S3Access access = group.rules().s3();
+        if (access != null && access.isPublic()) {
+            calls.failures()
+                    .failed(
+                            group.addresses().getFirst().toString(),
+                            "AWS_ACCESS_KEY_ID is not set, so only public files can be read");
+        }
     }
 
     @Override

@@ -3,7 +3,6 @@ package io.neurocache.neurod.common.config;
 import io.neurocache.edge.model.config.Redirect;
 import io.neurocache.edge.model.config.RouteKey;
 import io.neurocache.edge.model.config.Rule;
-import io.neurocache.edge.model.config.S3Access;
 import io.neurocache.edge.model.config.UrlChange;
 import java.util.ArrayList;
 import java.util.List;
@@ -40,7 +39,6 @@ final class RuleWarnings {
     /** Returns a warning for each likely mistake in a rule. */
     static List<String> of(Rule rule) {
         List<String> warnings = new ArrayList<>();
-        checkKeys(rule, warnings);
         String path = rule.pattern().pattern();
         String quoted = ConfigErrors.quoted(path);
         if (path.contains("://")) {
@@ -148,16 +146,5 @@ final class RuleWarnings {
 
     private static String names(List<RouteKey<?>> keys) {
         return keys.stream().map(RouteKey::name).collect(Collectors.joining(", "));
-    }
-
-    /** A private bucket looks empty to a node that has no keys, so the operator needs a hint. */
-    private static void checkKeys(Rule rule, List<String> warnings) {
-        S3Access access = rule.find(RouteKey.S3);
-        if (access != null && access.isPublic()) {
-            warnings.add(
-                    "AWS_ACCESS_KEY_ID is not set on this node, so it can read only public files"
-                            + " from "
-                            + rule.show(RouteKey.ORIGIN));
-        }
     }
 }
