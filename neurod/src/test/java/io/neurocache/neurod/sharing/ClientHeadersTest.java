@@ -3,6 +3,7 @@ package io.neurocache.neurod.sharing;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.neurocache.edge.model.config.Routes;
+import io.neurocache.edge.testing.Call;
 import io.neurocache.edge.testing.Conversation;
 import io.neurocache.edge.testing.FakeOrigin;
 import io.neurocache.edge.testing.VirtualEdge;
@@ -12,6 +13,7 @@ import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
 import org.junit.jupiter.api.AfterEach;
@@ -38,7 +40,11 @@ class ClientHeadersTest {
             FakeOrigin.inMemory(
                     FakeOrigin.each((request, with) -> {
                         with.pause(Duration.ofMillis(10));
-                        with.send(answer.apply(request));
+                        String response = answer.apply(request);
+                        int half = response.length() / 2;
+                        with.send(response.substring(0, half));
+                        with.pause(Duration.ofMillis(100));
+                        with.send(response.substring(half));
                     }));
     private VirtualEdge rig;
 
@@ -198,6 +204,19 @@ class ClientHeadersTest {
                 refresh("/a.woff2");
             }
         }
+    }
+
+    @Test
+    void browsersShareAFetchWhileACrawlerIsStillDownloading() throws IOException {
+        answer = _ -> ok(STATED, "x".repeat(1_100_000));
+        List<Call> calls = new ArrayList<>(List.of(rig.begin("/p")));
+        for (int i = 0; i < 4; i++) {
+            calls.add(rig.begin("GET", "/p", "", "Origin", SHOP));
+        }
+        for (Call call : calls) {
+            assertThat(call.get().body()).hasSize(1_100_000);
+        }
+        assertThat(origin.requests()).hasSize(2);
     }
 
     @Test

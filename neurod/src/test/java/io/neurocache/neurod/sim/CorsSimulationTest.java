@@ -104,6 +104,35 @@ class CorsSimulationTest {
                                 }));
     }
 
+    @SeededTest
+    void aPeersConfirmationCannotTakeCorsAway(Seeds seeds) {
+        seeds.forEach(
+                1,
+                seed ->
+                        simulate(
+                                seed,
+                                () -> {
+                                    // Each node owns some of these paths. The first sender makes
+                                    // the nodes keep variant lists.
+                                    for (int i = 0; i < 8; i++) {
+                                        String path = "/any/" + i;
+                                        for (String site :
+                                                List.of(
+                                                        "https://other.example",
+                                                        "https://other.example",
+                                                        SHOP)) {
+                                            send(1, path, site);
+                                            await();
+                                        }
+                                        cluster.runFor(6);
+                                        for (String site : List.of("", SHOP)) {
+                                            send(1, path, site);
+                                            await();
+                                        }
+                                    }
+                                }));
+    }
+
     private void simulate(long seed, Runnable scenario) {
         Path directory = folder.resolve("seed" + seed);
         fetches = 0;
@@ -143,7 +172,7 @@ class CorsSimulationTest {
         if (isAllowed(site)) {
             fields.add(ALLOW, permission(path, site));
         }
-        if (request.fields().contains("If-None-Match") && fetches % 2 == 0) {
+        if (request.fields().contains("If-None-Match") && path.contains(".")) {
             return new Origin.Response(new ResponseHead(304, fields.build()), "");
         }
         int status = 200;
