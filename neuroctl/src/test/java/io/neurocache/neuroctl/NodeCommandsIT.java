@@ -222,7 +222,7 @@ class NodeCommandsIT {
         targets.clear();
         assertEquals(0, run("cache", "purge", "a", "--wait"), err::toString);
         assertEquals(List.of("/health", "/purge", "/health", "/purge/17"), targets);
-        assertThat(err.toString(UTF_8)).as(err::toString).endsWith("purged on all edges\n");
+        assertThat(err.toString(UTF_8)).as(err::toString).endsWith("purged on all nodes\n");
     }
 
     @Test
@@ -243,7 +243,7 @@ class NodeCommandsIT {
     void sendsUrlPurgesThroughAnEdge() {
         pages.put("/purge", "{\"index\":17,\"found\":true}");
         assertEquals(0, run("cache", "purge", "https://example.com/a?utm_source=x", "img/b"));
-        assertEquals("purged on all edges\n", err.toString(UTF_8));
+        assertEquals("purged on all nodes\n", err.toString(UTF_8));
         assertEquals(0, run("cache", "purge", "--tag", "a", "--tag", "b", "--soft"));
         assertThat(err.toString(UTF_8))
                 .contains("no object count is available when purging by tag");
@@ -262,7 +262,7 @@ class NodeCommandsIT {
         pages.put("/purge", "{\"index\":18,\"found\":false}");
         err.reset();
         assertEquals(3, run("cache", "purge", "none"));
-        assertThat(err.toString(UTF_8)).as(err::toString).doesNotContain("purged on all edges");
+        assertThat(err.toString(UTF_8)).as(err::toString).doesNotContain("purged on all nodes");
         pages.put("/purge", "{\"ok\":true}");
         assertEquals(1, run("cache", "purge", "none"), "an origin's response confirms nothing");
         statuses.put("/purge", 503);
@@ -397,7 +397,7 @@ class NodeCommandsIT {
         assertEquals("{\"soft\":false,\"all\":true}", bodies.getLast());
         assertThat(err.toString(UTF_8))
                 .as(err::toString)
-                .endsWith("purged on all edges: at least 100000 objects\n");
+                .endsWith("purged on all nodes: at least 100000 objects\n");
     }
 
     @Test

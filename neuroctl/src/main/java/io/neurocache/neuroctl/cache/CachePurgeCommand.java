@@ -100,7 +100,7 @@ public final class CachePurgeCommand implements Action.OnEdge {
         if (io.format().isObject()) {
             io.object(result);
         } else if (io.format() == Format.TABLE && isFound) {
-            io.info("purged on all edges" + detail);
+            io.info("purged on all nodes" + detail);
         }
         if (!isFound) {
             throw CommandException.notFound(
@@ -135,7 +135,7 @@ public final class CachePurgeCommand implements Action.OnEdge {
         if (count == null || count.objects() > 0 || !count.isComplete()) {
             io.confirm(
                     (count == null ? "all matching objects" : count)
-                            + " would be purged on all edges"
+                            + " would be purged on all nodes"
                             + (isSoft
                                     ? ", and any that were stored with cache put would be deleted"
                                     : ""));

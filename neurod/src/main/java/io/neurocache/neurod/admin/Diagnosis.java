@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  * Explains to an operator why a URL is or is not cached, and suggests what to change. A diagnosis
  * makes up the main part of the output of {@code neuroctl explain}.
  *
- * @param code the identifier of the reason. Each code is described in docs/guides/explain.md.
+ * @param code the identifier of the reason. Each code is described in docs/reference/reasons.md.
  * @param field the name of the header that determined the outcome, or an empty string if no header
  *     did
  * @param title a short summary of the outcome
@@ -602,7 +602,7 @@ public record Diagnosis(
                         "A lifetime would not help, because the response also sets a cookie. If all"
                                 + " anonymous visitors get the same page, have the origin set the"
                                 + " cookie only when it is needed, or see \"Other applications\" in"
-                                + " docs/guides/applications.md.")
+                                + " docs/reference/presets.md.")
                 : new Change(text, LIFETIME, Target.RESPONSE);
     }
 

@@ -87,7 +87,7 @@ record ObstacleAdvice(String title, String remedy) {
             case OTHER ->
                     new ObstacleAdvice(
                             "Responses are passed through" + inParentheses(name),
-                            "The guide docs/guides/explain.md describes each reason and what to"
+                            "The page docs/reference/reasons.md describes each reason and what to"
                                     + " change.");
             case TRACKING ->
                     new ObstacleAdvice(

@@ -46,9 +46,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Produces every reason with a real origin, and checks that the guide explains it. */
+/** Produces every reason with a real origin, and checks that the reference explains it. */
 class ExplainTest {
-    private static final Path GUIDE = Path.of("../docs/guides/explain.md");
+    private static final Path REFERENCE = Path.of("../docs/reference/reasons.md");
     private static final Pattern CODE = Pattern.compile("\"code\":\"([^\"]+)\"");
 
     private static final String FRESH = "Cache-Control: max-age=60";
@@ -1166,7 +1166,7 @@ class ExplainTest {
     }
 
     @Test
-    void theGuideHasAParagraphForEachReason() throws IOException {
+    void theReferenceHasAParagraphForEachReason() throws IOException {
         Set<String> codes = new TreeSet<>(ELSEWHERE);
         CASES.forEach(each -> codes.add(each.code()));
         codes.addAll(
@@ -1174,9 +1174,9 @@ class ExplainTest {
         for (Storability.Reason reason : Storability.Reason.values()) {
             assertThat(codes).as(reason + " has no test").contains(reason.detail());
         }
-        String guide = Files.readString(GUIDE);
-        codes.removeIf(code -> guide.contains("\n**`" + code + "`**"));
-        assertEquals(Set.of(), codes, "missing in the guide");
+        String reference = Files.readString(REFERENCE);
+        codes.removeIf(code -> reference.contains("\n**`" + code + "`**"));
+        assertEquals(Set.of(), codes, "missing in the reference");
     }
 
     private Routes observed(FakeOrigin origin) throws Exception {

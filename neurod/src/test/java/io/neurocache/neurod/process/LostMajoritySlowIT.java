@@ -48,7 +48,8 @@ class LostMajoritySlowIT {
                     "snapshot save " + backup + " --endpoints " + leader);
         }
         List<String> commands =
-                Files.readAllLines(MarkdownFiles.PROJECT.resolve("docs/guides/cluster.md")).stream()
+                Files.readAllLines(MarkdownFiles.PROJECT.resolve("docs/reference/cluster.md"))
+                        .stream()
                         .map(String::strip)
                         .filter(line -> line.startsWith(COMMAND))
                         .toList();

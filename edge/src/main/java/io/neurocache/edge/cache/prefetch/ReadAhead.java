@@ -25,7 +25,7 @@ import java.util.function.Supplier;
 /**
  * Fetches the next URLs of a numbered sequence that a client is reading, on routes with {@code
  * prefetch: read-ahead}. {@link Walk} says which URLs come next, and {@link Guesses} says how many
- * may be fetched. The rule is described for operators in docs/guides/read-ahead.md.
+ * may be fetched. The rule is described for operators in docs/reference/prefetching.md.
  *
  * <p>A guess is an ordinary fill with the node's own request, so purges, peers and the sharing
  * rules apply to it. The origin does not see the client, but the fill counts toward that client's

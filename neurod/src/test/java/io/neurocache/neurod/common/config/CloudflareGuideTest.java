@@ -7,6 +7,7 @@ import io.neurocache.neurod.docs.MarkdownFiles;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -14,21 +15,27 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/**
- * Runs the configurations in docs/guides/cloudflare.md with requests like those from Cloudflare.
- */
+/** Runs the documented configurations for Cloudflare with requests like those from Cloudflare. */
 class CloudflareGuideTest {
     private static final String LIFETIME = "Cache-Control: max-age=60";
     private static final String VISITOR = "203.0.113.5";
+    private static final List<String> PAGES =
+            List.of(
+                    "docs/guides/cloudflare.md",
+                    "docs/reference/proxies.md",
+                    "docs/reference/migration.md");
 
     @TempDir Path folder;
 
-    /** Returns the first example that contains the given text. */
+    /** Returns the first example for example.com that contains the given text. */
     private static String example(String text) throws IOException {
-        Path guide = MarkdownFiles.PROJECT.resolve("docs/guides/cloudflare.md");
-        return MarkdownFiles.blocks(guide, "yaml").stream()
+        List<List<String>> examples = new ArrayList<>();
+        for (String page : PAGES) {
+            examples.addAll(MarkdownFiles.blocks(MarkdownFiles.PROJECT.resolve(page), "yaml"));
+        }
+        return examples.stream()
                 .map(lines -> String.join("\n", lines))
-                .filter(yaml -> yaml.contains(text))
+                .filter(yaml -> yaml.contains("hosts: example.com") && yaml.contains(text))
                 .findFirst()
                 .orElseThrow();
     }

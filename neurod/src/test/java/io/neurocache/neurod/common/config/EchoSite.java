@@ -72,10 +72,10 @@ final class EchoSite implements AutoCloseable {
         edge = VirtualEdge.start(folder, OriginsFile.read(file).routes());
     }
 
-    /** Runs the first configuration in a guide that mentions the host. */
-    static EchoSite ofGuide(Path folder, String guide, String host)
+    /** Runs the first configuration on a documentation page that mentions the host. */
+    static EchoSite ofPage(Path folder, String name, String host)
             throws IOException, ConfigException {
-        Path page = MarkdownFiles.PROJECT.resolve("docs/guides").resolve(guide);
+        Path page = MarkdownFiles.PROJECT.resolve("docs").resolve(name);
         String yaml =
                 MarkdownFiles.blocks(page, "yaml").stream()
                         .map(lines -> String.join("\n", lines))

@@ -697,7 +697,7 @@ final class GateKeysTest {
     @Tag("long")
     void documentedCommandSignsALink(String file) throws Exception {
         String command =
-                Files.readAllLines(Path.of("../docs/guides/sites.md")).stream()
+                Files.readAllLines(Path.of("../docs/guides/links.md")).stream()
                         .filter(line -> line.contains("openssl dgst") && line.contains(file))
                         .findFirst()
                         .orElseThrow();

@@ -18,7 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * Checks that the configurations in docs/guides/migrating.md behave like the applications' own
+ * Checks that the configurations in docs/reference/migration.md behave like the applications' own
  * configurations for nginx, Caddy and Varnish.
  */
 @Tag("long")
@@ -33,7 +33,7 @@ class MigratingGuideTest {
 
     private EchoSite site(String host) throws Exception {
         Files.writeString(folder.resolve("500.html"), "<p>Back soon");
-        return EchoSite.ofGuide(folder, "migrating.md", host);
+        return EchoSite.ofPage(folder, "reference/migration.md", host);
     }
 
     @ParameterizedTest

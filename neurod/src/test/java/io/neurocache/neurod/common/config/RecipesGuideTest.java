@@ -28,7 +28,7 @@ class RecipesGuideTest {
         "'https://evil.test/,https://photos.example/', false"
     })
     void onlyTheListedSitesMayEmbedACachedImage(String page, boolean isAllowed) throws Exception {
-        try (EchoSite site = EchoSite.ofGuide(folder, "recipes.md", "photos.example")) {
+        try (EchoSite site = EchoSite.ofPage(folder, "guides/recipes.md", "photos.example")) {
             site.responds(200, PUBLIC);
             site.store("/images/a.png");
             Response response = site.get("/images/a.png", "Referer: " + page);
@@ -48,7 +48,7 @@ class RecipesGuideTest {
     })
     void onlyTheListedSitesGetCorsFromTheOneCachedCopy(String origin, boolean isAllowed)
             throws Exception {
-        try (EchoSite site = EchoSite.ofGuide(folder, "recipes.md", "assets.example")) {
+        try (EchoSite site = EchoSite.ofPage(folder, "guides/recipes.md", "assets.example")) {
             site.responds(200, PUBLIC, ALLOW_ORIGIN + ": *");
             assertThat(site.get("/a.woff2").field("Vary")).contains("Origin");
 
@@ -67,7 +67,7 @@ class RecipesGuideTest {
 
     @Test
     void theResizerGetsOnlyTheListedWidths() throws Exception {
-        try (EchoSite site = EchoSite.ofGuide(folder, "recipes.md", "img.example")) {
+        try (EchoSite site = EchoSite.ofPage(folder, "guides/recipes.md", "img.example")) {
             site.responds(200, "Content-Type: image/jpeg");
             assertThat(site.get("/640/pets/cat.jpg?a").body())
                     .contains(" /w_640,f_auto/pets/cat.jpg\n");
@@ -78,7 +78,7 @@ class RecipesGuideTest {
 
     @Test
     void theBuildCacheRequiresATokenForReads() throws Exception {
-        try (EchoSite site = EchoSite.ofGuide(folder, "build-cache.md", "private-uploads")) {
+        try (EchoSite site = EchoSite.ofPage(folder, "guides/build-cache.md", "private-uploads")) {
             assertThat(site.get("/cache/a").status()).isEqualTo(401);
         }
     }
