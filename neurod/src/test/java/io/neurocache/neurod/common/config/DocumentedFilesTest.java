@@ -22,7 +22,8 @@ class DocumentedFilesTest {
 
     private record Example(Path document, int number, List<String> lines) {
         boolean isOfOrigins() {
-            return lines.stream().anyMatch(line -> line.matches("(sites|origins):.*"));
+            return lines.stream()
+                    .anyMatch(line -> line.matches("(sites|origins|private-uploads):.*"));
         }
     }
 
