@@ -86,6 +86,7 @@ final class NodeSimulation implements Edges {
     private boolean hasStartupReads = true;
     private boolean hasChecks;
     private boolean hasCopies;
+    private boolean hasCompression;
     private boolean hasLinks;
     private @Nullable Routes scriptedRoutes;
     private @Nullable Function<RequestHead, Origin.Response> scriptedOrigin;
@@ -143,6 +144,16 @@ final class NodeSimulation implements Edges {
     static void liveWithChecks(
             long seed, Map<String, Long> counts, @Nullable Consumer<String> tracer) {
         live(seed, false, counts, NodeSimulation::withChecks, tracer);
+    }
+
+    /**
+     * Runs a simulation in which the edges compress the responses that they store.
+     *
+     * @param counts receives the number of times that each kind of event occurred
+     */
+    static void liveWithCompression(
+            long seed, Map<String, Long> counts, @Nullable Consumer<String> tracer) {
+        live(seed, false, counts, NodeSimulation::withCompression, tracer);
     }
 
     /**
@@ -543,6 +554,9 @@ origins:
                       stale-while-revalidate: auto, allow: 192.0.2.1 }
 """
                         .formatted(plan.staleMillis());
+        if (hasCompression) {
+            text = text.replace(" }", ", compress: on }");
+        }
         if (hasChecks) {
             text = text.replace("192.0.2.1", "192.0.2.0/24") + "trusted-proxies: 192.0.2.1\n";
         }
@@ -566,6 +580,11 @@ origins:
     NodeSimulation withChecks() {
 
         hasChecks = true;
+        return this;
+    }
+
+    private NodeSimulation withCompression() {
+        hasCompression = true;
         return this;
     }
 

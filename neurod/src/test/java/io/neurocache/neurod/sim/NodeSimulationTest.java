@@ -7,6 +7,8 @@ import io.neurocache.cluster.sim.SimulationSeries;
 import io.neurocache.testing.SeededTest;
 import io.neurocache.testing.Seeds;
 import io.neurocache.testing.TestSize;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
@@ -17,6 +19,24 @@ class NodeSimulationTest extends SimulationSeries {
     @SeededTest
     void noSimulationViolatesAnInvariant(Seeds seeds) {
         runSeries(seeds, TestSize.of(3, 12));
+    }
+
+    @SeededTest
+    @Tag("long")
+    void compressedSlicesOfOneVersionAreJoinedUnderFaults(Seeds seeds) {
+        Map<String, Long> counts = new TreeMap<>();
+        // These bits of a seed turn on NodePlan.hasFilms.
+        seeds.forEach(
+                TestSize.of(2, 6),
+                seed ->
+                        NodeSimulation.liveWithCompression(
+                                (seed << 3) | 4,
+                                counts,
+                                seeds.isReplay() ? System.out::println : null));
+        System.out.println(counts);
+        if (seeds.runsAllFixedSeeds()) {
+            assertThat(counts.get("compressed films")).isPositive();
+        }
     }
 
     @Test
