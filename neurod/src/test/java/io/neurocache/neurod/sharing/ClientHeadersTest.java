@@ -41,10 +41,10 @@ class ClientHeadersTest {
                     FakeOrigin.each((request, with) -> {
                         with.pause(Duration.ofMillis(10));
                         String response = answer.apply(request);
-                        int half = response.length() / 2;
-                        with.send(response.substring(0, half));
+                        int last = response.length() - 1;
+                        with.send(response.substring(0, last));
                         with.pause(Duration.ofMillis(100));
-                        with.send(response.substring(half));
+                        with.send(response.substring(last));
                     }));
     private VirtualEdge rig;
 
@@ -213,6 +213,8 @@ class ClientHeadersTest {
         for (int i = 0; i < 4; i++) {
             calls.add(rig.begin("GET", "/p", "", "Origin", SHOP));
         }
+        rig.pass(Duration.ofMillis(50));
+        assertThat(origin.requests()).as("during the first download").hasSize(2);
         for (Call call : calls) {
             assertThat(call.get().body()).hasSize(1_100_000);
         }
