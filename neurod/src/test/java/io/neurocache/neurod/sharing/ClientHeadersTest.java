@@ -56,6 +56,8 @@ class ClientHeadersTest {
     @AfterEach
     void stop() throws IOException {
         try (origin) {
+            // A range can be answered before the origin has sent its last byte.
+            rig.pass(Duration.ofSeconds(1));
             rig.close();
         }
     }
