@@ -42,6 +42,7 @@ import io.neurocache.edge.store.ObjectRef;
 import io.neurocache.edge.store.SelectedResponse;
 import io.neurocache.edge.store.StoredObjects;
 import io.neurocache.edge.store.compression.Compressor;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
@@ -314,7 +315,9 @@ public final class Cache {
     }
 
     private void serveSlice(Exchange exchange, CacheRequest request, Slice slice) {
-        sliceSource.lookup(exchange, request, slice).servePeer(responder, errors);
+        Slice covering =
+                Objects.requireNonNullElse(sliceSource.findCovering(request, slice), slice);
+        sliceSource.lookup(exchange, request, covering).servePeer(slice, responder, errors);
     }
 
     /**

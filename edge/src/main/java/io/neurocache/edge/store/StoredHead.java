@@ -223,13 +223,9 @@ public final class StoredHead {
         return with(freshness, asOfIndex(), fields(), other);
     }
 
-    /**
-     * Returns this metadata re-encoded without the internal slice header, which clients must not
-     * see.
-     */
-    public byte[] withoutSlices() {
-        Fields shown = fields().toBuilder().remove(Slices.FIELD).build();
-        return with(freshness, asOfIndex(), shown, copies());
+    /** Returns a copy of this metadata on the heap, with other headers. */
+    public StoredHead withFields(Fields other) {
+        return of(with(freshness, asOfIndex(), other, copies()));
     }
 
     /**

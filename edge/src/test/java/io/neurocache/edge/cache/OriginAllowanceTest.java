@@ -98,23 +98,21 @@ class OriginAllowanceTest {
     }
 
     @Test
-    void onlyTheFirstOfSeveralRangesFetchesWholeSlices() throws IOException {
-        // Until the URL is known to be cacheable, such a request is forwarded unchanged.
-        assertRange(SLICE, 1, "192.0.2.1");
+    void theRangesOfOneRequestShareOneAllowance() throws IOException {
         String ranges =
-                IntStream.rangeClosed(1, 16)
-                        .mapToObj(i -> (6L * i * SLICE - 1) + "-" + 6L * i * SLICE)
+                IntStream.rangeClosed(1, 900)
+                        .mapToObj(i -> (i * MIB - 1) + "-" + i * MIB)
                         .collect(Collectors.joining(","));
         HttpResponse<byte[]> response =
                 rig.begin("GET", "/film", "", "Range", "bytes=" + ranges).bytes();
         assertEquals(206, response.statusCode());
-        assertOriginSentLessThan(5);
+        assertOriginSentLessThan(68);
     }
 
     @Test
     void rangesPassThroughUntilTheAllowanceRecovers() throws IOException {
-        for (int slice = 0; slice < 100; slice++) {
-            assertRange(slice * SLICE, 1, "2001:db8::" + slice);
+        for (int slice = 0; slice < 1_200; slice++) {
+            assertRange(slice * SLICE / 8, 1, "2001:db8::" + slice);
         }
         assertOriginSentLessThan(68);
         assertFalse(isStoredFor(200, "2001:db8::1"));
@@ -134,12 +132,14 @@ class OriginAllowanceTest {
         file.before = (_, with) -> with.pause(Duration.ofSeconds(1));
         List<Call> calls = new ArrayList<>();
         for (int slice = 1; slice <= 100; slice++) {
-            calls.add(beginRange(slice * SLICE, 1, "192.0.2.1"));
+            // Each range spans two slices of 512 KiB.
+            calls.add(beginRange(slice * SLICE - 1, 270_000, "192.0.2.1"));
         }
         for (Call call : calls) {
             assertEquals(206, call.bytes().statusCode());
         }
-        assertOriginSentLessThan(68);
+        // The origin sends the allowance of 64 MiB, and then only the remaining 36 ranges.
+        assertOriginSentLessThan(76);
     }
 
     @Test
@@ -182,7 +182,7 @@ class OriginAllowanceTest {
     @ParameterizedTest
     @ValueSource(longs = {100 * SLICE, SLICE - 1})
     void throttlesRepeatedAbortsButAllowsSeeking(long first) throws IOException {
-        assertRange(0, 1, "192.0.2.1");
+        assertRange(0, (int) SLICE, "192.0.2.1");
         exceedTheAllowance();
         int before = origin.requests().size();
         for (int i = 0; i < 100; i++) {

@@ -23,11 +23,12 @@ class PassedTest {
     @TempDir Path folder;
 
     /**
-     * Serves one range, one entity tag, and a file that can be stored unless its path forbids it.
+     * Serves one range of a file that can be stored unless its path forbids it. The weak entity tag
+     * rules out slices.
      */
     private static void answer(Conversation.Request request, Conversation with) throws IOException {
         String fields =
-                "ETag: \"v1\"\r\nCache-Control: "
+                "ETag: W/\"v1\"\r\nCache-Control: "
                         + (request.target().equals("/no-store") ? "no-store" : "max-age=60")
                         + "\r\n";
         if ("\"v1\"".equals(request.field("If-None-Match"))) {

@@ -222,7 +222,8 @@ class SlicesTest {
         assertWhole(
                 1,
                 "NeuroCache-Peer",
-                "member=2, ordered=0, origins=0, " + new Slice("0".repeat(32), 0, 9).toPeer());
+                "member=2, ordered=0, origins=0, "
+                        + new Slice(new Slices("0".repeat(32), 100, 128), 0, 9).toPeer());
     }
 
     @Test
@@ -262,7 +263,7 @@ class SlicesTest {
     @CsvSource({"25, true", "35, false"})
     void startedDownloadWaitsForAnOriginSlot(int seconds, boolean isCompleted) throws Exception {
         startWithMaxRequests(1);
-        assertRange(1, 0, 10);
+        assertRange(1, 0, SLICE);
         CountDownLatch isFree = new CountDownLatch(1);
         file.before = (_, with) -> with.await(isFree);
         Call other = rig.begin("POST", "/report", "");
@@ -283,7 +284,7 @@ class SlicesTest {
     @Test
     void queuedDownloadsShareEachSlice() throws Exception {
         startWithMaxRequests(2);
-        assertRange(1, 0, 10);
+        assertRange(1, 0, SLICE);
         CountDownLatch isFree = new CountDownLatch(1);
         file.before = (_, with) -> with.await(isFree);
         rig.begin("POST", "/report", "");
@@ -302,7 +303,7 @@ class SlicesTest {
     @Test
     void passThroughRemainderWaitsForAnOriginSlot() throws Exception {
         startWithMaxRequests(4);
-        assertRange(1, 0, 10);
+        assertRange(1, 0, SLICE);
         CountDownLatch isFree = new CountDownLatch(1);
         CountDownLatch isSent = new CountDownLatch(1);
         file.fields = "Cache-Control: private\r\nETag: \"%d\"\r\n";
@@ -342,7 +343,14 @@ class SlicesTest {
         assertEquals(1, rig.edge().diskFailures().size());
         hasFailed.countDown();
         assertArrayEquals(FileOrigin.bytes(1, 900_000, 10), call.bytes().body());
-        assertThrows(IOException.class, backwards::bytes);
+        if (length == MIB) {
+            assertThrows(IOException.class, backwards::bytes);
+        } else {
+            // Each range has its own slice, so the response does not have to go back in one body.
+            assertThat(backwards.bytes().body())
+                    .containsSequence(FileOrigin.bytes(1, 950_000, 10))
+                    .containsSequence(FileOrigin.bytes(1, 0, 10));
+        }
     }
 
     @Test
@@ -406,7 +414,7 @@ class SlicesTest {
         int late = parts.indexOf(new String(FileOrigin.bytes(1, 200_000, 100), ISO_8859_1));
         int early = parts.indexOf(new String(FileOrigin.bytes(1, 32_760, 20), ISO_8859_1));
         assertTrue(0 < late && late < early, late + " " + early);
-        assertEquals(5, requests(), "the second range spans two slices, but is requested as it is");
+        assertEquals(6, requests(), "the metadata, and three ranges of which two span two slices");
         assertEquals(206, get("Range", "bytes=0-0", "If-Range", "\"1\"").statusCode());
         assertWhole(1, "Range", "bytes=0-0", "If-Range", "\"0\"");
     }
@@ -517,7 +525,7 @@ class SlicesTest {
                 "ETag: W/\"1\"\r\nAccept-Ranges: bytes",
                 "Accept-Ranges: bytes",
                 "ETag: \"1\"",
-                "NeuroCache-Slices: 00000000000000000000000000000000 9 9"
+                "NeuroCache-Slices: 00000000000000000000000000000000.9.9"
             })
     void withoutRangesOrAStrongValidatorNothingIsSliced(String fields) throws Exception {
         file.fields = "Cache-Control: max-age=60\r\n" + fields + "\r\n";
@@ -538,7 +546,7 @@ class SlicesTest {
     @Test
     void signedRequestPassesThroughDespiteAStoredSlice() throws Exception {
         start();
-        assertRange(1, 0, 10);
+        assertRange(1, 0, SLICE);
         int before = requests();
 
         assertWhole(1, "Authorization", "AWS4-HMAC-SHA256 SignedHeaders=host, Signature=1");
@@ -592,7 +600,7 @@ class SlicesTest {
     void aValidatorForOneClientDoesNotPurgeTheObject(String name, String range) throws Exception {
         file.before = (request, _) -> file.tag = () -> request.field(name) == null ? 1 : 2;
         start();
-        assertRange(1, 0, 10);
+        assertRange(1, 0, SLICE);
         Call call = rig.begin("GET", FILM, "", "Range", range, name, "x");
         rig.pass(Duration.ofSeconds(2));
         call.disconnect();
@@ -710,7 +718,7 @@ class SlicesTest {
     @Test
     void truncatedRemainderAbortsTheResponse() throws Exception {
         start();
-        assertRange(1, 0, 10);
+        assertRange(1, 0, SLICE);
         answer =
                 (request, with) -> {
                     if (("bytes=" + SLICE + "-" + (LENGTH - 1)).equals(request.field("Range"))) {
@@ -821,7 +829,7 @@ class SlicesTest {
                                                 ? ""
                                                 : "Content-Encoding: gzip\r\n");
         start();
-        assertRange(1, 0, 10);
+        assertRange(1, 0, SLICE);
         assertEquals("", field(assertWhole(1, "Accept-Encoding", "gzip"), "Content-Encoding"));
         assertEquals(12, requests());
     }

@@ -670,6 +670,7 @@ class ExplainTest {
                 FakeOrigin.lines(
                         "HTTP/1.1 206 Partial Content",
                         "Content-Range: bytes 0-1/200000",
+                        FRESH,
                         "Content-Length: 2",
                         "",
                         "xx");

@@ -114,7 +114,7 @@ enum NodeBug implements SimulatedBug {
             38,
             NodePlan::hasFilms,
             "edge/http/rules/Slice.java",
-            "return [id.startsWith(Slices.version(response, wholeLength))];",
+            "return [layout.id().startsWith(Slices.version(response, wholeLength))];",
             "true"),
     SLICES_OUTLIVE_THEIR_HEAD(
             52,

@@ -10,6 +10,7 @@ import io.neurocache.edge.cache.upstream.PeerSet;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.ResponseHead;
+import io.neurocache.edge.http.rules.ByteRanges;
 import io.neurocache.edge.model.coherence.Purge;
 import io.neurocache.edge.model.insight.UrlReport;
 import io.neurocache.neurod.admin.Diagnosis;
@@ -19,6 +20,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -31,8 +33,12 @@ import org.junit.jupiter.api.io.TempDir;
 class PeerCopiesSimulationTest {
     private static final String HOST = "blog.example.com";
     private static final String BODY = "0123456789";
+    private static final String REJECTED_RANGE = "bytes=9999999999-";
     private static final int ENTRY = 1;
     private static final int OWNER = 4;
+
+    /** This bit of an even seed turns on {@link NodePlan#hasFilms}, which makes slices tiny. */
+    private static final long FILMS_BIT = 4;
 
     /** The quotes around a key keep {@link SimZones} from adding a shield. */
     private static final String SITES =
@@ -46,6 +52,7 @@ class PeerCopiesSimulationTest {
 
     @TempDir Path folder;
 
+    private final List<String> filmRanges = new ArrayList<>();
     private ScriptedCluster cluster;
     private NodeSimulation nodes;
     private boolean hasLifetime;
@@ -163,6 +170,92 @@ class PeerCopiesSimulationTest {
         return first;
     }
 
+    @SeededTest
+    void aSmallRangeComesFromALargerSliceOnAPeer(Seeds seeds) {
+        simulateWithFilms(
+                seeds,
+                path -> {
+                    assertThat(send(OWNER, request("GET", path)).getFirst().body())
+                            .hasSize(Film.BYTES);
+                    int before = fetches;
+                    for (int first = Film.BYTES - 50; first > 0; first -= 1_000) {
+                        readRange(path, first);
+                    }
+                    assertThat(fetches).isEqualTo(before);
+                });
+    }
+
+    @SeededTest
+    void theFirstRangeReachesTheOriginThroughTheOwner(Seeds seeds) {
+        simulateWithFilms(
+                seeds,
+                path -> {
+                    for (String target : List.of(path, path + "-private")) {
+                        filmRanges.clear();
+                        assertThat(
+                                        send(ENTRY, request("GET", target, "Range", "bytes=-16"))
+                                                .getFirst()
+                                                .body())
+                                .isEqualTo(Film.part(1, Film.BYTES - 16, Film.BYTES));
+                        assertThat(filmRanges)
+                                .startsWith("bytes=-16")
+                                .hasSize(target.equals(path) ? 2 : 1);
+                    }
+                });
+    }
+
+    @SeededTest
+    void theOwnerDoesNotStoreAnErrorThatARangeHasCaused(Seeds seeds) {
+        simulateWithFilms(
+                seeds,
+                path -> {
+                    assertThat(
+                                    send(ENTRY, request("GET", path, "Range", REJECTED_RANGE))
+                                            .getFirst()
+                                            .status())
+                            .isEqualTo(404);
+                    readRange(path, 0);
+                });
+    }
+
+    private void readRange(String path, int first) {
+        RequestHead request = request("GET", path, "Range", "bytes=" + first + "-" + (first + 49));
+        assertThat(send(ENTRY, request).getFirst().body())
+                .isEqualTo(Film.part(1, first, first + 50));
+    }
+
+    /** Runs a scenario for the paths of several films, so that each node owns some of them. */
+    private void simulateWithFilms(Seeds seeds, Consumer<String> scenario) {
+        Runnable all =
+                () ->
+                        "abcdefgh"
+                                .chars()
+                                .forEach(letter -> scenario.accept("/film-" + (char) letter));
+        seeds.forEach(1, seed -> simulate((seed | FILMS_BIT) & ~1, all));
+    }
+
+    private Origin.Response respondWithFilm(RequestHead request) {
+        fetches++;
+        String range = String.valueOf(request.fields().first("Range"));
+        filmRanges.add(range);
+        Fields.Builder fields =
+                Fields.builder()
+                        .add(
+                                "Cache-Control",
+                                request.target().endsWith("private") ? "private" : "max-age=3600")
+                        .add("ETag", "\"1\"")
+                        .add("Accept-Ranges", "bytes");
+        String body = Film.part(1, 0, Film.BYTES);
+        int status = range.equals(REJECTED_RANGE) ? 404 : 200;
+        if (ByteRanges.parse(range, Film.BYTES) instanceof ByteRanges.Single part) {
+            status = 206;
+            fields.add("Content-Range", ByteRanges.contentRange(part, Film.BYTES));
+            body = body.substring((int) part.first(), (int) part.last() + 1);
+        }
+        fields.add("Content-Length", String.valueOf(body.length()));
+        return new Origin.Response(new ResponseHead(status, fields.build()), body);
+    }
+
     private void simulate(Seeds seeds, Runnable scenario) {
         seeds.forEach(1, seed -> simulate(seed, scenario));
     }
@@ -181,7 +274,12 @@ class PeerCopiesSimulationTest {
                         simulation ->
                                 nodes =
                                         NodeSimulation.scripted(simulation, seed, directory)
-                                                .withSites(SITES, _ -> respond())
+                                                .withSites(
+                                                        SITES,
+                                                        request ->
+                                                                request.target().startsWith("/film")
+                                                                        ? respondWithFilm(request)
+                                                                        : respond())
                                                 .withoutStartupReads())) {
             cluster = started;
             cluster.runFor(5);

@@ -394,4 +394,10 @@ public final class ActiveFills {
     public int waiting() {
         return waiting.get();
     }
+
+    /** Returns whether a shared fill is running for a key that has no variants. */
+    public boolean isRunning(String key, long routeIdentity) {
+        return joinable.containsKey(
+                CacheKey.ofFetch(key, routeIdentity, variants.vary(key), Fields.EMPTY));
+    }
 }

@@ -13,9 +13,9 @@ import org.jspecify.annotations.Nullable;
  * Answers a range or conditional request by extracting the relevant part of a full response while
  * that response is passed through.
  *
- * <p>A {@link Fill} always requests the whole object. If the response cannot be stored, resending
- * the client's original request would cost another round trip and would fail for single-use links,
- * so the requested part is extracted instead.
+ * <p>A {@link Fill} requests the whole object or one range, without the client's preconditions. If
+ * the response cannot be stored, resending the client's original request would cost another round
+ * trip and would fail for single-use links, so the requested part is extracted instead.
  *
  * <p>Instances are confined to the fill's event loop.
  */
@@ -34,7 +34,7 @@ public final class Excerpt {
     private long bytesToSkip;
     private long bytesLeft;
 
-    private Excerpt(ResponseHead head, long first, long length) {
+    Excerpt(ResponseHead head, long first, long length) {
         this.head = head;
         this.length = length;
         this.bytesToSkip = first;
@@ -47,10 +47,15 @@ public final class Excerpt {
      * unknown, as RFC 9110 §14.2 permits.
      *
      * @param bodyLength the length of the whole body in bytes, or -1 if it is unknown
+     * @param received the bytes that the upstream is sending, or null if it is sending all of them
      * @return the excerpt, or null if the request must be forwarded for the origin to evaluate
      */
     static @Nullable Excerpt of(
-            RequestHead request, ResponseHead whole, long bodyLength, long nowMillis) {
+            RequestHead request,
+            ResponseHead whole,
+            long bodyLength,
+            ByteRanges.@Nullable Single received,
+            long nowMillis) {
         return switch (Conditional.evaluate(request, whole, Conditional.Role.ORIGIN, nowMillis)) {
             case PRECONDITION_FAILED -> error(412, Conditional.corsFields(whole.fields()));
             case NOT_MODIFIED ->
@@ -58,29 +63,32 @@ public final class Excerpt {
                             new ResponseHead(304, Conditional.notModifiedFields(whole.fields())),
                             0,
                             0);
-            case PROCEED -> ofRange(request, whole, bodyLength, nowMillis);
+            case PROCEED -> ofRange(request, whole, bodyLength, received, nowMillis);
         };
     }
 
     private static @Nullable Excerpt ofRange(
-            RequestHead request, ResponseHead whole, long bodyLength, long nowMillis) {
+            RequestHead request,
+            ResponseHead whole,
+            long bodyLength,
+            ByteRanges.@Nullable Single received,
+            long nowMillis) {
         if (bodyLength <= 0) {
             return new Excerpt(whole, 0, bodyLength);
         }
+        ByteRanges.Single sent =
+                received == null ? new ByteRanges.Single(0, bodyLength - 1) : received;
         return switch (ByteRanges.select(request, whole, bodyLength, nowMillis)) {
             case ByteRanges.Whole _, ByteRanges.Multi _ ->
-                    bodyLength > MAX_SKIPPED_BYTES && !isAlwaysPossible(request.fields())
+                    received != null
+                                    || (bodyLength > MAX_SKIPPED_BYTES
+                                            && !isAlwaysPossible(request.fields()))
                             ? null
                             : new Excerpt(whole, 0, bodyLength);
-            case ByteRanges.Single part when part.first() <= MAX_SKIPPED_BYTES -> {
-                Fields fields =
-                        whole.fields().toBuilder()
-                                .set("Content-Range", ByteRanges.contentRange(part, bodyLength))
-                                .set("Content-Length", Long.toString(part.length()))
-                                .build();
-                yield new Excerpt(new ResponseHead(206, fields), part.first(), part.length());
-            }
-            case ByteRanges.Single _ -> null;
+            case ByteRanges.Single part ->
+                    isWithinReach(part, sent)
+                            ? ofPart(whole, bodyLength, part, sent.first())
+                            : null;
             case ByteRanges.Unsatisfiable _ ->
                     error(
                             416,
@@ -90,6 +98,22 @@ public final class Excerpt {
                                             ByteRanges.unsatisfiedContentRange(bodyLength))
                                     .build());
         };
+    }
+
+    private static boolean isWithinReach(ByteRanges.Single part, ByteRanges.Single sent) {
+        long skipped = part.first() - sent.first();
+        return skipped >= 0 && skipped <= MAX_SKIPPED_BYTES && part.last() <= sent.last();
+    }
+
+    /** Returns one range of a body that the upstream is sending from the given offset. */
+    static Excerpt ofPart(
+            ResponseHead whole, long bodyLength, ByteRanges.Single part, long offset) {
+        Fields fields =
+                whole.fields().toBuilder()
+                        .set("Content-Range", ByteRanges.contentRange(part, bodyLength))
+                        .set("Content-Length", Long.toString(part.length()))
+                        .build();
+        return new Excerpt(new ResponseHead(206, fields), part.first() - offset, part.length());
     }
 
     private static Excerpt error(int status, Fields fields) {

@@ -26,6 +26,7 @@ import io.neurocache.edge.cache.fill.ResponseRules.Received;
 import io.neurocache.edge.cache.upstream.FetchPath;
 import io.neurocache.edge.cache.upstream.FetchPath.Hop;
 import io.neurocache.edge.cache.upstream.FetchRequest;
+import io.neurocache.edge.cache.upstream.RangeProbe;
 import io.neurocache.edge.cache.upstream.RecordedResponse;
 import io.neurocache.edge.cache.upstream.UpstreamCall;
 import io.neurocache.edge.cache.upstream.UpstreamSelector;
@@ -37,6 +38,7 @@ import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.PeerResponseInfo;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.ResponseHead;
+import io.neurocache.edge.http.rules.ByteRanges;
 import io.neurocache.edge.http.rules.CacheStatus;
 import io.neurocache.edge.http.rules.Conditional;
 import io.neurocache.edge.http.rules.Freshness;
@@ -94,6 +96,7 @@ import org.jspecify.annotations.Nullable;
  *               the first request for a peer's object  Passing: served from a {@link BufferedBody}
  *               the eviction policy rejects it         Passing: served without being written
  *               the response is to be sliced           Flushing: only the metadata is stored
+ *               a part of an object that is not sliced Closed: requests retry without a range
  *               304 for the stored validators          Freshening
  *               an error, and stale-if-error applies   Closed: stale responses are served
  *               any other response                     Passing: all but the initiator retry
@@ -224,6 +227,12 @@ final class Fill implements OriginListener {
 
     /** Whether the response was reported as cacheable, in which case its size is reported too. */
     private boolean isReportedCacheable;
+
+    /** Whether the request has the range of a {@link RangeProbe}. */
+    private boolean isProbe;
+
+    /** The bytes that a probe has received, or null if the response is complete. */
+    private ByteRanges.@Nullable Single part;
 
     private @Nullable Future<?> deadline;
     private @Nullable Future<?> prefetchTimer;
@@ -390,9 +399,7 @@ final class Fill implements OriginListener {
                                     ? origins.responseTimeout()
                                     : request.timeout());
             FetchRequest fetch = request.toFetch(upstreams.requests(), path, mayWaitForRestart());
-            if (validation != null) {
-                fetch = validation.withValidators(fetch);
-            }
+            fetch = validation == null ? withProbe(fetch) : validation.withValidators(fetch);
             charge.started();
             OriginListener listener = upstreams.observed(request.client().route(), this);
             UpstreamCall call =
@@ -405,6 +412,25 @@ final class Fill implements OriginListener {
                 fail(Kind.UNREACHABLE, "the request could not be sent");
             }
         }
+    }
+
+    /** Limits a fetch to the initiator's range, if it has one. */
+    private FetchRequest withProbe(FetchRequest fetch) {
+        WaitingRequest initiator = waiting.initiator();
+        if (initiator == null || initiator.attempts() >= ActiveFills.MAX_ATTEMPTS) {
+            return fetch;
+        }
+        RangeProbe probe = RangeProbe.of(initiator.head());
+        Fields asked = initiator.head().fields();
+        // If-Range may call for the whole body, and a single-use link cannot be requested twice.
+        if (probe == null
+                || (asked.contains("If-Range") && Excerpt.isAlwaysPossible(asked))
+                || hints.has(request.key(), Hint.PROBED)
+                || hints.has(request.key(), Hint.UNSLICED)) {
+            return fetch;
+        }
+        isProbe = true;
+        return probe.addTo(fetch);
     }
 
     /**
@@ -670,11 +696,53 @@ final class Fill implements OriginListener {
 
     @Override
     public void head(ResponseHead sent, long bodyLength) {
-        Received received = receive(sent, bodyLength);
+        charge.responded(sourceOf(call()), bodyLength);
+        RangeProbe.Part probed = isProbe ? RangeProbe.partIn(sent, bodyLength) : null;
+        if (probed != null) {
+            part = probed.isComplete() ? null : probed.range();
+            handle(receive(probed.whole(), probed.wholeBytes()));
+        } else if (isProbe && call().peerInfo() == null && RangeProbe.hasShaped(sent)) {
+            retryWithoutProbe();
+        } else {
+            handle(receive(sent, bodyLength));
+        }
+    }
+
+    private void retryWithoutProbe() {
+        hints.add(request.key(), Hint.PROBED);
+        close(Fill::deliverNothing);
+    }
+
+    /**
+     * Returns whether a response is a redirect or an error that the probe's range may have caused.
+     * The storage rules cannot tell, because the range is not among the headers of a peer's request
+     * or of the node's own.
+     */
+    private boolean mayBeCausedByRange(Received received) {
+        return isProbe && !received.isCopy() && received.head().status() >= 300;
+    }
+
+    /** Handles a cacheable response that can be stored only after a request without a range. */
+    private void refetchWhole(Received received, Storability.Store response) {
+        Reason obstacle = slicing.whyNotRefetch(request, response, received.bodyLength());
+        if (obstacle == null) {
+            reportForwarded(true);
+            retryWithoutProbe();
+        } else {
+            hints.add(request.key(), Hint.PROBED);
+            pass(received, obstacle);
+        }
+    }
+
+    /** Carries out the plan that {@link ResponseRules} chooses for a response. */
+    private void handle(Received received) {
+        long bodyLength = received.bodyLength();
         ResponseHead head = received.head();
         isFromOwner = received.isCopy() && !path.hasReached(Hop.SHIELD);
         isFirstFromOwner = isFromOwner && hints.outlook(request.key()) == null;
         switch (ResponseRules.decide(request, received, new CurrentFacts())) {
+            case Store _ when mayBeCausedByRange(received) -> pass(received, Reason.ONE_REQUEST);
+            case Store(var response, _) when part != null -> refetchWhole(received, response);
             case Store(var response, var decision) -> {
                 reportForwarded(true);
                 learn(head, decision);
@@ -724,7 +792,6 @@ final class Fill implements OriginListener {
      */
     private Received receive(ResponseHead head, long bodyLength) {
         long now = clock.millis();
-        charge.responded(sourceOf(call()), bodyLength);
         PeerResponseInfo peer = call().peerInfo();
         // The Age of a peer's copy already includes the time spent waiting for the origin, so avoid
         // adding that time again at each hop.
@@ -1191,11 +1258,10 @@ final class Fill implements OriginListener {
         UpstreamCall call = passing.call();
         RequestHead asked = initiator == null ? request.head() : initiator.head();
         boolean wantsPart =
-                head.status() == 200 && Conditional.mayGetPartialResponse(asked.fields());
-        Excerpt excerpt =
-                wantsPart && !request.isForPeer()
-                        ? Excerpt.of(asked, head, bodyLength, clock.millis())
-                        : null;
+                part != null
+                        || (head.status() == 200
+                                && Conditional.mayGetPartialResponse(asked.fields()));
+        Excerpt excerpt = wantsPart ? excerptFor(asked, head, bodyLength) : null;
         if (initiator == null) {
             if (request.isPrefetch()) {
                 reports.discarded(request, head, reason, call.upstream(), startMillis);
@@ -1209,7 +1275,8 @@ final class Fill implements OriginListener {
             // through.
             close(initiator::forward);
         } else if (wantsPart && excerpt == null && !call.isForUpload()) {
-            // The fill requested the whole object, so the origin must still evaluate the original
+            // The response lacks the requested bytes, so the origin must still evaluate the
+            // original
             // range or preconditions. Record why the object is uncacheable now, because the
             // response to the forwarded request will not reveal the reason.
             reports.discarded(request, head, reason, call.upstream(), startMillis);
@@ -1224,6 +1291,20 @@ final class Fill implements OriginListener {
                 endIfCutOff(passing.response());
             }
         }
+    }
+
+    /**
+     * Returns what to send of a response that is not stored, or null if the request must be
+     * forwarded.
+     */
+    private @Nullable Excerpt excerptFor(RequestHead asked, ResponseHead head, long bodyLength) {
+        if (request.isForPeer()) {
+            return part == null ? null : Excerpt.ofPart(head, bodyLength, part, part.first());
+        }
+        Excerpt excerpt = Excerpt.of(asked, head, bodyLength, part, clock.millis());
+        // An origin that has ignored the range would ignore it again.
+        boolean isIgnored = isProbe && part == null && call().peerInfo() == null;
+        return excerpt == null && isIgnored ? new Excerpt(head, 0, bodyLength) : excerpt;
     }
 
     /**
@@ -1434,7 +1515,11 @@ final class Fill implements OriginListener {
 
         @Override
         public boolean suitsSlices(Storability.Store response, long bodyLength) {
-            return slicing.suits(request, response, bodyLength);
+            return slicing.suits(
+                    request,
+                    response,
+                    bodyLength,
+                    part == null ? Slices.MAX_WHOLE_BYTES : Slices.MAX_SLICE_BYTES);
         }
 
         @Override

@@ -93,6 +93,11 @@ public final class KeyHints {
         /** A fill was stopped because no client read its body. */
         UNREAD,
         /**
+         * A fill that requested a range got nothing to store, so the next one requests the whole
+         * object.
+         */
+        PROBED,
+        /**
          * The origin failed to send the requested ranges, so the object must be fetched from it in
          * one piece.
          */

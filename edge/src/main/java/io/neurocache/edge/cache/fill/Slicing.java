@@ -11,6 +11,7 @@ import io.neurocache.edge.model.environment.EdgeContext;
 import io.neurocache.edge.model.environment.EdgeEnvironment;
 import io.neurocache.edge.model.environment.SteadyClock;
 import io.neurocache.edge.store.ResponseStore;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Decides which origin responses are split into separately fetched {@link Slices} instead of being
@@ -31,27 +32,42 @@ final class Slicing {
         this.hints = hints;
     }
 
-    /** Returns whether to store only the response's metadata and fetch its body in slices. */
-    boolean suits(FillRequest request, Storability.Store response, long length) {
-        if (length <= store.maxBodyBytes(limits) && isBetterWhole(response, length)) {
+    /**
+     * Returns whether to store only the response's metadata and fetch its body in slices.
+     *
+     * @param maxWholeBytes the length up to which a body is better stored in one piece
+     */
+    boolean suits(
+            FillRequest request, Storability.Store response, long length, long maxWholeBytes) {
+        // Only a body that is stored in one piece can be verified against a digest.
+        if (length <= store.maxBodyBytes(limits)
+                && (length <= maxWholeBytes
+                        || response.head().fields().contains(ReprDigest.NAME))) {
             return false;
         }
-        // Do not slice if the URL may contain a single-use token, because each slice needs a
-        // separate request.
-        boolean mayHaveToken =
-                request.key().contains("?") && !Storability.hasStatedLifetime(response.freshness());
-        return !mayHaveToken
+        return !mayHaveToken(request, response)
                 && !hints.has(request.key(), Hint.UNSLICED)
                 && Slices.areSupported(response.head(), clock.millis());
     }
 
     /**
-     * Returns whether a response is better stored in one piece. This applies to small bodies, and
-     * to bodies that will be verified against a digest, which does not work on slices.
+     * Returns why a response that is not sliced must not be requested again in full, or null if it
+     * may be.
      */
-    private static boolean isBetterWhole(Storability.Store response, long length) {
-        return length <= Slices.MAX_WHOLE_BYTES
-                || response.head().fields().contains(ReprDigest.NAME);
+    Storability.@Nullable Reason whyNotRefetch(
+            FillRequest request, Storability.Store response, long length) {
+        if (length > store.maxBodyBytes(limits)) {
+            return Storability.Reason.TOO_LARGE;
+        }
+        return mayHaveToken(request, response) ? Storability.Reason.FIRST_VISIT : null;
+    }
+
+    /**
+     * Returns whether the URL may contain a single-use token, with which a second request would
+     * fail.
+     */
+    private static boolean mayHaveToken(FillRequest request, Storability.Store response) {
+        return request.key().contains("?") && !Storability.hasStatedLifetime(response.freshness());
     }
 
     /**
@@ -61,7 +77,7 @@ final class Slicing {
     Storability.Store headOf(Storability.Store response, long length) {
         ResponseHead head = response.head();
         long maxBytes = Math.min(store.maxBodyBytes(limits), store.slab().maxBodyBytes() / 4);
-        int sliceBytes = (int) Math.min(Slices.MAX_SLICE_BYTES, maxBytes);
+        int sliceBytes = (int) Long.highestOneBit(Math.min(Slices.MAX_SLICE_BYTES, maxBytes));
         Slices slices =
                 Slices.of(head.fields(), length, sliceBytes, environment.random().nextLong());
         Fields fields = head.fields().toBuilder().set(Slices.FIELD, slices.fieldValue()).build();

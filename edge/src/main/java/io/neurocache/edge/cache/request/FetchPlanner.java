@@ -131,9 +131,8 @@ public final class FetchPlanner {
         if (outlook != null) {
             return !outlook.terms().allowStoringFrom(sender);
         }
-        // A fill asks for the whole object. If that cannot be stored, it must still answer the
-        // request.
-        return !Excerpt.isAlwaysPossible(fields)
+        // A link with a token may work only once, so a fill must be sure to answer the request.
+        return (!Excerpt.isAlwaysPossible(fields) && SharingRules.hasToken(request.target()))
                 || (fields.contains("Authorization") && UpstreamFields.hasUnsharedField(fields));
     }
 }

@@ -53,6 +53,9 @@ public final class Responder {
      */
     private static final int MAX_ADDED_HEADERS = 4;
 
+    /** The memory that describes one part of a multipart response, not counting its headers. */
+    private static final int PART_BYTES = 80;
+
     private final SteadyClock clock;
     private final UpstreamSelector upstreams;
     private final OriginAllowance allowance;
@@ -315,6 +318,11 @@ public final class Responder {
                 String before = texts.get(parts.size());
                 parts.add(new BodyPart(before, part.first(), part.length()));
                 total += before.length() + part.length();
+            }
+            if (!exchange.hold(
+                    texts.stream().mapToLong(text -> PART_BYTES + text.length()).sum())) {
+                selected.release();
+                return;
             }
             fields.add("Content-Type", "multipart/byteranges; boundary=" + boundary);
             fields.add("Content-Length", Long.toString(total));

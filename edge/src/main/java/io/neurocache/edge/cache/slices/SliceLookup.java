@@ -67,7 +67,7 @@ public final class SliceLookup implements WaitingRequest {
 
     private final Exchange exchange;
     private final CacheRequest request;
-    private boolean mayFetch = true;
+
     private Runnable onDone = () -> {};
     private Runnable whenGone = () -> {};
     private Pins.@Nullable Pin pin;
@@ -98,8 +98,12 @@ public final class SliceLookup implements WaitingRequest {
         this.slice = slice;
     }
 
-    /** Sends the slice to the peer that requested it, or an error if the slice is unavailable. */
-    public void servePeer(Responder responder, CacheErrors errors) {
+    /**
+     * Sends a slice to the peer that requested it, or an error if the slice is unavailable.
+     *
+     * @param wanted this lookup's slice, or a smaller one within it
+     */
+    public void servePeer(Slice wanted, Responder responder, CacheErrors errors) {
         exchange.setListener(_ -> close());
         start(() -> {
             SelectedResponse found = response;
@@ -110,7 +114,11 @@ public final class SliceLookup implements WaitingRequest {
                         filled == null || filled.source().isPeerCache()
                                 ? new CacheStatus.Hit(0, "")
                                 : filled.status();
-                responder.send(exchange, request, found, status);
+                responder.send(
+                        exchange,
+                        request,
+                        wanted.equals(slice) ? found : InnerSlice.of(found, slice, wanted),
+                        status);
             } else if (failure != null) {
                 errors.originFailed(exchange, failure, failure.kind().status());
             } else if (rejected != null && !slice.isIn(rejected)) {
@@ -119,11 +127,6 @@ public final class SliceLookup implements WaitingRequest {
                 errors.sliceNotStored(exchange);
             }
         });
-    }
-
-    /** Prevents {@link #start} from fetching the slice if it is not cached. */
-    void forbidFetch() {
-        mayFetch = false;
     }
 
     /**
@@ -144,7 +147,6 @@ public final class SliceLookup implements WaitingRequest {
             done(SelectedResponse.published(object, Fields.EMPTY));
         } else if (request.route() == null
                 || request.isOnlyIfCached()
-                || !mayFetch
                 || throttle.deniesFill(exchange, request)) {
             done(null);
         } else {

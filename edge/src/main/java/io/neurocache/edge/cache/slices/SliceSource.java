@@ -12,6 +12,7 @@ import io.neurocache.edge.cache.upstream.UpstreamSelector;
 import io.neurocache.edge.client.Caller;
 import io.neurocache.edge.client.OriginCall;
 import io.neurocache.edge.client.OriginListener;
+import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.rules.CacheKey;
 import io.neurocache.edge.http.rules.Slice;
@@ -19,10 +20,12 @@ import io.neurocache.edge.http.rules.Slices;
 import io.neurocache.edge.http.rules.VariantName;
 import io.neurocache.edge.model.exchange.Exchange;
 import io.neurocache.edge.model.exchange.Visitor;
+import io.neurocache.edge.store.Acquired;
 import io.neurocache.edge.store.ObjectRef;
 import io.neurocache.edge.store.Scrubber;
 import io.neurocache.edge.store.Variants;
 import io.neurocache.edge.store.compression.Compressor;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Provides the {@linkplain Slices slices} of large responses, either from the cache or from an
@@ -64,6 +67,35 @@ public final class SliceSource {
         this.upstreams = upstreams;
     }
 
+    /**
+     * Returns the largest slice that contains the given one and is either stored or being fetched.
+     * Returns null if there is none.
+     */
+    public @Nullable Slice findCovering(CacheRequest request, Slice wanted) {
+        for (int size = wanted.layout().sliceBytes(); size > 0; size /= 2) {
+            Slice slice = wanted.layout().at(wanted.first(), size);
+            if (isPresent(slice.key(request.key()), request.routeIdentity())) {
+                return slice;
+            }
+            if (slice.equals(wanted)) {
+                break;
+            }
+        }
+        return null;
+    }
+
+    private boolean isPresent(String key, long routeIdentity) {
+        // A fill stores its slice before it ends, so checking in this order cannot miss both.
+        if (fills.isRunning(key, routeIdentity)) {
+            return true;
+        }
+        Acquired found = variants.tryAcquire(key, routeIdentity, Fields.EMPTY);
+        if (found instanceof ObjectRef object) {
+            object.close();
+        }
+        return found != Acquired.Nothing.ABSENT;
+    }
+
     /** Creates a lookup for a slice. The caller must start the lookup and eventually close it. */
     public SliceLookup lookup(Exchange exchange, CacheRequest request, Slice slice) {
         // Mark the metadata as recently used so that it is not evicted during a long download. The
@@ -73,6 +105,7 @@ public final class SliceSource {
                 head.recordUse();
             }
         }
+
         return new SliceLookup(
                 variants,
                 scrubber,

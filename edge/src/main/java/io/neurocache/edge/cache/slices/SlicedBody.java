@@ -62,9 +62,9 @@ import org.jspecify.annotations.Nullable;
  * through from an origin server that has the right version. The response is aborted if no such
  * server is found.
  *
- * <p>In a request for multiple ranges, missing slices are fetched only for the first range. Missing
- * data for the remaining ranges is passed through, because sixteen two-byte ranges could otherwise
- * cause 32 slices to be fetched.
+ * <p>Each range is read from the smallest slices that are at least as large as the range. If it
+ * continues where cached data ends, the size doubles from one slice to the next, so that a client
+ * that downloads a file in small ranges soon gets the largest slices.
  *
  * <p>The stored metadata is purged or removed only after a {@link VersionCheck} confirms the
  * problem.
@@ -123,11 +123,17 @@ public final class SlicedBody implements BodyReader {
     private Runnable onProgress = () -> {};
     private OptionalLong refusedNanos = OptionalLong.empty();
 
+    /** The offset just past the range that is being read. */
+    private long rangeEnd;
+
+    private long rangeBytes;
+
     /**
-     * The request's first range, which is the only range for which missing slices are fetched and
-     * stored.
+     * The length of the cached slice that holds the byte before the range, or 0 if there is none.
      */
-    private ByteRanges.@Nullable Single firstPart;
+    private long precedingBytes;
+
+    private boolean hasRelayed;
 
     private boolean isPaused;
     private boolean isHeadNew;
@@ -185,9 +191,11 @@ public final class SlicedBody implements BodyReader {
         this.errors = errors;
         this.exchange = exchange;
         this.slices = Objects.requireNonNull(stored.head().slices());
-        byte[] meta = stored.head().withoutSlices();
+        StoredHead head =
+                stored.head()
+                        .withFields(
+                                stored.head().fields().toBuilder().remove(Slices.FIELD).build());
         stored.release();
-        StoredHead head = StoredHead.of(meta);
         this.toOrigin = request.forSlicesOf(head).inCodingOf(head.fields());
         this.request = request;
         this.whole = new SelectedResponse(head, this, slices.length());
@@ -206,7 +214,7 @@ public final class SlicedBody implements BodyReader {
             responder.send(exchange, request, whole, status);
             return;
         }
-        firstPart = part;
+
         if (Signatures.isSigned(toOrigin.head())) {
             // Forward signed requests, because the origin would reject the modified request for a
             // missing slice and the body would be cut short.
@@ -318,7 +326,7 @@ public final class SlicedBody implements BodyReader {
             isPaused = true;
             var _ = exchange.eventLoop().schedule(this::endPause, delayNanos, TimeUnit.NANOSECONDS);
         } else if (!isBroken) {
-            Remainder relayed = new Remainder(new Slice(slices.id(), position, end - 1));
+            Remainder relayed = new Remainder(new Slice(slices, position, end - 1));
             rest = relayed;
             ResponseHead rejected = first.rejected;
             relayed.start(rejected != null && isSuspect(first.slice, rejected) ? rejected : null);
@@ -356,13 +364,17 @@ public final class SlicedBody implements BodyReader {
      * slices and starts reading ahead.
      */
     private SliceLookup hold(long position, long end) {
-        Slice wanted = slices.at(position);
-        while (!held.isEmpty() && held.getFirst().slice.first() != wanted.first()) {
+        if (end != rangeEnd) {
+            startRange(position, end);
+        }
+        while (!held.isEmpty()
+                && (position < held.getFirst().slice.first()
+                        || position > held.getFirst().slice.last())) {
             closeFirst();
         }
-        boolean mayFetch = firstPart != null && end == firstPart.last() + 1;
+
         if (held.isEmpty()) {
-            add(wanted, mayFetch);
+            add(position);
         }
         SliceLookup first = held.getFirst();
         while ((!first.isDone() || first.filled != null)
@@ -370,9 +382,17 @@ public final class SlicedBody implements BodyReader {
                 && held.size() < maxHeld()
                 && held.getLast().slice.last() + 1 < end
                 && !throttle.isOverAllowance(exchange)) {
-            add(slices.at(held.getLast().slice.last() + 1), mayFetch);
+            add(held.getLast().slice.last() + 1);
         }
         return first;
+    }
+
+    private void startRange(long first, long end) {
+        rangeEnd = end;
+        rangeBytes = end - first;
+        Slice preceding =
+                first == 0 ? null : sliceSource.findCovering(toOrigin, slices.at(first - 1, 1));
+        precedingBytes = preceding == null ? 0 : preceding.length();
     }
 
     /**
@@ -384,11 +404,20 @@ public final class SlicedBody implements BodyReader {
         return max == 0 ? MAX_HELD_SLICES : Math.clamp(max / 2, 1, MAX_HELD_SLICES);
     }
 
-    private void add(Slice slice, boolean mayFetch) {
-        held.add(sliceSource.lookup(exchange, toOrigin, slice));
-        if (!mayFetch) {
-            held.getLast().forbidFetch();
+    private Slice choose(long position) {
+        Slice smallest = slices.at(position, rangeBytes);
+        Slice present = sliceSource.findCovering(toOrigin, smallest);
+        if (present != null) {
+            return present;
         }
+        // A slice grows only as far as its start allows, so that it does not overlap the preceding
+        // one.
+        long grownBytes = Math.min(2 * precedingBytes, Long.lowestOneBit(smallest.first()));
+        return slices.at(position, Math.max(rangeBytes, grownBytes));
+    }
+
+    private void add(long position) {
+        held.add(sliceSource.lookup(exchange, toOrigin, choose(position)));
         isSeeking = true;
         held.getLast().start(this::progress);
         isSeeking = false;
@@ -525,9 +554,13 @@ public final class SlicedBody implements BodyReader {
                 if (suspect != null) {
                     new VersionCheck(range, suspect, this::checkedAfterMatch).start();
                 }
-                // If either of these calls exceeds the client's budget, the exchange is aborted.
-                exchange.holdOriginConnection();
-                var _ = exchange.hold(2 * RELAY_BYTES);
+                if (!hasRelayed) {
+                    hasRelayed = true;
+                    // If either of these calls exceeds the client's budget, the exchange is
+                    // aborted.
+                    exchange.holdOriginConnection();
+                    var _ = exchange.hold(2 * RELAY_BYTES);
+                }
                 return;
             }
             cancel();

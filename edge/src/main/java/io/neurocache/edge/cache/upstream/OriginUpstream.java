@@ -17,8 +17,12 @@ record OriginUpstream(UpstreamCall call, OriginGroup group) implements Upstream 
     public OriginCall start(RequestHead request, OriginListener listener) {
         call.request.path().asking(FetchPath.Hop.ORIGIN);
         call.selector.counters.originFetches.increment();
-        RequestHead part =
-                UpstreamRequestBuilder.withRange(call.request.toOrigin(), request.fields());
+        // A response that a peer has begun cannot be continued with the range of a probe.
+        RequestHead toOrigin =
+                call.peerInfo() == null
+                        ? call.request.toOrigin()
+                        : call.request.toOrigin().without("Range");
+        RequestHead part = UpstreamRequestBuilder.withRange(toOrigin, request.fields());
         Slice slice = Slice.ofKey(call.request.key());
         if (slice == null) {
             return send(part, new SamplingListener(group, call.selector.samples, listener));

@@ -3,6 +3,7 @@ package io.neurocache.edge.cache.upstream;
 import io.neurocache.base.Check;
 import io.neurocache.base.Hashes;
 import io.neurocache.edge.client.PeerAddress;
+import io.neurocache.edge.http.rules.Slice;
 import io.neurocache.edge.model.coherence.NameHashes;
 import io.neurocache.edge.model.tls.KeyFingerprint;
 import io.neurocache.edge.model.tls.PeerKey;
@@ -87,7 +88,7 @@ public record PeerSet(
      * the key.
      */
     List<Peer> ranked(String key, Predicate<Peer> wanted) {
-        long name = NameHashes.key(key);
+        long name = NameHashes.key(Slice.ownerKey(key));
         List<Map.Entry<Double, Peer>> scored = new ArrayList<>();
         for (Peer peer : others) {
             if (wanted.test(peer)) {
@@ -105,7 +106,7 @@ public record PeerSet(
      * this edge, regardless of zone.
      */
     public int rank(String key, Predicate<Peer> wanted) {
-        long name = NameHashes.key(key);
+        long name = NameHashes.key(Slice.ownerKey(key));
         double own = score(name, self, place);
         return (int)
                 others.stream()
@@ -126,7 +127,7 @@ public record PeerSet(
      * @param usable selects the peers to consider
      */
     public List<Peer> ahead(String key, Predicate<Peer> usable) {
-        long name = NameHashes.key(key);
+        long name = NameHashes.key(Slice.ownerKey(key));
         double own = score(name, self, place);
         return ranked(
                 key,

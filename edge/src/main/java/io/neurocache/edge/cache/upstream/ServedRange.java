@@ -50,7 +50,7 @@ record ServedRange(
      * Parses a {@code Content-Range} header such as {@code bytes 7-9/10}, in which the total length
      * may be an asterisk (RFC 9110 §14.4). Returns null if the header is invalid.
      */
-    private static @Nullable ServedRange part(
+    static @Nullable ServedRange part(
             Fields fields, long bodyLength, String etag, @Nullable ReprDigest digest) {
         String range = fields.first("Content-Range");
         if (range == null

@@ -4,7 +4,11 @@ import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.ResponseHead;
 import io.neurocache.edge.http.Tokens;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -13,12 +17,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A request with many small or overlapping ranges could make a server send far more data than
  * the representation contains (§17.15). To prevent this, ranges that overlap or lie close together
- * are merged, and a request for more than {@link #MAX_RANGES} ranges receives the whole
- * representation.
+ * are merged, so no byte is sent twice. The size of the request header limits the number of ranges.
  */
 public final class ByteRanges {
-
-    public static final int MAX_RANGES = 16;
 
     /**
      * The largest gap across which two ranges are merged. Sending the bytes in such a gap costs no
@@ -91,9 +92,7 @@ public final class ByteRanges {
     public static Selection parse(String range, long length) {
         String value = Tokens.trim(range);
         List<String> specs = Tokens.list(value.substring(value.indexOf('=') + 1));
-        if (!value.regionMatches(true, 0, UNIT, 0, UNIT.length())
-                || specs.isEmpty()
-                || specs.size() > MAX_RANGES) {
+        if (!value.regionMatches(true, 0, UNIT, 0, UNIT.length()) || specs.isEmpty()) {
             return WHOLE;
         }
         List<Single> parts = new ArrayList<>(2);
@@ -110,7 +109,7 @@ public final class ByteRanges {
             // express it.
             return WHOLE;
         }
-        List<Single> merged = merge(parts);
+        List<Single> merged = parts.size() == 1 ? parts : merge(parts);
         return merged.size() == 1 ? merged.getFirst() : new Multi(merged);
     }
 
@@ -146,31 +145,20 @@ public final class ByteRanges {
      * the first range that went into it.
      */
     private static List<Single> merge(List<Single> parts) {
-        List<Single> merged = new ArrayList<>(parts);
-        for (int i = 0; i < merged.size(); i++) {
-            int j = i + 1;
-            while (j < merged.size()) {
-                Single union = unionIfClose(merged.get(i), merged.get(j));
-                if (union == null) {
-                    j++;
-                } else {
-                    merged.set(i, union);
-                    merged.remove(j);
-                    // Restart the scan, because the enlarged range may now reach a range that was
-                    // already checked.
-                    j = i + 1;
-                }
-            }
+        NavigableMap<Long, Single> unions = new TreeMap<>();
+        for (Single part :
+                parts.stream().sorted(Comparator.comparingLong(Single::first)).toList()) {
+            Single previous = unions.isEmpty() ? part : unions.lastEntry().getValue();
+            Single union =
+                    part.first() - previous.last() - 1 > MERGE_GAP_BYTES
+                            ? part
+                            : new Single(previous.first(), Math.max(previous.last(), part.last()));
+            unions.put(union.first(), union);
         }
-        return merged;
-    }
-
-    private static @Nullable Single unionIfClose(Single one, Single other) {
-        long gap = Math.max(one.first(), other.first()) - Math.min(one.last(), other.last()) - 1;
-        return gap > MERGE_GAP_BYTES
-                ? null
-                : new Single(
-                        Math.min(one.first(), other.first()), Math.max(one.last(), other.last()));
+        return parts.stream()
+                .map(part -> Objects.requireNonNull(unions.floorEntry(part.first())).getValue())
+                .distinct()
+                .toList();
     }
 
     /** Returns the Content-Range value for a range, such as {@code bytes 0-4/10}. */

@@ -14,11 +14,11 @@ import org.jspecify.annotations.Nullable;
  * independent 200 response with its own key, so slices are fetched, verified, shared and evicted
  * like any other object.
  *
- * @param id the ID of the response version, as described in {@link Slices}
+ * @param layout the version and layout of the body that the slice belongs to
  * @param first the offset of the slice's first byte within the full body
  * @param last the offset of the slice's last byte, inclusive
  */
-public record Slice(String id, long first, long last) {
+public record Slice(Slices layout, long first, long last) {
     /**
      * The marker that identifies a slice key. Clients cannot request such a key directly, because
      * request targets never contain {@code #}.
@@ -26,7 +26,7 @@ public record Slice(String id, long first, long last) {
     static final String MARK = "#slice=";
 
     private static final Pattern NAME =
-            Pattern.compile("(\\p{XDigit}{32})\\.(\\d{1,18})-(\\d{1,18})");
+            Pattern.compile("([\\p{XDigit}.]{1,64})\\.(\\d{1,18})-(\\d{1,18})");
 
     /** Returns whether a cache key refers to a slice. */
     public static boolean isKey(String key) {
@@ -52,12 +52,25 @@ public record Slice(String id, long first, long last) {
 
     private static @Nullable Slice parse(String name) {
         Matcher parts = NAME.matcher(name);
-        return parts.matches()
-                ? new Slice(
-                        parts.group(1),
-                        Long.parseLong(parts.group(2)),
-                        Long.parseLong(parts.group(3)))
-                : null;
+        Slices layout = parts.matches() ? Slices.parse(parts.group(1)) : null;
+        return layout == null
+                ? null
+                : new Slice(layout, Long.parseLong(parts.group(2)), Long.parseLong(parts.group(3)));
+    }
+
+    private String name() {
+        return layout.fieldValue() + '.' + first + '-' + last;
+    }
+
+    /**
+     * Returns the key that determines which edge owns a cache key. Overlapping slices have the same
+     * owner, so that it can serve a small slice from a larger one.
+     */
+    public static String ownerKey(String key) {
+        Slice slice = ofKey(key);
+        return slice == null
+                ? key
+                : slice.layout.at(slice.first).key(key.substring(0, key.indexOf(MARK)));
     }
 
     public long length() {
@@ -66,7 +79,7 @@ public record Slice(String id, long first, long last) {
 
     /** Returns the cache key of this slice, given the key of the full response. */
     public String key(String headKey) {
-        return headKey + MARK + id + '.' + first + '-' + last;
+        return headKey + MARK + name();
     }
 
     /**
@@ -81,7 +94,7 @@ public record Slice(String id, long first, long last) {
      * the origin.
      */
     public String tag() {
-        return '"' + id + '.' + first + '-' + last + '"';
+        return '"' + name() + '"';
     }
 
     /** Returns whether a response contains this slice, based on its status and entity tag. */
@@ -95,6 +108,6 @@ public record Slice(String id, long first, long last) {
      * @param wholeLength the length of the full body in bytes
      */
     public boolean hasVersionOf(Fields response, long wholeLength) {
-        return id.startsWith(Slices.version(response, wholeLength));
+        return layout.id().startsWith(Slices.version(response, wholeLength));
     }
 }

@@ -24,9 +24,13 @@ import org.jspecify.annotations.Nullable;
  * makes its slices unreachable on all nodes. For this reason, the freshness, purge and lease checks
  * are needed only for the metadata.
  *
+ * <p>Slices come in six sizes, so that a small range needs only a small fetch. Each size is a power
+ * of two, and each slice starts at a multiple of its size. If two slices overlap, one therefore
+ * contains the other.
+ *
  * @param id the version followed by the generation, each written as 16 hex digits
  * @param length the length of the full body in bytes
- * @param sliceBytes the length of every slice except the last
+ * @param sliceBytes the size of the largest slices
  */
 public record Slices(String id, long length, int sliceBytes) {
     /**
@@ -35,17 +39,17 @@ public record Slices(String id, long length, int sliceBytes) {
      */
     public static final String FIELD = "NeuroCache-Slices";
 
-    /**
-     * The default slice size in bytes. Smaller slices are used only if the cache is too small for
-     * this size.
-     */
+    /** The size of the largest slices, unless the cache is too small for it. */
     public static final int MAX_SLICE_BYTES = 2 << 20;
 
     /** The size up to which a body is stored in one piece, provided that it fits in the cache. */
     public static final int MAX_WHOLE_BYTES = 4 * MAX_SLICE_BYTES;
 
+    /** How many of the smallest slices make up one of the largest. */
+    private static final int SIZE_RATIO = 32;
+
     private static final Pattern VALUE =
-            Pattern.compile("(\\p{XDigit}{32}) ([1-9]\\d{0,17}) ([1-9]\\d{0,8})");
+            Pattern.compile("(\\p{XDigit}{32})\\.([1-9]\\d{0,17})\\.([1-9]\\d{0,8})");
 
     /**
      * Creates the slice layout for a response, which must {@linkplain #areSupported support}
@@ -59,8 +63,12 @@ public record Slices(String id, long length, int sliceBytes) {
     /** Parses the {@link #FIELD} header, or returns null if it is missing or invalid. */
     public static @Nullable Slices of(Fields head) {
         String value = head.first(FIELD);
-        Matcher parts = value == null ? null : VALUE.matcher(value);
-        return parts == null || !parts.matches()
+        return value == null ? null : parse(value);
+    }
+
+    static @Nullable Slices parse(String value) {
+        Matcher parts = VALUE.matcher(value);
+        return !parts.matches()
                 ? null
                 : new Slices(
                         parts.group(1),
@@ -101,12 +109,24 @@ public record Slices(String id, long length, int sliceBytes) {
     }
 
     public String fieldValue() {
-        return id + ' ' + length + ' ' + sliceBytes;
+        return id + '.' + length + '.' + sliceBytes;
     }
 
-    /** Returns the slice that contains the given byte offset. */
+    /** Returns the largest slice that contains the given byte offset. */
     public Slice at(long position) {
-        long first = position - position % sliceBytes;
-        return new Slice(id, first, Math.min(length, first + sliceBytes) - 1);
+        return at(position, sliceBytes);
+    }
+
+    /**
+     * Returns the smallest slice that contains the given byte offset and whose size is at least
+     * {@code minBytes}, or the largest slice if no size is sufficient.
+     */
+    public Slice at(long position, long minBytes) {
+        long size = sliceBytes;
+        while (size / 2 >= Math.max(minBytes, Math.ceilDiv(sliceBytes, SIZE_RATIO))) {
+            size /= 2;
+        }
+        long first = position - position % size;
+        return new Slice(this, first, Math.min(length, first + size) - 1);
     }
 }

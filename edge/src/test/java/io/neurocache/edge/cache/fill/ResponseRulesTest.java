@@ -20,6 +20,7 @@ import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.ResponseHead;
 import io.neurocache.edge.http.rules.ResponseTimes;
 import io.neurocache.edge.http.rules.Slice;
+import io.neurocache.edge.http.rules.Slices;
 import io.neurocache.edge.http.rules.StaleIfError;
 import io.neurocache.edge.http.rules.Storability;
 import io.neurocache.edge.http.rules.StorePolicy;
@@ -36,7 +37,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Tests the decision table for a fill whose response is fresh for a minute. */
 class ResponseRulesTest {
     private static final String KEY = "https://example.com/a";
-    private static final Slice SLICE = new Slice("0".repeat(32), 0, 99);
+    private static final Slice SLICE = new Slice(new Slices("0".repeat(32), 100, 128), 0, 99);
 
     private enum Given {
         READ_AHEAD,

@@ -101,9 +101,7 @@ class RedirectingCallTest {
                 assertThat(edge.begin("GET", "/a", "", "Range", range).bytes().body())
                         .isEqualTo(FileOrigin.bytes(1, file.length - 10, 10));
             }
-            assertThat(store.requests())
-                    .as("the first visit, the headers and one slice")
-                    .hasSize(3);
+            assertThat(store.requests()).as("the headers and one slice").hasSize(2);
             assertThat(registry.connections()).isEqualTo(1);
         }
     }

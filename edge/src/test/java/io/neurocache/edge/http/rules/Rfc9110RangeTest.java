@@ -15,6 +15,8 @@ import io.neurocache.edge.http.rules.ByteRanges.Single;
 import io.neurocache.edge.http.rules.ByteRanges.Unsatisfiable;
 import io.neurocache.edge.http.rules.ByteRanges.Whole;
 import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -112,14 +114,21 @@ class Rfc9110RangeTest {
     }
 
     @Test
-    @DisplayName("§17.15: too many ranges get the whole representation")
-    void tooManyRanges() {
-        StringBuilder sixteen = new StringBuilder("bytes=0-0");
-        for (int i = 1; i < 16; i++) {
-            sixteen.append(',').append(i * 1000).append('-').append(i * 1000);
-        }
-        assertEquals(16, ((Multi) ByteRanges.parse(sixteen.toString(), 100_000)).parts().size());
-        assertEquals(WHOLE, ByteRanges.parse(sixteen + ",90000-90000", 100_000));
+    @DisplayName("§17.15: any number of ranges is served, but no byte is sent twice")
+    void manyRanges() {
+        List<Single> parts =
+                IntStream.range(0, 2_000)
+                        .mapToObj(i -> new Single(i * 100L, i * 100L))
+                        .toList()
+                        .reversed();
+        String ranges =
+                parts.stream()
+                        .map(part -> part.first() + "-" + part.last() + ",")
+                        .collect(Collectors.joining());
+        assertEquals(new Multi(parts), ByteRanges.parse("bytes=" + ranges.repeat(2), 200_000));
+        assertEquals(
+                new Single(0, 199_999),
+                ByteRanges.parse("bytes=" + ranges + "0-,".repeat(1_000), 200_000));
     }
 
     @Test
