@@ -190,8 +190,8 @@ final class OriginsFileTest {
                         "origins.yaml:4:14: pattern \"a{b\": the pattern has a { without a matching"
                                 + " } (character 2)",
                         "origins.yaml:5:13: origin \"ftp://a.example\": an origin must be"
-                            + " http://HOST[:PORT][/PATH], https://HOST[:PORT][/PATH], HOST:PORT or"
-                            + " unix:/PATH",
+                            + " http://HOST[:PORT][/PATH], https://HOST[:PORT][/PATH], HOST:PORT,"
+                            + " s3://BUCKET[/FOLDER] or unix:/PATH",
                         "origins.yaml:6:13: health \"ping\": must be a path of visible ASCII"
                                 + " characters, such as /ping",
                         "origins.yaml:7:18: default-ttl \"10\": must be a whole number with a unit,"
