@@ -372,6 +372,23 @@ class OwnRequestsTest {
     }
 
     @ParameterizedTest
+    @CsvSource({
+        "X-Inertia, text/html, max-age=60, part",
+        "HX-Request, text/html, 'public, max-age=60', part",
+        "X-Requested-With, application/json, max-age=60, whole"
+    })
+    void htmlWithALifetimeDoesNotAnswerARequestForAFragment(
+            String name, String type, String lifetime, String expected) throws IOException {
+        String headers = FakeOrigin.lines("Content-Type: " + type, "Cache-Control: " + lifetime);
+        toNode = response(200, headers, "whole");
+        toVisitor = toNode;
+        visit(1, "/p");
+        toVisitor = response(200, headers, "part");
+        assertThat(visit(1, "/p", name, "true")).isEqualTo(expected);
+        assertThat(visit(1, "/p")).isEqualTo("whole");
+    }
+
+    @ParameterizedTest
     @CsvSource({"1, 200", "2, 503"})
     void onlyTheNodesOwnRequestRemovesACopy(int refusedVisits, int statusDuringOutage)
             throws IOException {

@@ -13,7 +13,6 @@ import io.neurocache.edge.http.rules.VaryKey;
 import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
-import org.shredzone.acme4j.toolbox.JSON;
 
 /**
  * What one cacheable response suggests about the next response for the same URL.
@@ -22,12 +21,14 @@ import org.shredzone.acme4j.toolbox.JSON;
  *     request's {@link KeyedFields} are left out, because the node always passes them on.
  * @param isApi whether the response is JSON that was given a lifetime
  */
-public record Outlook(SharingTerms terms, List<String> varied, boolean isJson, boolean isApi) {
+public record Outlook(
+        SharingTerms terms, List<String> varied, boolean isHtml, boolean isJson, boolean isApi) {
     /** What the node assumes about a static file that it has not seen yet. */
     public static final Outlook NEW_FILE =
             new Outlook(
                     new SharingTerms(Sender.NODE, true),
                     List.of(),
+                    /* isHtml= */ false,
                     /* isJson= */ false,
                     /* isApi= */ false);
 
@@ -44,13 +45,14 @@ public record Outlook(SharingTerms terms, List<String> varied, boolean isJson, b
                 varied.isEmpty()
                         ? List.of()
                         : List.copyOf(varied.stream().map(String::intern).toList()),
+                MediaTypes.of(response).equals("text/html"),
                 isJson,
                 isJson && terms.storedFrom() != Sender.NODE);
     }
 
     /** Returns the same outlook for a response that only the node's own request may store. */
     public Outlook inDoubt() {
-        return new Outlook(terms.fromNodeOnly(), varied, isJson, isApi);
+        return new Outlook(terms.fromNodeOnly(), varied, isHtml, isJson, isApi);
     }
 
     /** Returns the node's own request for the expected response. */
@@ -59,11 +61,12 @@ public record Outlook(SharingTerms terms, List<String> varied, boolean isJson, b
     }
 
     /**
-     * Returns whether a request asks for a fragment of a page or for JSON. Any other request {@link
-     * #fits}.
+     * Returns whether a request needs the check in {@link #fits}. Most hits can skip it, and so
+     * avoid decoding the response's headers.
      */
-    public static boolean asksForSpecialForm(Fields request) {
-        return asksForJson(request) || UpstreamFields.unlistedSelector(request, List.of()) != null;
+    public static boolean mayNotFit(SharingTerms terms, Fields request) {
+        return (terms.isGuessedPage() && asksForJson(request))
+                || UpstreamFields.unlistedSelector(request, List.of()) != null;
     }
 
     private static boolean asksForJson(Fields request) {
@@ -74,13 +77,18 @@ public record Outlook(SharingTerms terms, List<String> varied, boolean isJson, b
     }
 
     /**
-     * Returns whether the response has the form that a request asks for. An origin that gives a
-     * page no lifetime does not expect a cache, so it may serve fragments or JSON at the same URL
-     * without Vary.
+     * Returns whether the response has the form that a request asks for. Applications serve
+     * fragments at the URL of a whole page, and often omit Vary from that page. An origin that
+     * gives a page no lifetime does not expect a cache, so it may also serve JSON there without
+     * Vary.
      */
     public boolean fits(Fields request) {
+        if (UpstreamFields.unlistedSelector(request, varied) != null) {
+            return !isHtml && !terms.isGuessedPage();
+        }
         return !terms.isGuessedPage()
-                || (UpstreamFields.unlistedSelector(request, varied) == null
-                        && (isJson || varied.contains("accept") || !asksForJson(request)));
+                || isJson
+                || varied.contains("accept")
+                || !asksForJson(request);
     }
 }

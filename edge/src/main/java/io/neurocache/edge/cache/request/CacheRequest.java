@@ -303,13 +303,12 @@ public record CacheRequest(
      */
     public boolean mayGet(StoredHead stored) {
         SharingTerms terms = stored.terms();
-        if (terms.includesSignedIn() || isForBucket()) {
+        if (isForBucket()) {
             return true;
         }
         Fields fields = head.fields();
-        return !isSignedIn()
-                && (!terms.isGuessedPage()
-                        || !Outlook.asksForSpecialForm(fields)
+        return (terms.includesSignedIn() || !isSignedIn())
+                && (!Outlook.mayNotFit(terms, fields)
                         || Outlook.of(terms, head, stored.fields()).fits(fields));
     }
 
