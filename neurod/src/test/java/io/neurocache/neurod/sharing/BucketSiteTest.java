@@ -126,7 +126,8 @@ class BucketSiteTest {
         "/, 200 home, 1",
         "/docs/?a, 200 docs, 1",
         "/docs?a=b, 301 /docs/?a=b, 2",
-        "/nothing, 404 sorry, 3",
+        "/nothing, 404 sorry, 4",
+        "/nothing.js, 404 sorry, 3",
         "/nothing/, 404 sorry, 2"
     })
     void pagesRedirectsAndErrorsAreCached(String target, String expected, int requests)
@@ -161,6 +162,42 @@ class BucketSiteTest {
         missing = response(200, "ETag: \"\"", "");
         files.put("/empty", "");
         assertThat(List.of(get("/docs"), get("/empty"))).containsExactly("301 /docs/", "200 ");
+    }
+
+    @Test
+    void aPageIsServedAndPurgedWithoutItsExtension() throws IOException {
+        for (String version : List.of("first", "second")) {
+            files.put("/v1.2.html", version);
+            purge("/v1.2.html");
+            assertThat(get("/v1.2?a")).isEqualTo("200 " + version);
+        }
+        assertThat(rig.get("/v1.2").headers().firstValue("Content-Type")).hasValue("text/html");
+    }
+
+    @Test
+    void omittingTheExtensionNeitherLiftsARestrictionNorRunsAnUpload() throws Exception {
+        rig.edge().activate(site("routes: [{ path: /secret.html, allow: 10.0.0.0/8 }]"));
+        files.putAll(Map.of("/secret.html", "secret", "/upload.html", "script"));
+        types.put("/upload.html", "application/octet-stream");
+        assertThat(List.of(get("/secret"), get("/secre%74?a.js")))
+                .allMatch(response -> response.startsWith("403"));
+        assertThat(rig.get("/upload").headers().firstValue("Content-Type"))
+                .hasValue("application/octet-stream");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "/404.html, /new/, 301 /new/",
+        "/404.html, https://b.example/, 301 https://b.example/",
+        "/404.html, '', 200 placeholder",
+        "off, /new/, 200 placeholder"
+    })
+    void anObjectOfASiteCanRedirect(String page, String location, String expected)
+            throws Exception {
+        rig.edge().activate(site("not-found: " + page));
+        missing = response(200, "x-amz-website-redirect-location: " + location, "placeholder");
+        assertThat(List.of(get("/old"), get("/old"))).containsOnly(expected);
+        assertThat(bucket.requests()).hasSize(1);
     }
 
     @Test

@@ -40,6 +40,13 @@ final class BucketResponses {
                         && "0".equals(fields.first("Content-Length")));
     }
 
+    /** Returns the URL that an object's metadata redirects to, or null for an ordinary object. */
+    static @Nullable String redirect(ResponseHead response) {
+        String location = response.fields().first("x-amz-website-redirect-location");
+        // Some servers send an empty header for every object.
+        return location == null || location.isEmpty() ? null : location;
+    }
+
     /** Describes an error that only the operator can fix, or returns null for any other error. */
     static @Nullable String setupError(ResponseHead response, CharSequence body) {
         Matcher code = SETUP_ERROR.matcher(body);

@@ -14,15 +14,12 @@ import io.neurocache.edge.http.ResponseHead;
 import io.neurocache.edge.http.Tokens;
 import io.neurocache.edge.http.UrlPath;
 import io.neurocache.edge.http.rules.CacheGroups;
-import io.neurocache.edge.http.rules.MediaTypes;
 import io.neurocache.edge.http.rules.StaleIfError;
-import io.neurocache.edge.http.rules.StaticFiles;
 import io.neurocache.edge.model.config.NotFoundPage;
 import io.neurocache.edge.model.config.OriginGroup;
 import io.neurocache.edge.model.config.UrlMap;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -59,6 +56,8 @@ final class StaticSiteCall extends ForwardingCall {
         FILE,
         /** The index page of a folder with the requested name, which causes a redirect. */
         FOLDER,
+        /** The requested name with {@code .html} added, as many site generators write it. */
+        HTML,
         /** The route's {@link NotFoundPage}. */
         SUBSTITUTE
     }
@@ -120,14 +119,12 @@ final class StaticSiteCall extends ForwardingCall {
             send(
                     Step.FOLDER,
                     unconditional().withMethod("GET").withTarget(path + "/" + NotFoundPage.INDEX));
+        } else if (failed.compareTo(Step.HTML) < 0 && mayOmitExtension()) {
+            send(Step.HTML, undated().withTarget(NotFoundPage.htmlFile(request.target())));
         } else if (failed == Step.SUBSTITUTE || !hasSubstitute()) {
             respond(404, ofError.toBuilder().addAll(GROUP).build());
         } else {
-            // A date could match by accident, because the client may have it from another file.
-            RequestHead head =
-                    page.status() == 200
-                            ? request.withFields(without(request.fields(), DATE_CONDITIONS))
-                            : unconditional();
+            RequestHead head = page.status() == 200 ? undated() : unconditional();
             send(Step.SUBSTITUTE, head.withTarget(page.path()));
         }
     }
@@ -142,16 +139,22 @@ final class StaticSiteCall extends ForwardingCall {
         return urls == null ? target : urls.publicTarget(target);
     }
 
+    private boolean mayOmitExtension() {
+        return page.isOn() && NotFoundPage.htmlFile(path).equals(path + ".html");
+    }
+
     /** An application's page must not pass for a missing script, image or other file. */
     private boolean hasSubstitute() {
-        String type = MediaTypes.ofName(path);
-        boolean isPage = type == null ? !StaticFiles.hasExtension(path) : type.equals("text/html");
-        return page.isOn() && (isPage || page.status() == 404);
+        return page.isOn() && (NotFoundPage.mayBePage(path) || page.status() == 404);
+    }
+
+    /** A date could match by accident, because the client may have it from another file. */
+    private RequestHead undated() {
+        return request.withFields(without(request.fields(), DATE_CONDITIONS));
     }
 
     private RequestHead unconditional() {
-        return request.withFields(
-                without(without(request.fields(), DATE_CONDITIONS), OTHER_CONDITIONS));
+        return request.withFields(without(undated().fields(), OTHER_CONDITIONS));
     }
 
     private static Fields without(Fields fields, List<String> names) {
@@ -197,11 +200,24 @@ final class StaticSiteCall extends ForwardingCall {
         @Override
         public void head(ResponseHead head, long bodyLength) {
             boolean isFound = head.status() / 100 == 2 || head.status() == 304;
-            if (step == Step.FOLDER || isMissing(head) || (isBucket && !isFound)) {
+            if (step == Step.FOLDER
+                    || isMissing(head)
+                    || (isBucket && !isFound)
+                    || location(head) != null) {
                 skipped = head;
             } else {
                 listener.head(isFound && request.isRead() ? adapted(head) : head, bodyLength);
             }
+        }
+
+        /**
+         * Returns the URL to redirect the visitor to after this response, or null if there is none.
+         */
+        private @Nullable String location(ResponseHead head) {
+            if (!page.isOn() || head.status() / 100 != 2 || isMissing(head)) {
+                return null;
+            }
+            return step == Step.FOLDER ? folderUrl() : BucketResponses.redirect(head);
         }
 
         private boolean isMissing(ResponseHead head) {
@@ -215,13 +231,14 @@ final class StaticSiteCall extends ForwardingCall {
             Fields fields =
                     BucketResponses.withoutInternals(
                             page.isOn()
-                                    ? BucketResponses.ofSiteFile(head, request.target(), file)
+                                    ? BucketResponses.ofSiteFile(
+                                            head, step == Step.HTML ? file : request.target(), file)
                                     : head.fields());
             if (step == Step.FILE) {
                 return head.withFields(fields);
             }
             fields = fields.toBuilder().remove("Last-Modified").addAll(GROUP).build();
-            return page.status() == 200
+            return step == Step.HTML || page.status() == 200
                     ? head.withFields(fields)
                     : new ResponseHead(404, without(fields, OF_PAGE_ITSELF));
         }
@@ -258,12 +275,14 @@ final class StaticSiteCall extends ForwardingCall {
             String setupError = BucketResponses.setupError(head, skippedBody);
             Fields kept =
                     head.fields().without(line -> !Tokens.isAmong(line.name(), KEPT_FROM_ERROR));
-            if (head.status() == 200 && !isMissing(head)) {
+            String location = location(head);
+            if (location != null) {
                 respond(
                         301,
                         kept.toBuilder()
+                                .remove("Content-Range")
                                 .addAll(GROUP)
-                                .add("Location", Objects.requireNonNull(folderUrl()))
+                                .add("Location", location)
                                 .build());
             } else if (setupError != null) {
                 fail(setupError);

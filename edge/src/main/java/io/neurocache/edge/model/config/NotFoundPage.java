@@ -2,6 +2,8 @@ package io.neurocache.edge.model.config;
 
 import io.neurocache.base.Check;
 import io.neurocache.edge.http.Tokens;
+import io.neurocache.edge.http.rules.MediaTypes;
+import io.neurocache.edge.http.rules.StaticFiles;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -51,6 +53,24 @@ public record NotFoundPage(String path, int status) {
         return url.startsWith("/", end - 1)
                 ? url.substring(0, end) + INDEX + url.substring(end)
                 : url;
+    }
+
+    /** Returns whether a path or target may be that of a page, judging by its extension. */
+    public static boolean mayBePage(String target) {
+        String type = MediaTypes.ofName(target);
+        return type == null ? !StaticFiles.hasExtension(target) : type.equals("text/html");
+    }
+
+    /**
+     * Returns the target of the HTML file that a target stands for, such as {@code
+     * /docs/index.html} for {@code /docs/} and {@code /post.html} for {@code /post}. A target with
+     * a well-known extension is returned unchanged.
+     */
+    public static String htmlFile(String target) {
+        String path = target.substring(0, Tokens.indexOf(target, '?', 0, target.length()));
+        return path.endsWith("/") || path.endsWith(".html") || !mayBePage(path)
+                ? withIndex(target)
+                : path + ".html" + target.substring(path.length());
     }
 
     /** Removes the name of the index page from a URL or target, if its path ends with that name. */

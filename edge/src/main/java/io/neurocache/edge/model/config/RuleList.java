@@ -124,11 +124,11 @@ final class RuleList {
         if (route == null || !route.notFound().isOn()) {
             return route;
         }
-        String index = NotFoundPage.withIndex(path.target());
-        if (index.equals(path.target())) {
+        String file = NotFoundPage.htmlFile(path.target());
+        if (file.equals(path.target())) {
             return route;
         }
-        Route direct = matchWithRewrite(authority, UrlPath.of(index), request.withTarget(index));
+        Route direct = matchWithRewrite(authority, UrlPath.of(file), request.withTarget(file));
         return withRestrictionsOf(direct, route, authority, path, request);
     }
 
@@ -159,8 +159,8 @@ final class RuleList {
     }
 
     /**
-     * Adds the restrictions of a resource's direct route to another route, because a rewrite or an
-     * index page makes that resource reachable under a second URL.
+     * Adds the restrictions of a resource's direct route to another route, because a rewrite or a
+     * static site makes that resource reachable under a second URL.
      */
     private @Nullable Route withRestrictionsOf(
             @Nullable Route direct,
