@@ -36,7 +36,7 @@ def check(directory, logs, record):
     with resizer, Node(logs / "node.log") as node:
         eventually(lambda: expect_listener(8888))
         node.start_service(f"neurod --origins {origins}", ready="ready on")
-        record("a resized image is cached", lambda: expect_cached("*/*", "png 640"))
+        record("a resized image is cached", lambda: expect_cached("*/*", "jpeg 640"))
         record("a browser gets WebP", lambda: expect_cached("image/webp,*/*;q=0.8", "webp 640"))
-        record("other clients still get PNG", lambda: expect_cached("*/*", "png 640"))
+        record("other clients still get JPEG", lambda: expect_cached("*/*", "jpeg 640"))
         record("visitors cannot choose other options", expect_no_other_options)
