@@ -53,8 +53,11 @@ def seaweedfs(directory, logs):
     keys = {"accessKey": AWS["AWS_ACCESS_KEY_ID"], "secretKey": SECRET}
     config = directory / "s3.json"
     config.write_text(json.dumps({"identities": [{"name": "publisher", "credentials": [keys], "actions": ["Admin"]}]}))
+    # SeaweedFS names its sockets in /tmp after its ports, so runs in different network namespaces could collide.
+    port = 10000 + secrets.randbelow(8000)
     with background(
-            INSTALLS / "seaweedfs/bin/weed", "server", f"-dir={directory}", "-ip=127.0.0.1", "-volume.port=8380",
+            INSTALLS / "seaweedfs/bin/weed", "server", f"-dir={directory}", "-ip=127.0.0.1",
+            f"-master.port={port}", f"-volume.port={port + 1}", f"-filer.port={port + 2}",
             "-volume.max=100", "-volume.preStopSeconds=0", "-master.volumeSizeLimitMB=16", "-s3",
             f"-s3.config={config}", log=logs / "seaweedfs.log", cwd=directory):
         eventually(lambda: run("curl", "--silent", AWS["AWS_ENDPOINT_URL"]))
