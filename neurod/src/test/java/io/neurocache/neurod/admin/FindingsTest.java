@@ -449,7 +449,7 @@ class FindingsTest {
                     ETag: "same"                               | Accept: text/html            | 0 | not specify a lifetime    | default-ttl
                     Server: a                                  | Accept: text/html            | 0 | not specify a lifetime    | default-ttl
                     Cache-Control: max-age=60                  | Accept: text/html            | 0 | (Cache-Control: max-age=60) | min-ttl
-                    Cache-Control: max-age=9000~Vary: *        | Accept: text/html            | 0 | (vary)                    | explain.md
+                    Cache-Control: max-age=9000~Vary: *        | Accept: text/html            | 0 | (vary)                    | reasons.md
                     Cache-Control: max-age=9000~Vary: DNT      | DNT: #                       | 0 | different variants        | Vary
                     Cache-Control: max-age=9000                | X-Preview: 1                 | 0 | header X-Preview bypasses | cache: on
                     Cache-Control: max-age=9000                | Accept: text/html            | 9 | first visits              | cache fills
