@@ -38,7 +38,7 @@ import org.slf4j.LoggerFactory;
  * IDLE    -- request headers received -----> BUSY
  * BUSY    -- request and response ended ---> IDLE, or CLOSING without keep-alive
  * any     -- rejected, response aborted ---> CLOSING
- * CLOSING -- client closed, or after 1 s --> the channel is closed
+ * CLOSING -- client closed, or timed out --> the channel is closed
  * </pre>
  *
  * <p>A connection that has become a tunnel stays BUSY until it closes.
@@ -46,6 +46,12 @@ import org.slf4j.LoggerFactory;
 final class Http1Connection extends ChannelInboundHandlerAdapter implements Http1Decoder.Demand {
     private static final Logger LOG = LoggerFactory.getLogger(Http1Connection.class);
     private static final long LINGER_NANOS = 1_000_000_000;
+
+    /**
+     * How long a closing connection discards the rest of a request body. Many clients read the
+     * response only after they have sent the whole body, and would otherwise see a reset.
+     */
+    private static final long UPLOAD_LINGER_NANOS = 30_000_000_000L;
 
     /** The states of a connection, as described in the class documentation. */
     private enum State {
@@ -67,6 +73,7 @@ final class Http1Connection extends ChannelInboundHandlerAdapter implements Http
     private long sinceNanos = System.nanoTime();
     private boolean headStarted;
     private boolean firstRequest = true;
+    private boolean discardsUpload;
 
     /**
      * The total number of bytes that the tunnel had carried, in both directions, at the last
@@ -145,8 +152,9 @@ final class Http1Connection extends ChannelInboundHandlerAdapter implements Http
             checkIdle(System.nanoTime());
         } else if (exchange != null && exchange.status() == 101 && isEndOfInput(event)) {
             exchange.body.end(Fields.EMPTY);
-        } else if (event == SslCloseCompletionEvent.SUCCESS) {
+        } else if (event == SslCloseCompletionEvent.SUCCESS && !discardsUpload) {
             // Outside a tunnel, the end of the TLS session closes the connection, as a FIN does.
+            // Once our side is closed, Netty reports that end for any input, even for an upload.
             closeNow();
         }
         ctx.fireUserEventTriggered(event);
@@ -359,6 +367,12 @@ final class Http1Connection extends ChannelInboundHandlerAdapter implements Http
     private void closeGracefully() {
         if (state != State.CLOSING) {
             state = State.CLOSING;
+            discardsUpload = exchange != null && !exchange.body.inputEnded();
+            ChannelHandlerContext tls = channel.pipeline().context(SslHandler.class);
+            if (discardsUpload && tls != null) {
+                // The TLS handler must neither decrypt nor buffer the rest.
+                channel.pipeline().addBefore(tls.name(), null, new DiscardedInput());
+            }
             linger();
         }
     }
@@ -389,7 +403,11 @@ final class Http1Connection extends ChannelInboundHandlerAdapter implements Http
             case IDLE -> checkIdle(nowNanos);
             case BUSY -> checkBody(nowNanos);
             case CLOSING -> {
-                if (nowNanos - sinceNanos > LINGER_NANOS && !hasPendingWrites()) {
+                long limit =
+                        discardsUpload && !serverContext.draining
+                                ? UPLOAD_LINGER_NANOS
+                                : LINGER_NANOS;
+                if (nowNanos - sinceNanos > limit && !hasPendingWrites()) {
                     closeNow();
                 }
             }

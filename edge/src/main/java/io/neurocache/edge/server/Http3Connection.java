@@ -201,17 +201,6 @@ final class Http3Connection extends ChannelInboundHandlerAdapter {
         }
     }
 
-    /**
-     * Releases the remaining bytes of a failed stream. Netty's handler for the control stream
-     * expects decoded frames, and would drop raw bytes without releasing them.
-     */
-    private static final class DiscardedInput extends ChannelInboundHandlerAdapter {
-        @Override
-        public void channelRead(ChannelHandlerContext ctx, Object bytes) {
-            ReferenceCountUtil.release(bytes);
-        }
-    }
-
     @Override
     public void handlerAdded(ChannelHandlerContext ctx) {
         serverContext.sweeper(channel.eventLoop()).add(deadlineCheck);
@@ -287,6 +276,7 @@ final class Http3Connection extends ChannelInboundHandlerAdapter {
                         : Http3ErrorCode.H3_GENERAL_PROTOCOL_ERROR);
         ByteToMessageDecoder decoder = stream.get(ByteToMessageDecoder.class);
         if (decoder != null) {
+            // Netty's handler for the control stream would drop raw bytes without releasing them.
             stream.replace(decoder, null, new DiscardedInput());
             client.count(RejectReason.MALFORMED);
         }

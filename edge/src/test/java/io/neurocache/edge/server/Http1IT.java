@@ -7,11 +7,14 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.neurocache.edge.server.limits.RejectReason;
 import io.neurocache.testing.MayLogError;
+import io.neurocache.testing.TestTimeouts;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.HexFormat;
 import java.util.Locale;
+import javax.net.SocketFactory;
 import javax.net.ssl.SSLSocket;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -157,6 +160,29 @@ final class Http1IT {
             client.readUntil(" /one");
             client.send(new byte[384 << 10]);
             assertEquals("", client.readToEnd());
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    @Tag("long")
+    void aClientThatReadsOnlyAfterALongUploadGetsTheEarlyResponse(boolean usesTls)
+            throws IOException {
+        TestIdentity identity = TestIdentity.shared();
+        SocketFactory sockets =
+                usesTls ? identity.trusting().getSocketFactory() : SocketFactory.getDefault();
+        try (var both = new TestServer(options -> options.withIdentity(identity.certificate()));
+                Socket client =
+                        sockets.createSocket("localhost", both.server.address().getPort())) {
+            client.setSoTimeout(TestTimeouts.MILLIS);
+            String head = "PUT /one HTTP/1.1\r\nHost: a\r\nContent-Length: 60000000000\r\n\r\n";
+            client.getOutputStream().write(head.getBytes(StandardCharsets.US_ASCII));
+            byte[] piece = new byte[1024];
+            long end = System.nanoTime() + Duration.ofSeconds(4).toNanos();
+            while (System.nanoTime() - end < 0) {
+                client.getOutputStream().write(piece);
+            }
+            assertThat(client.getInputStream().readAllBytes()).asString().endsWith(" /one");
         }
     }
 
