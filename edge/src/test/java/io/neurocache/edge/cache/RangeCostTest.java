@@ -113,6 +113,30 @@ class RangeCostTest {
                         "bytes=2097152-4194303");
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {64 * KIB, MIB})
+    void aFileThatWasReadInSmallRangesIsAHitForADownload(int bytes) throws IOException {
+        file.length = 3 * MIB;
+        for (int first = 0; first < file.length; first += bytes) {
+            read(first, bytes);
+        }
+        List<String> before = rangesAtOrigin();
+
+        assertThat(read(50_000, 100_000)).contains("; hit");
+        assertArrayEquals(FileOrigin.bytes(1, 0, 3 * MIB), get().body());
+        assertThat(rangesAtOrigin()).isEqualTo(before);
+    }
+
+    @Test
+    void aDownloadFillsTheGapsBetweenSmallSlicesWithOneFetch() throws IOException {
+        read(0, 10);
+        read(MIB, 10);
+        int before = rangesAtOrigin().size();
+
+        assertThat(read(0, 2 * MIB)).contains("fwd=partial");
+        assertThat(rangesAtOrigin()).hasSize(before + 1).endsWith("bytes=0-2097151");
+    }
+
     @Test
     void aSmallRangeUsesALargerSliceThatIsArrivingOrStored() throws IOException {
         file.beforeBody = (_, with) -> with.pause(Duration.ofSeconds(1));

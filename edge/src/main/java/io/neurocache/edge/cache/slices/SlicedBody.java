@@ -62,9 +62,9 @@ import org.jspecify.annotations.Nullable;
  * through from an origin server that has the right version. The response is aborted if no such
  * server is found.
  *
- * <p>Each range is read from the smallest slices that are at least as large as the range. If it
- * continues where cached data ends, the size doubles from one slice to the next, so that a client
- * that downloads a file in small ranges soon gets the largest slices.
+ * <p>A missing range is fetched in the smallest slices that are at least as large as the range. If
+ * it continues where cached data ends, the size doubles from one slice to the next, so that a
+ * client that downloads a file in small ranges soon gets the largest slices.
  *
  * <p>The stored metadata is purged or removed only after a {@link VersionCheck} confirms the
  * problem.
@@ -390,8 +390,7 @@ public final class SlicedBody implements BodyReader {
     private void startRange(long first, long end) {
         rangeEnd = end;
         rangeBytes = end - first;
-        Slice preceding =
-                first == 0 ? null : sliceSource.findCovering(toOrigin, slices.at(first - 1, 1));
+        Slice preceding = first == 0 ? null : findAt(first - 1);
         precedingBytes = preceding == null ? 0 : preceding.length();
     }
 
@@ -406,7 +405,7 @@ public final class SlicedBody implements BodyReader {
 
     private Slice choose(long position) {
         Slice smallest = slices.at(position, rangeBytes);
-        Slice present = sliceSource.findCovering(toOrigin, smallest);
+        Slice present = findWithoutGaps(position, Math.min(smallest.last(), rangeEnd - 1));
         if (present != null) {
             return present;
         }
@@ -414,6 +413,23 @@ public final class SlicedBody implements BodyReader {
         // one.
         long grownBytes = Math.min(2 * precedingBytes, Long.lowestOneBit(smallest.first()));
         return slices.at(position, Math.max(rangeBytes, grownBytes));
+    }
+
+    /**
+     * Returns the slice that holds the first of the given bytes, or null unless all of them are
+     * stored or being fetched. One larger fetch is faster than a fetch for each gap.
+     */
+    private @Nullable Slice findWithoutGaps(long first, long last) {
+        Slice start = findAt(first);
+        Slice reached = start;
+        while (reached != null && reached.last() < last) {
+            reached = findAt(reached.last() + 1);
+        }
+        return reached == null ? null : start;
+    }
+
+    private @Nullable Slice findAt(long position) {
+        return sliceSource.findCovering(toOrigin, slices.at(position, 1));
     }
 
     private void add(long position) {
