@@ -138,8 +138,8 @@ class OriginAllowanceTest {
         for (Call call : calls) {
             assertEquals(206, call.bytes().statusCode());
         }
-        // The origin sends the allowance of 64 MiB, and then only the remaining 36 ranges.
-        assertOriginSentLessThan(76);
+        // The origin sends the allowance of 64 MiB, and then 36 exact ranges (9.3 MiB).
+        assertOriginSentLessThan(64 + 10);
     }
 
     @Test

@@ -1276,8 +1276,7 @@ final class Fill implements OriginListener {
             close(initiator::forward);
         } else if (wantsPart && excerpt == null && !call.isForUpload()) {
             // The response lacks the requested bytes, so the origin must still evaluate the
-            // original
-            // range or preconditions. Record why the object is uncacheable now, because the
+            // original range or preconditions. Record why the object is uncacheable now, since the
             // response to the forwarded request will not reveal the reason.
             reports.discarded(request, head, reason, call.upstream(), startMillis);
             close(initiator::forward);

@@ -146,7 +146,7 @@ public record CacheRequest(
                 == null) {
             return fields;
         }
-        boolean isBucket = route.find(RouteKey.S3) != null;
+        boolean isBucket = route.isBucket();
         return fields.without(line ->
                 (UpstreamFields.namesAndroidApp(line)
                                 || (isBucket

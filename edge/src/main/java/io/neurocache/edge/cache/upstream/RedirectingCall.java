@@ -72,7 +72,7 @@ final class RedirectingCall extends ForwardingCall {
 
     /** Returns whether the request has no credentials other than the route's fixed headers. */
     private boolean isAnonymous() {
-        Fields fixed = group.site().healthFields();
+        Fields fixed = group.site().fixedFields();
         return Credentials.find(
                         request.fields()
                                 .without(line -> line.value().equals(fixed.first(line.name()))))

@@ -576,7 +576,7 @@ final class FailoverCall extends PooledCall {
         return s3 == null
                 ? addressed
                 : S3Signer.sign(
-                        s3, addressed, address.path(), group.site().healthFields(), Instant.now());
+                        s3, addressed, address.path(), group.site().fixedFields(), Instant.now());
     }
 
     private long silenceNanos() {

@@ -137,7 +137,7 @@ final class HealthCheck implements OriginListener {
                 host,
                 hasPath ? group.healthPath() : "/",
                 (host.isEmpty() ? SENDER : FOR_SITE)
-                        .toBuilder().setAll(group.site().healthFields()).build());
+                        .toBuilder().setAll(group.site().fixedFields()).build());
     }
 
     @Override

@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param headTimeout how long to wait for response headers when there is no other origin or stale
  *     response to fall back on. It must be at least as long as the response timeout.
  * @param s3 the credentials for an S3-compatible bucket, or null for ordinary origins
+ * @param notFound the page for missing files, which also makes the origin a static site
  */
 public record OriginRules(
         Balance balance,

@@ -12,11 +12,11 @@ import java.util.List;
  * @param hosts the host names and wildcards that these origins serve
  * @param healthHost the {@code Host} header for health checks, or an empty string to use the
  *     origin's own host name
- * @param healthFields the headers from {@code request-headers} that are also sent with health
- *     checks. They may contain secrets.
+ * @param fixedFields the headers from {@code request-headers} that have fixed values, and are
+ *     therefore also sent with health checks and to buckets. They may contain secrets.
  */
 public record OriginSite(
-        String name, List<String> hosts, String healthHost, Fields healthFields, TlsSettings tls) {
+        String name, List<String> hosts, String healthHost, Fields fixedFields, TlsSettings tls) {
     /** The settings for requests that do not belong to a site. */
     public static final OriginSite NONE =
             new OriginSite("", List.of(), "", Fields.EMPTY, TlsSettings.DEFAULT);

@@ -43,7 +43,7 @@ public final class Route {
     /** An estimate from Last-Modified would leave a site uncached just after each deployment. */
     private static final Duration BUCKET_TTL = Duration.ofMinutes(10);
 
-    /** A missing file costs up to three requests, and a bucket's provider charges for each. */
+    /** A missing file costs several requests, and a bucket's provider charges for each. */
     private static final Duration BUCKET_ERROR_TTL = Duration.ofSeconds(10);
 
     private static final int IDENTITY_BITS = 48;
