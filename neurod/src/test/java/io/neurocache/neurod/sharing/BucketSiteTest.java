@@ -257,6 +257,33 @@ class BucketSiteTest {
         assertThat(List.of(get("/new"), get("/new/"))).containsExactly("301 /new/", "200 new");
     }
 
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "path: /staff, allow: 10.0.0.0/8",
+                "path: '/staff/**', allow: 10.0.0.0/8",
+                "path: /staff, respond: 403"
+            })
+    void addingTheExtensionDoesNotLiftARestriction(String rule) throws Exception {
+        rig.edge().activate(site("routes: [{ " + rule + " }]"));
+        files.putAll(Map.of("/staff.html", "secret", "/staffing.html", "public"));
+        assertThat(List.of(get("/staff"), get("/staff.html"), get("/staff%2ehtm%6c?a")))
+                .allMatch(response -> response.startsWith("403"));
+        assertThat(get("/staffing.html")).isEqualTo("200 public");
+    }
+
+    @Test
+    void aPageThatIsNamedLikeARestrictedFolderCanBeOpened() throws Exception {
+        rig.edge()
+                .activate(
+                        site(
+                                "routes: [{ path: /docs.html, lift: allow }, { path: '/docs/**',"
+                                        + " allow: 10.0.0.0/8 }]"));
+        files.put("/docs.html", "public");
+        assertThat(get("/docs.html")).isEqualTo("200 public");
+        assertThat(get("/docs/")).startsWith("403");
+    }
+
     @Test
     void aRestrictionOnAnIndexPageCoversItsFolder() throws Exception {
         rig.edge().activate(site("routes: [{ path: '/docs/*.html', allow: 10.0.0.0/8 }]"));

@@ -2,6 +2,7 @@ package io.neurocache.edge.model.config;
 
 import io.neurocache.base.Check;
 import io.neurocache.edge.http.Tokens;
+import io.neurocache.edge.http.UrlPath;
 import io.neurocache.edge.http.rules.MediaTypes;
 import io.neurocache.edge.http.rules.StaticFiles;
 import java.util.regex.Matcher;
@@ -71,6 +72,21 @@ public record NotFoundPage(String path, int status) {
         return path.endsWith("/") || path.endsWith(".html") || !mayBePage(path)
                 ? withIndex(target)
                 : path + ".html" + target.substring(path.length());
+    }
+
+    /**
+     * Returns the other target under which a static site serves the same page, such as {@code
+     * /post} for {@code /post.html} and the reverse. If there is none, the target is returned
+     * unchanged.
+     */
+    static String alias(UrlPath path) {
+        String target = path.target();
+        if (!path.literal().endsWith(".html")) {
+            return htmlFile(target);
+        }
+        String file = "/" + UrlPath.escaped(path.literal(), '%', "%?# ");
+        return file.substring(0, file.length() - ".html".length())
+                + target.substring(Tokens.indexOf(target, '?', 0, target.length()));
     }
 
     /** Removes the name of the index page from a URL or target, if its path ends with that name. */

@@ -124,11 +124,11 @@ final class RuleList {
         if (route == null || !route.notFound().isOn()) {
             return route;
         }
-        String file = NotFoundPage.htmlFile(path.target());
-        if (file.equals(path.target())) {
+        String alias = NotFoundPage.alias(path);
+        if (alias.equals(path.target())) {
             return route;
         }
-        Route direct = matchWithRewrite(authority, UrlPath.of(file), request.withTarget(file));
+        Route direct = matchWithRewrite(authority, UrlPath.of(alias), request.withTarget(alias));
         return withRestrictionsOf(direct, route, authority, path, request);
     }
 
