@@ -183,6 +183,34 @@ class RangeCostTest {
     }
 
     @Test
+    void aClientThatStopsReadingIsChargedForEachOfItsRanges() throws IOException {
+        file.length = 2 * MIB;
+        get();
+        String ranges =
+                IntStream.range(0, 1_500)
+                        .mapToObj(i -> i * KIB + "-" + (i * KIB + 900))
+                        .collect(Collectors.joining(",", "bytes=", ""));
+
+        long extraBytes =
+                chargeWhileStalled("Range", ranges) - chargeWhileStalled("X-Padding", ranges);
+
+        assertThat(extraBytes).isGreaterThan(1_500 * 150);
+    }
+
+    private long chargeWhileStalled(String... fields) {
+        // A slow revalidation gives the client time to stop reading before the body starts.
+        rig.pass(Duration.ofSeconds(61));
+        file.before = (_, with) -> with.pause(Duration.ofMillis(1));
+        long before = rig.chargedBytes();
+        Call call = rig.begin("GET", path, "", fields);
+        call.stopReading();
+        rig.pass(Duration.ofSeconds(1));
+        long charged = rig.chargedBytes() - before;
+        call.disconnect();
+        return charged;
+    }
+
+    @Test
     void anOriginThatIgnoresTheRangeOfAnUncacheableFileIsAskedOnce() throws IOException {
         file.length = 2 * MIB;
         file.fields = "Cache-Control: no-store\r\n";
