@@ -313,17 +313,20 @@ final class EdgeHandler implements ExchangeHandler {
                 CacheRequest.ofKey(active, exchange.request(), key, fills.lastNumber());
         Route route = routed.route();
         exchange.routed(route, routed.key());
-        if (active.areUploadsPrivate()
-                && routed.peer() == null
-                && !mayRead(exchange, routed.key())) {
+        boolean isPrivate = active.areUploadsPrivate() && routed.peer() == null;
+        if (isPrivate && !mayRead(exchange, routed.key())) {
             return;
         }
         if (route == null || !active.objectsUseSite() || isPeerOrOperator(exchange)) {
-            gate.enter(exchange, routed, () -> cache.serve(exchange, routed));
+            gate.enter(exchange, routed, isPrivate, () -> cache.serve(exchange, routed));
         } else if (route.origins().isEmpty()) {
             responses.text(exchange, 404, "No such object is cached.");
         } else {
-            gate.enter(exchange, routed, () -> cache.serve(exchange, routed.withoutRoute()));
+            gate.enter(
+                    exchange,
+                    routed,
+                    isPrivate,
+                    () -> cache.serve(exchange, routed.withoutRoute()));
         }
     }
 
@@ -554,7 +557,11 @@ final class EdgeHandler implements ExchangeHandler {
                     "This request is not allowed because stricter access rules apply to the path in"
                             + " its Destination header or to files inside the requested folder.");
         } else if (RouteGate.hasRules(route)) {
-            gate.enter(exchange, cacheRequest, () -> serve(exchange, cacheRequest));
+            gate.enter(
+                    exchange,
+                    cacheRequest,
+                    /* isPrivate= */ false,
+                    () -> serve(exchange, cacheRequest));
         } else {
             serve(exchange, cacheRequest);
         }

@@ -55,6 +55,15 @@ final class RouteGate implements AutoCloseable {
     private static final Fields BASIC =
             Fields.of("WWW-Authenticate", "Basic realm=\"site\", charset=\"UTF-8\"");
 
+    /**
+     * Keeps a private object out of any cache in front of the node, which would not ask for a
+     * token.
+     */
+    private static final FieldChanges UNCACHEABLE =
+            new FieldChanges(
+                    List.of("Cache-Control", "CDN-Cache-Control", "Expires"),
+                    Fields.of("Cache-Control", "private, no-store"));
+
     private final long startNanos;
     private final EdgeClock clock;
     private final SyntheticResponses responses;
@@ -90,10 +99,15 @@ final class RouteGate implements AutoCloseable {
     /**
      * Applies the route's rules to a request for a page or an object.
      *
+     * @param isPrivate whether other caches must not store the response, whatever headers the route
+     *     sets
      * @param next serves the request. It runs on the exchange's event loop, unless a rule has
      *     already answered the request.
      */
-    void enter(Exchange exchange, CacheRequest cacheRequest, Runnable next) {
+    void enter(Exchange exchange, CacheRequest cacheRequest, boolean isPrivate, Runnable next) {
+        if (isPrivate) {
+            exchange.changeResponse(_ -> UNCACHEABLE);
+        }
         Route route = cacheRequest.route();
         // Skip the checks for a peer with the same route, because the peer has already performed
         // them and does not forward the password or signature.
@@ -101,7 +115,7 @@ final class RouteGate implements AutoCloseable {
             next.run();
             return;
         }
-        changeHeaders(exchange, cacheRequest, route);
+        changeHeaders(exchange, cacheRequest, route, isPrivate);
         List<ForwardAuth> services = route.access().services();
         Runnable serve =
                 route.origins().isEmpty()
@@ -123,16 +137,18 @@ final class RouteGate implements AutoCloseable {
         if (!access.permits(client) || waitNanos(access.rateLimits(), client) > 0) {
             return false;
         }
-        changeHeaders(exchange, cacheRequest, route);
+        changeHeaders(exchange, cacheRequest, route, /* isPrivate= */ false);
         return true;
     }
 
-    private static void changeHeaders(Exchange exchange, CacheRequest cacheRequest, Route route) {
+    private static void changeHeaders(
+            Exchange exchange, CacheRequest cacheRequest, Route route, boolean isPrivate) {
         if (route.find(RouteKey.HEADERS) != null && cacheRequest.peer() == null) {
             RequestValues values = exchange.visitor().values(exchange.request());
             boolean isPage = CacheKey.isPage(cacheRequest.key());
             exchange.changeResponse(status -> {
-                FieldChanges changes = route.responseFields(status).expand(values);
+                FieldChanges ofRoute = route.responseFields(status).expand(values);
+                FieldChanges changes = isPrivate ? ofRoute.and(UNCACHEABLE) : ofRoute;
                 // Keep the sandbox policy of an uploaded object even if the route sets its own
                 // Content-Security-Policy. Browsers enforce every policy that they receive.
                 return isPage ? changes : changes.keeping("Content-Security-Policy");

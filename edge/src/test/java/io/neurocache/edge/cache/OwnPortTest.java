@@ -132,4 +132,20 @@ class OwnPortTest {
             assertEquals(401, rig.get("/cache/a").statusCode(), "even on loopback");
         }
     }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"Cache-Control", "CDN-Cache-Control"})
+    void aCacheInFrontOfTheNodeMustNotStoreAPrivateUpload(String name) throws Exception {
+        try (FakeOrigin origin = FakeOrigin.inMemory(FakeOrigin.ok(PAGE));
+                VirtualEdge rig =
+                        VirtualEdge.start(folder, site(HOST, true, origin).withPrivateUploads())) {
+            rig.send("PUT", "/cache/a", "secret", name, "public, max-age=60");
+
+            assertThat(rig.ask("GET", HOST, "/cache/a", TOKEN))
+                    .contains("secret", "Cache-Control: private, no-store")
+                    .doesNotContain("max-age");
+            String peer = rig.expectPeer(0).replace("page, ", "");
+            assertThat(rig.ask("GET", HOST, "/cache/a", peer)).contains("max-age=60");
+        }
+    }
 }
