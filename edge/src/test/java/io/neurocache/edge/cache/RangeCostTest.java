@@ -288,6 +288,17 @@ class RangeCostTest {
     }
 
     @ParameterizedTest
+    @CsvSource({"403, bytes=0-", "404, bytes=0-", "404, bytes=-1", "410, bytes=-1"})
+    void aWithdrawnFileDisappearsWhenASliceIsMissing(int status, String range) throws IOException {
+        read(0, 2 * MIB);
+        answer = (_, with) -> with.send("HTTP/1.1 " + status + " No\r\nContent-Length: 0\r\n\r\n");
+        var download = rig.begin("GET", path, "", "Range", range);
+        rig.pass(Duration.ofSeconds(2));
+        assertThat(download.isDone()).isTrue();
+        assertEquals(status, get("Range", "bytes=0-9").statusCode());
+    }
+
+    @ParameterizedTest
     @CsvSource({"/film.mp4, 403", "/film.mp4, 404", "/export, 401", "/export, 410", "/export, 451"})
     void aWithdrawnFileDisappearsWhenItIsRevalidated(String target, int status) throws IOException {
         path = target;

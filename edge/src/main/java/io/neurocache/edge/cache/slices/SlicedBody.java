@@ -49,13 +49,13 @@ import org.jspecify.annotations.Nullable;
  * handled without the client noticing:
  *
  * <ul>
- *   <li>If the origin sends a different version of the object, the stored metadata is purged and
- *       the lookup is repeated.
+ *   <li>If the origin sends a different version of the object or has withdrawn it, the stored
+ *       metadata is purged and the lookup is repeated.
  *   <li>If a different version arrives right after the metadata was fetched, the origin's servers
  *       either hold different versions or ignore ranges. The lookup is then repeated, and the
  *       object is fetched without slicing.
- *   <li>If the origin sends an error or an uncacheable response, the request is forwarded. It is
- *       also forwarded if a slice is missing and the client is {@linkplain Throttle throttled}.
+ *   <li>If the origin sends another error or an uncacheable response, the request is forwarded. It
+ *       is also forwarded if a slice is missing and the client is {@linkplain Throttle throttled}.
  * </ul>
  *
  * <p>If any of these problems occurs after the response has started, the remainder is passed
@@ -87,11 +87,14 @@ public final class SlicedBody implements BodyReader {
     /** The number of queued pass-through bytes above which reading from the origin is paused. */
     private static final int RELAY_BYTES = 64 << 10;
 
-    /**
-     * The status codes that a range request can receive after the file has been replaced. This
-     * excludes 404, because some origins use it to turn away unwanted clients.
-     */
+    /** The status codes that a range request can receive after the file has been replaced. */
     private static final Set<Integer> CHANGED_FILE_STATUSES = Set.of(200, 206, 416);
+
+    /**
+     * The status codes for a file that has been withdrawn. Origins also use them to turn away
+     * unwanted clients, so they count only if a {@link VersionCheck} gets the same status.
+     */
+    private static final Set<Integer> WITHDRAWN_FILE_STATUSES = Set.of(403, 404, 410, 451);
 
     /**
      * The 4xx status codes that are treated like server errors rather than as a denial of access.
@@ -280,10 +283,18 @@ public final class SlicedBody implements BodyReader {
     }
 
     /**
-     * Returns whether the response to a slice request suggests that the object has changed, which
-     * calls for a {@link VersionCheck}.
+     * Returns whether the response to a slice request suggests that the object has changed or is
+     * gone, which calls for a {@link VersionCheck}.
      */
     private static boolean isSuspect(Slice slice, ResponseHead received) {
+        return looksChanged(slice, received) || looksWithdrawn(received);
+    }
+
+    private static boolean looksWithdrawn(ResponseHead received) {
+        return WITHDRAWN_FILE_STATUSES.contains(received.status());
+    }
+
+    private static boolean looksChanged(Slice slice, ResponseHead received) {
         return !slice.isIn(received) && CHANGED_FILE_STATUSES.contains(received.status());
     }
 
@@ -329,7 +340,8 @@ public final class SlicedBody implements BodyReader {
             Remainder relayed = new Remainder(new Slice(slices, position, end - 1));
             rest = relayed;
             ResponseHead rejected = first.rejected;
-            relayed.start(rejected != null && isSuspect(first.slice, rejected) ? rejected : null);
+            relayed.start(
+                    rejected != null && looksChanged(first.slice, rejected) ? rejected : null);
         }
     }
 
@@ -582,7 +594,7 @@ public final class SlicedBody implements BodyReader {
             cancel();
             if (!isSuspect(range, response)) {
                 abort();
-            } else if (attempts < MAX_RELAY_ATTEMPTS) {
+            } else if (attempts < MAX_RELAY_ATTEMPTS && !looksWithdrawn(response)) {
                 start(response);
             } else {
                 new VersionCheck(range, response, this::checkedWithoutMatch).start();
@@ -691,7 +703,8 @@ public final class SlicedBody implements BodyReader {
          * Creates a check, which the caller must start.
          *
          * @param toClient the response that the origin sent for the client instead of the slice
-         * @param whenDone receives true if the origin sent a different version or ignored the range
+         * @param whenDone receives true if the origin sent a different version, ignored the range
+         *     or has withdrawn the object
          */
         VersionCheck(Slice slice, ResponseHead toClient, Consumer<Boolean> whenDone) {
             this.slice = slice;
@@ -707,6 +720,10 @@ public final class SlicedBody implements BodyReader {
         public void head(ResponseHead response, long bodyLength) {
             Objects.requireNonNull(call).cancel();
             int status = response.status();
+            if (looksWithdrawn(toClient)) {
+                whenDone.accept(status == toClient.status());
+                return;
+            }
             // Treat an uncacheable 200 as a rejection, because it is a page specific to this
             // request, such as a login form.
             boolean isRefused =
@@ -716,7 +733,7 @@ public final class SlicedBody implements BodyReader {
                                     && status < 500
                                     && status != 416
                                     && !BUSY.contains(status);
-            whenDone.accept(isRefused ? isProvenByClient() : isSuspect(slice, response));
+            whenDone.accept(isRefused ? isProvenByClient() : looksChanged(slice, response));
         }
 
         private boolean isProvenByClient() {
