@@ -138,6 +138,20 @@ class LargeCompressionTest {
     }
 
     @Test
+    void aDateResumesADownloadOnlyIfTheClientAcceptsNoCompression() throws IOException {
+        String date = "Mon, 01 Jan 2024 00:00:00 GMT";
+        file.fields += "Last-Modified: " + date + "\r\n";
+        start(SLICE);
+        assertDownload("");
+
+        byte[] rest = FileOrigin.text(1, 9, LENGTH - 9);
+        assertArrayEquals(rest, get("Range", "bytes=9-", "If-Range", date).body());
+        assertArrayEquals(
+                rest, get(ACCEPT, "identity", "Range", "bytes=9-", "If-Range", date).body());
+        assertEquals(200, get(ACCEPT, "gzip", "Range", "bytes=9-", "If-Range", date).statusCode());
+    }
+
+    @Test
     void aResumedDownloadNeverMixesEncodings() throws IOException {
         start(SLICE);
         String ofOriginal = field(assertDownload(""), "ETag");

@@ -1,5 +1,6 @@
 package io.neurocache.edge.http.rules;
 
+import io.neurocache.edge.http.AcceptEncoding;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.HttpDate;
 import io.neurocache.edge.http.RequestHead;
@@ -154,9 +155,19 @@ public final class Conditional {
         long modified = HttpDate.parse(selected, "Last-Modified", nowMillis);
         return since != HttpDate.INVALID
                 && since == modified
-                // A date cannot distinguish between different encodings of the same content.
-                && !Tokens.has(selected, "Vary", "Accept-Encoding")
+                && !mayMixEncodings(request, selected)
                 && isStrongDate(selected, modified, nowMillis);
+    }
+
+    /**
+     * Returns whether the client may have received its part in another encoding, which a date would
+     * not reveal. Clients that resume unencoded bytes send no Accept-Encoding, or only "identity".
+     */
+    private static boolean mayMixEncodings(Fields request, Fields selected) {
+        String accepted = request.first(AcceptEncoding.NAME);
+        boolean wantsUnencoded = accepted == null || accepted.equalsIgnoreCase("identity");
+        return Tokens.has(selected, "Vary", AcceptEncoding.NAME)
+                && (!wantsUnencoded || selected.contains("Content-Encoding"));
     }
 
     /**
