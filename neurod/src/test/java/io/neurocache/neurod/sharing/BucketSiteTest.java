@@ -125,7 +125,7 @@ class BucketSiteTest {
     @CsvSource({
         "/, 200 home, 1",
         "/docs/?a, 200 docs, 1",
-        "/docs?a=b, 301 /docs/?a=b, 2",
+        "/docs?a=b, 301 /docs/?a=b, 3",
         "/nothing, 404 sorry, 4",
         "/nothing.js, 404 sorry, 3",
         "/nothing/, 404 sorry, 2"
@@ -162,6 +162,14 @@ class BucketSiteTest {
         missing = response(200, "ETag: \"\"", "");
         files.put("/empty", "");
         assertThat(List.of(get("/docs"), get("/empty"))).containsExactly("301 /docs/", "200 ");
+    }
+
+    @Test
+    void aFolderDoesNotHideThePageWithTheSameName() throws IOException {
+        files.put("/docs.html", "page");
+        assertThat(get("/docs")).isEqualTo("200 page");
+        assertThat(bucket.requests()).hasSize(2);
+        assertThat(get("/docs/")).isEqualTo("200 docs");
     }
 
     @Test

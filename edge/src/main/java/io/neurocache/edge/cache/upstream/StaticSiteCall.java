@@ -54,10 +54,10 @@ final class StaticSiteCall extends ForwardingCall {
     private enum Step {
         /** The requested file, or the index page if the path ends in a slash. */
         FILE,
-        /** The index page of a folder with the requested name, which causes a redirect. */
-        FOLDER,
         /** The requested name with {@code .html} added, as many site generators write it. */
         HTML,
+        /** The index page of a folder with the requested name, which causes a redirect. */
+        FOLDER,
         /** The route's {@link NotFoundPage}. */
         SUBSTITUTE
     }
@@ -115,12 +115,12 @@ final class StaticSiteCall extends ForwardingCall {
 
     /** Takes the next step after a file was not found. */
     private void tryNext(Step failed, Fields ofError) {
-        if (failed == Step.FILE && folderUrl() != null) {
+        if (failed == Step.FILE && mayOmitExtension()) {
+            send(Step.HTML, undated().withTarget(NotFoundPage.htmlFile(request.target())));
+        } else if (failed.compareTo(Step.FOLDER) < 0 && folderUrl() != null) {
             send(
                     Step.FOLDER,
                     unconditional().withMethod("GET").withTarget(path + "/" + NotFoundPage.INDEX));
-        } else if (failed.compareTo(Step.HTML) < 0 && mayOmitExtension()) {
-            send(Step.HTML, undated().withTarget(NotFoundPage.htmlFile(request.target())));
         } else if (failed == Step.SUBSTITUTE || !hasSubstitute()) {
             respond(404, ofError.toBuilder().addAll(GROUP).build());
         } else {
