@@ -17,7 +17,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
-import org.shredzone.acme4j.toolbox.JSON;
 
 /**
  * The context in which a command runs. It provides the standard streams, the settings, and clients
