@@ -8,13 +8,16 @@ LINK = re.compile(r"\[([^]]+)]\((\.\./[^)#]*)(#[^)]*)?\)")
 
 
 def on_config(config):
-    """Builds the navigation from docs/README.md, in which each section starts with a bold word."""
+    """Builds the navigation from docs/README.md, where a bold word starts a section and italics a group."""
     nav = [{"Overview": "README.md"}]
-    entries = nav
+    entries = groups = nav
     index = Path(config["docs_dir"], "README.md").read_text()
-    for section, title, page in re.findall(r"\*\*(\w+)\*\*|\[([^]]+)]\(([^)]+\.md)\)", index):
+    for section, group, title, page in re.findall(r"\*\*(\w+)\*\*|\n\*([\w ]+)\*\n|\[([^]]+)]\(([^)]+\.md)\)", index):
         if section:
-            nav.append({section: (entries := [])})
+            entries = groups = []
+            nav.append({section: groups})
+        elif group:
+            groups.append({group: (entries := [])})
         else:
             entries.append({title: page})
     config["nav"] = nav

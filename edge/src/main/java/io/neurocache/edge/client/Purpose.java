@@ -6,7 +6,7 @@ import java.util.Optional;
 
 /**
  * The reason why a request is sent to an origin. All but {@link #VISITOR} are an {@link
- * OwnRequest}. docs/reference/http.md has a row for each purpose.
+ * OwnRequest}. docs/reference/origin-requests.md has a row for each purpose.
  */
 public enum Purpose {
     /** A visitor's request is passed on. */

@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
  * <p>To prevent cache poisoning, a client must not be able to influence the response that other
  * clients receive. Requests whose response may be shared are therefore normalized. The origin
  * receives the normalized headers ({@link #forSharedResponse}), and the cache selects variants
- * using exactly the same values ({@link #sharedValue}). See docs/reference/http.md for the affected
- * headers and the reasons.
+ * using exactly the same values ({@link #sharedValue}). See docs/reference/origin-requests.md for
+ * the affected headers and the reasons.
  */
 public final class UpstreamFields {
 

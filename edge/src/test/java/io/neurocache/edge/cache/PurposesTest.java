@@ -31,7 +31,7 @@ class PurposesTest {
     @Test
     void theReferenceHasARowForEachPurpose() throws IOException {
         List<String> rows =
-                Files.readAllLines(Path.of("../docs/reference/http.md")).stream()
+                Files.readAllLines(Path.of("../docs/reference/origin-requests.md")).stream()
                         .dropWhile(line -> !line.startsWith("| purpose |"))
                         .skip(2)
                         .takeWhile(line -> line.startsWith("|"))

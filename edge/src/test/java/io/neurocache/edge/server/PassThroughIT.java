@@ -46,8 +46,8 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * Sends random requests to an origin with random responses: directly, and through a route with
  * {@code cache: off} over HTTP/1.1, 2 and 3. Both ends may only see the differences that the table
- * in docs/reference/http.md lists, and each condition there must occur. {@code -Dseed} and {@code
- * -Dcases} select other cases.
+ * in docs/reference/origin-requests.md lists, and each condition there must occur. {@code -Dseed}
+ * and {@code -Dcases} select other cases.
  */
 @Tag("long")
 class PassThroughIT {
@@ -216,7 +216,7 @@ class PassThroughIT {
     }
 
     private void readTable() throws IOException {
-        String page = Files.readString(Path.of("../docs/reference/http.md"));
+        String page = Files.readString(Path.of("../docs/reference/origin-requests.md"));
         page.substring(page.indexOf("| message | part |"))
                 .lines()
                 .skip(2)

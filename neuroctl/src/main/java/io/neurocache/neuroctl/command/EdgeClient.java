@@ -588,7 +588,7 @@ public final class EdgeClient {
             return switch (status) {
                 case 400 ->
                         CommandException.usage(
-                                text, "see docs/reference/http.md for the request format");
+                                text, "see docs/reference/api.md for the request format");
                 case 401, 403 ->
                         new CommandException(
                                 ExitCode.UNAUTHORIZED,
@@ -615,7 +615,7 @@ public final class EdgeClient {
                 default ->
                         CommandException.failed(
                                 text + " (" + edge + ", status " + status + ")",
-                                "see docs/reference/http.md for the meaning of this response");
+                                "see docs/reference/api.md for the meaning of this response");
             };
         }
     }

@@ -61,7 +61,7 @@ record Explanation(
 
     /**
      * The JSON body that {@code /admin/explain} returns. Its fields are described in
-     * docs/reference/http.md.
+     * docs/reference/api.md.
      */
     record Json(
             String key,

@@ -28,9 +28,10 @@ import java.util.function.Supplier;
 /**
  * Builds the requests that are sent to origins and peers. This class is thread-safe.
  *
- * <p>The edge sets the headers that describe the client, as listed in docs/reference/http.md.
- * Objects under {@code /cache/} do not belong to a site, so their requests use the origin's own
- * host name in {@code Host}. Connection-specific headers are added later, when the request is sent.
+ * <p>The edge sets the headers that describe the client, as listed in
+ * docs/reference/origin-requests.md. Objects under {@code /cache/} do not belong to a site, so
+ * their requests use the origin's own host name in {@code Host}. Connection-specific headers are
+ * added later, when the request is sent.
  */
 public final class UpstreamRequestBuilder {
     private static final String RANGE = "Range";

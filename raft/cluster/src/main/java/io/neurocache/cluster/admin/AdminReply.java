@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The response bodies of the admin API, which neurod writes and neuroctl reads. Their fields are
- * described in docs/reference/http.md.
+ * described in docs/reference/api.md.
  */
 public interface AdminReply {
     /**
