@@ -99,14 +99,27 @@ class OriginAllowanceTest {
 
     @Test
     void theRangesOfOneRequestShareOneAllowance() throws IOException {
+        // Each range spans two slices of 512 KiB.
         String ranges =
-                IntStream.rangeClosed(1, 900)
-                        .mapToObj(i -> (i * MIB - 1) + "-" + i * MIB)
+                IntStream.rangeClosed(1, 128)
+                        .mapToObj(i -> (i * SLICE - 1) + "-" + (i * SLICE + 270_000))
                         .collect(Collectors.joining(","));
         HttpResponse<byte[]> response =
                 rig.begin("GET", "/film", "", "Range", "bytes=" + ranges).bytes();
         assertEquals(206, response.statusCode());
-        assertOriginSentLessThan(68);
+        // All slices would cost 128 MiB. The client reads 33 MiB, which extends its allowance of
+        // 64 MiB, and the remaining ranges are passed through.
+        assertOriginSentLessThan(110);
+    }
+
+    @Test
+    void aCachedFirstRangeDoesNotHideTheOthersFromTheAllowance() throws IOException {
+        file.length = 9 * MIB;
+        assertRange(0, 1, "192.0.2.1");
+        exceedTheAllowance();
+        String ranges = "bytes=0-0,1000000-1000000,2000000-2000000";
+        rig.begin("GET", "/film", "", "Range", ranges, FROM, "192.0.2.1").bytes();
+        assertEquals(ranges, origin.requests().getLast().field("Range"));
     }
 
     @Test

@@ -182,6 +182,37 @@ class RangeCostTest {
         assertThat(rangesAtOrigin()).hasSize(1).doesNotContain("whole");
     }
 
+    @ParameterizedTest
+    @CsvSource({"128, 128", "129, 1", "1400, 1"})
+    void aRequestWithTooManyUncachedRangesIsForwarded(int count, int requests) throws IOException {
+        read(0, 10);
+        int before = rangesAtOrigin().size();
+        answer =
+                (request, with) -> {
+                    if (String.valueOf(request.field("Range")).contains(",")) {
+                        with.send("HTTP/1.1 206 Parts\r\nContent-Length: 0\r\n\r\n");
+                    } else {
+                        file.to(request, with);
+                    }
+                };
+        assertEquals(206, get("Range", singleBytes(count + 1, 128 * KIB)).statusCode());
+        assertEquals(before + requests, rangesAtOrigin().size());
+    }
+
+    @Test
+    void anyNumberOfCachedRangesIsAHit() throws IOException {
+        read(0, 2 * MIB);
+        List<String> before = rangesAtOrigin();
+        assertEquals(206, get("Range", singleBytes(1_400, KIB)).statusCode());
+        assertEquals(before, rangesAtOrigin());
+    }
+
+    private static String singleBytes(int count, int distance) {
+        return IntStream.range(0, count)
+                .mapToObj(i -> i * distance + "-" + i * distance)
+                .collect(Collectors.joining(",", "bytes=", ""));
+    }
+
     @Test
     void aClientThatStopsReadingIsChargedForEachOfItsRanges() throws IOException {
         file.length = 2 * MIB;

@@ -108,23 +108,23 @@ public final class Responder {
     }
 
     /**
-     * Returns the first byte range that will be sent for this request, or null if the response will
-     * have no body.
+     * Returns the byte ranges that will be sent for this request. The list is empty if the response
+     * will have no body.
      */
-    public static ByteRanges.@Nullable Single firstPart(
+    public static List<ByteRanges.Single> rangesToSend(
             Exchange exchange, SelectedResponse selected, long now) {
         RequestHead request = exchange.request();
         ResponseHead response = selected.head().response();
         if (request.method().equals("HEAD")
                 || Conditional.evaluate(request, response, Conditional.Role.CACHE, now)
                         != Conditional.Outcome.PROCEED) {
-            return null;
+            return List.of();
         }
         return switch (ByteRanges.select(request, response, selected.length(), now)) {
-            case ByteRanges.Whole() -> new ByteRanges.Single(0, selected.length() - 1);
-            case ByteRanges.Single single -> single;
-            case ByteRanges.Multi multi -> multi.parts().getFirst();
-            case ByteRanges.Unsatisfiable() -> null;
+            case ByteRanges.Whole() -> List.of(new ByteRanges.Single(0, selected.length() - 1));
+            case ByteRanges.Single single -> List.of(single);
+            case ByteRanges.Multi multi -> multi.parts();
+            case ByteRanges.Unsatisfiable() -> List.of();
         };
     }
 

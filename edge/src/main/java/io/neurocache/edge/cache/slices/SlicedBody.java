@@ -32,6 +32,7 @@ import io.neurocache.edge.store.Pins;
 import io.neurocache.edge.store.SelectedResponse;
 import io.neurocache.edge.store.StoredHead;
 import java.util.ArrayDeque;
+import java.util.List;
 import java.util.Objects;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
@@ -74,6 +75,9 @@ import org.jspecify.annotations.Nullable;
 public final class SlicedBody implements BodyReader {
     private static final int MAX_HELD_SLICES = 3;
     private static final long MAX_OVERLOAD_MILLIS = 30_000;
+
+    /** The maximum number of ranges for which one request may fetch slices. */
+    private static final int MAX_UNCACHED_RANGES = 128;
 
     /** The maximum number of lookups before a request is forwarded to the origin instead. */
     private static final int MAX_LOOKUPS = 4;
@@ -212,18 +216,19 @@ public final class SlicedBody implements BodyReader {
      */
     public void send(Owner owner, CacheStatus status, Outcome source) {
         isHeadNew = source == Outcome.MISS || source == Outcome.REVALIDATED;
-        ByteRanges.Single part = Responder.firstPart(exchange, whole, clock.millis());
-        if (part == null) {
+        List<ByteRanges.Single> parts = Responder.rangesToSend(exchange, whole, clock.millis());
+        if (parts.isEmpty()) {
             responder.send(exchange, request, whole, status);
             return;
         }
 
-        if (Signatures.isSigned(toOrigin.head())) {
+        if (Signatures.isSigned(toOrigin.head()) || needsTooManyFetches(parts)) {
             // Forward signed requests, because the origin would reject the modified request for a
             // missing slice and the body would be cut short.
             owner.forward();
             return;
         }
+        ByteRanges.Single part = parts.getFirst();
         follow(() -> {
             SliceLookup first = hold(part.first(), part.last() + 1);
             if (first.response != null) {
@@ -235,6 +240,23 @@ public final class SlicedBody implements BodyReader {
                 exchange.setListener(_ -> release());
             }
         });
+    }
+
+    /**
+     * Returns whether a request for several ranges must be forwarded, so that the origin gets one
+     * request instead of one for each uncached range.
+     */
+    private boolean needsTooManyFetches(List<ByteRanges.Single> parts) {
+        if (parts.size() == 1 || request.isOnlyIfCached()) {
+            return false;
+        }
+        // Checking only the ends of each range keeps the cost independent of the file's size.
+        long uncached =
+                parts.stream()
+                        .filter(part -> findAt(part.first()) == null || findAt(part.last()) == null)
+                        .count();
+        return uncached > MAX_UNCACHED_RANGES
+                || (uncached > 0 && throttle.deniesFill(exchange, request));
     }
 
     /**
