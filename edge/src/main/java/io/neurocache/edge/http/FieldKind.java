@@ -73,8 +73,8 @@ public enum FieldKind {
     /**
      * Headers that are omitted when the edge fetches a response for the cache, because that fetch
      * must be a plain GET of the whole object. Each of these headers overrides the method,
-     * describes a request body, or is evaluated by the edge itself. {@link KeyedFields} are sent
-     * nevertheless.
+     * describes a request body or a GraphQL query, or is evaluated by the edge itself. A header is
+     * sent nevertheless if its value is {@linkplain KeyedFields#isKeyed keyed}.
      */
     NOT_SHARED(
             """
@@ -82,6 +82,8 @@ public enum FieldKind {
             Content-* Digest Repr-Digest Expect
             If-Match If-None-Match If-Modified-Since If-Unmodified-Since If-Range Range
             Request-Range Host
+            Apollo-Require-Preflight X-Apollo-Operation-Name GraphQL-Preflight
+            GraphQL-Require-Preflight X-GraphQL-Yoga-CSRF
             """
                     + PeerRequestInfo.NAME),
 

@@ -132,6 +132,31 @@ class ClientHeadersTest {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "Content-Type",
+                "X-Apollo-Operation-Name",
+                "Apollo-Require-Preflight",
+                "GraphQL-Preflight"
+            })
+    void anUnusualValueCannotShapeThePlainCopy(String name) throws IOException {
+        answer = request -> ok(STATED, "got " + request.field(name));
+        rig.get("/long", name, "a ".repeat(100) + "a", name, "b ".repeat(100) + "b");
+        assertThat(rig.get("/long").body()).as("after two long lines").isEqualTo("got null");
+        rig.get("/odd", name, "<a>");
+        assertThat(rig.get("/odd").body()).isEqualTo("got null");
+    }
+
+    @Test
+    void anUploadedPageAnswersARequestForAFragment() throws IOException {
+        rig.send("PUT", "/cache/part", "uploaded", "Content-Type", "text/html");
+        assertThat(rig.get("/cache/part").body()).isEqualTo("uploaded");
+        assertThat(rig.get("/cache/part", "HX-Request", "true").body())
+                .as("for htmx")
+                .isEqualTo("uploaded");
+    }
+
     @Test
     void anOddLineCannotHideASecondContentType() throws IOException {
         answer = request -> ok(STATED, "got " + request.field("Content-Type"));

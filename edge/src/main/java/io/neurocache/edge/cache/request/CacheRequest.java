@@ -303,7 +303,7 @@ public record CacheRequest(
      */
     public boolean mayGet(StoredHead stored) {
         SharingTerms terms = stored.terms();
-        if (isForBucket()) {
+        if (isForBucket() || stored.isUpload()) {
             return true;
         }
         Fields fields = head.fields();
