@@ -281,6 +281,20 @@ class BucketSiteTest {
     }
 
     @Test
+    void trackingParametersShareOneCopyButVersionsDoNot() throws IOException {
+        get("/");
+        files.put("/index.html", "new");
+        assertThat(List.of(get("/?utm_source=a&fbclid=b"), get("/?CMCD=c")))
+                .containsOnly("200 home");
+        assertThat(get("/?v=2")).isEqualTo("200 new");
+        purge("/?fbclid=d");
+        assertThat(get("/")).isEqualTo("200 new");
+        for (String query : List.of("?utm_source=a", "?utm_source=b", "")) {
+            assertThat(get("/docs" + query)).isEqualTo("301 /docs/" + query);
+        }
+    }
+
+    @Test
     void aPageThatIsNamedLikeARestrictedFolderCanBeOpened() throws Exception {
         rig.edge()
                 .activate(

@@ -2,6 +2,7 @@ package io.neurocache.edge.model.config;
 
 import io.neurocache.base.Check;
 import io.neurocache.edge.http.Tokens;
+import io.neurocache.edge.http.TrackingParameters;
 import io.neurocache.edge.http.UrlPath;
 import io.neurocache.edge.http.glob.Glob;
 import java.util.ArrayList;
@@ -20,6 +21,10 @@ import java.util.Map;
  */
 public record KeyNormalizer(List<Parameters> parameters, boolean sortsQuery, String host) {
     public static final int MAX_PARAMETERS = 64;
+
+    /** The parameters that presets and buckets ignore by default. */
+    public static final List<Parameters> TRACKING =
+            TrackingParameters.PATTERNS.stream().map(Parameters::parse).toList();
 
     /** The normalizer that leaves URLs unchanged. */
     public static final KeyNormalizer NONE = new KeyNormalizer(List.of(), false, "");

@@ -141,7 +141,7 @@ public final class Route {
         storePolicy = newStorePolicy(rules.keyFields(), /* hasSecret= */ false);
         keyNormalizer =
                 new KeyNormalizer(
-                        get(RouteKey.IGNORE_QUERY),
+                        get(RouteKey.IGNORE_QUERY, isBucket() ? KeyNormalizer.TRACKING : List.of()),
                         get(RouteKey.SORT_QUERY),
                         get(RouteKey.SHARE_HOSTS));
         cookieFilter = rules.cookieFilter();

@@ -279,7 +279,7 @@ final class RuleList {
         StringBuilder text = new StringBuilder();
         for (Rule rule : rules) {
             List<RouteKey<?>> keys = OF_CACHE_KEY.stream().filter(rule::has).toList();
-            text.append(keys.isEmpty() ? "" : rule.describe(keys));
+            text.append(keys.isEmpty() && !rule.has(RouteKey.S3) ? "" : rule.describe(keys));
         }
         String version = HexFormat.of().formatHex(Sha256.of(text.toString()), 0, Long.BYTES);
         return combinations(rules.stream().map(List::of).toList()).stream()
@@ -294,7 +294,12 @@ final class RuleList {
      */
     private static List<KeyNormalizer> combinations(List<List<Rule>> lists) {
         List<KeyNormalizer> normalizers = new ArrayList<>();
-        for (var parameters : allValues(lists, RouteKey.IGNORE_QUERY)) {
+        var ignored = new LinkedHashSet<>(allValues(lists, RouteKey.IGNORE_QUERY));
+        if (ignored.contains(List.of())
+                && lists.stream().flatMap(List::stream).anyMatch(rule -> rule.has(RouteKey.S3))) {
+            ignored.add(KeyNormalizer.TRACKING);
+        }
+        for (var parameters : ignored) {
             for (boolean isSorted : allValues(lists, RouteKey.SORT_QUERY)) {
                 for (String host : allValues(lists, RouteKey.SHARE_HOSTS)) {
                     normalizers.add(new KeyNormalizer(parameters, isSorted, host));

@@ -2,7 +2,6 @@ package io.neurocache.neurod.common.config;
 
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.Tokens;
-import io.neurocache.edge.http.TrackingParameters;
 import io.neurocache.edge.http.glob.Glob;
 import io.neurocache.edge.http.rules.KeyFields;
 import io.neurocache.edge.model.config.KeyNormalizer;
@@ -59,9 +58,6 @@ public enum Preset {
 
     /** The value of the {@code preset} key that enables recognition. It is the default. */
     static final String AUTO = "auto";
-
-    private static final List<KeyNormalizer.Parameters> CAMPAIGN_PARAMETERS =
-            TrackingParameters.PATTERNS.stream().map(KeyNormalizer.Parameters::parse).toList();
 
     /** The end of the summary of a preset under which unknown cookies do not count as logins. */
     private static final String HIDDEN_COOKIES =
@@ -190,7 +186,7 @@ public enum Preset {
         List<Rule> rules = rules(base().definition().yaml, empty);
         Rule siteWide = rules.removeLast();
         rules.replaceAll(route -> route.when(rule.conditions()));
-        var ignored = joined(CAMPAIGN_PARAMETERS, siteWide, RouteKey.IGNORE_QUERY);
+        var ignored = joined(KeyNormalizer.TRACKING, siteWide, RouteKey.IGNORE_QUERY);
         // The operator's list extends the preset's. Its entries come last, so they take precedence.
         var extended = joined(ignored, rule, RouteKey.IGNORE_QUERY);
         if (extended.size() > ignored.size()
