@@ -43,9 +43,14 @@ class LargeCompressionTest {
     private final FakeOrigin origin = FakeOrigin.inMemory(FakeOrigin.each(file));
     private VirtualEdge rig;
 
+    private void addHeader(String line) {
+        String before = file.fields;
+        file.fields = before + line + "\r\n";
+    }
+
     private void start(long maxBody) throws IOException {
         file.isText = true;
-        file.fields += "Content-Type: text/csv\r\n";
+        addHeader("Content-Type: text/csv");
         Rule rule =
                 Rules.of(Glob.of("**"), List.of(origin.address())).with(RouteKey.COMPRESS, true);
         rig =
@@ -140,7 +145,7 @@ class LargeCompressionTest {
     @Test
     void aDateResumesADownloadOnlyIfTheClientAcceptsNoCompression() throws IOException {
         String date = "Mon, 01 Jan 2024 00:00:00 GMT";
-        file.fields += "Last-Modified: " + date + "\r\n";
+        addHeader("Last-Modified: " + date);
         start(SLICE);
         assertDownload("");
 

@@ -18,6 +18,7 @@ import io.neurocache.neurod.common.config.Preset;
 import java.io.PrintStream;
 import java.util.List;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Prints the startup summary for a command such as {@code neurod localhost:3000}. The summary shows
@@ -115,17 +116,8 @@ public record Greeting(Edge edge, OperatorHandler handler, Origins origins, Prin
             return describeStatus(report, response);
         }
         Diagnosis diagnosis = Diagnosis.of(report, System.currentTimeMillis());
-        if (diagnosis.verdict() == Diagnosis.Verdict.UNKNOWN && fetch == Outcome.HIT) {
-            // The refresher reports a hit when it sends no request, for example because the route
-            // restricts access or turns prefetching off.
-            return "Not requested yet. " + OPEN_AND_EXPLAIN;
-        }
         if (diagnosis.verdict() == Diagnosis.Verdict.UNKNOWN) {
-            // Origin failures are recorded only for client requests, so our own failed fetch leaves
-            // the verdict unknown.
-            return route != null && route.isBucket()
-                    ? "Unknown, because the bucket cannot be read. The log gives the reason."
-                    : "Unknown, because the origin did not respond. Check that it is running.";
+            return describeUnknown(route, fetch);
         }
         boolean isCached = diagnosis.verdict() == Diagnosis.Verdict.CACHED;
         String text = (isCached ? "Cached" : diagnosis.title()) + ". " + diagnosis.text();
@@ -141,6 +133,19 @@ public record Greeting(Edge edge, OperatorHandler handler, Origins origins, Prin
                         : "\nOr give the site this setting: default-ttl: 1m";
         return String.join("\n", text, change.text(), change.line())
                 + (lacksLifetime ? alternative : "");
+    }
+
+    private static String describeUnknown(@Nullable Route route, Outcome fetch) {
+        if (fetch == Outcome.HIT) {
+            // The refresher reports a hit when it sends no request, for example because the route
+            // restricts access or turns prefetching off.
+            return "Not requested yet. " + OPEN_AND_EXPLAIN;
+        }
+        // Origin failures are recorded only for client requests, so our own failed fetch leaves
+        // the verdict unknown.
+        return route != null && route.isBucket()
+                ? "Unknown, because the bucket cannot be read. The log gives the reason."
+                : "Unknown, because the origin did not respond. Check that it is running.";
     }
 
     /**

@@ -21,6 +21,7 @@ final class RecentWrites {
     /** The log index after which no write is missing from the list. */
     private long completeAfter;
 
+    /** A write to a key, with the index of its log entry. */
     private record Write(long index, ByteString key) {}
 
     /** Records that the writes up to a log index are unknown, because they are in a snapshot. */
