@@ -35,14 +35,14 @@ def main():
     parser = argparse.ArgumentParser(prog=".ci/run applications", description=__doc__)
     parser.add_argument("names", nargs="*", metavar="NAME", help=f"{', '.join(NAMES)} (default: all)")
     parser.add_argument("--serve", choices=APPLICATIONS, help="start one application without a node, until Ctrl+C")
-    parser.add_argument("--soak", type=int, metavar="MINUTES", help="test a cluster under edits, kills and restarts")
+    parser.add_argument("--soak", type=int, metavar="MINUTES", help="repeat the ordinary day on three nodes, with kills")
     parser.add_argument(
         "--day", action="store_true",
         help=f"compare a node with nginx and Varnish on an ordinary day of these sites: {', '.join(comparison.SITES)}")
     parser.add_argument("--minutes", type=float, default=7, help="the length of that day's traffic (default: 7)")
     parser.add_argument("--isolated", action="store_true", help=argparse.SUPPRESS)
     options = parser.parse_args()
-    known = comparison.SITES if options.day else NAMES
+    known = comparison.SITES if options.day or options.soak else NAMES
     names = options.names or known
     for name in names:
         expect(name in known, f"unknown name {name}; choose from {', '.join(known)}")
@@ -55,7 +55,7 @@ def main():
     if options.serve:
         serve(options.serve)
     elif options.isolated and options.soak:
-        soak.check(options.soak, new_log_directory("soak"))
+        soak.check([comparison.SITES[name] for name in names], options.soak, new_log_directory("soak"))
     elif options.isolated and options.day:
         logs = {name: new_log_directory(f"day/{name}") for name in names}
         comparison.check(logs, options.minutes, RESULTS / "day/day.svg")
@@ -64,7 +64,8 @@ def main():
     else:
         install_debian_packages(["curl", "iproute2"])
         if options.soak:
-            soak.prepare()
+            comparison.install_tools()
+            soak.prepare(comparison.SITES[name] for name in names)
         elif options.day:
             comparison.install_tools()
             prepare(comparison.SITES[name] for name in names)

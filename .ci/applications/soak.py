@@ -1,8 +1,9 @@
-"""Runs three nodes from the release archive in front of WordPress and Django, while pages change and nodes fail."""
+"""Repeats the ordinary day on three nodes from the release archive, while pages change and nodes fail."""
 
 import http.client
 import itertools
 import json
+import math
 import os
 import random
 import re
@@ -12,48 +13,70 @@ import tempfile
 import threading
 import time
 from collections import Counter
-from concurrent.futures import ThreadPoolExecutor
+from concurrent.futures import FIRST_COMPLETED, ThreadPoolExecutor, wait
 from contextlib import ExitStack, closing
+from functools import partial
 from pathlib import Path
+from urllib.parse import urljoin
 
-from application import PASSWORD, USER, edition_of, edition_text
-from apps.django import Django
-from apps.wordpress import WordPress
-from browser import NETWORK_ERRORS, Browser, OriginVisitor
-from system import REPOSITORY, Failure, background, eventually, expect, expect_clean_logs, run
+from application import edition_of, edition_text
+from browser import NETWORK_ERRORS, OriginVisitor
+from day import score, traffic
+from day.caches import MIN_DISPLACED, PORT
+from day.content import CACHE_MIB, MIB
+from day.recording import record
+from day.replay import play
+from day.visitor import Visitor
+from node import ORIGIN_PORT
+from system import BUILD, REPOSITORY, Failure, background, eventually, expect, expect_clean_logs, run
 
-APPLICATIONS = [WordPress, Django]
-VIOLATIONS = ["failed responses", "leaked responses", "purged responses"]
-VISITORS_PER_SITE = 3
+VIOLATIONS = FAILED, LEAKED, PURGED = "failed responses", "leaked responses", "purged responses"
+DAY_SECONDS = 420
+EDIT_PAUSE_SECONDS = 60
 # A JVM keeps growing while it warms up, so shorter runs report its memory usage but do not check it.
 MIN_MINUTES_FOR_MEMORY = 60
 MAX_MEMORY_GROWTH = 1.1
+MAX_LIVE_HEAP_GROWTH_MIB = 8
 
 
-def prepare():
-    for application in APPLICATIONS:
-        application.install()
-    if os.environ.get("NEURO_BUILD") != "never":
+def prepare(kinds):
+    for kind in kinds:
+        kind.install()
+    if BUILD == REPOSITORY and os.environ.get("NEURO_BUILD") != "never":
         print("== building the packages")
         run(REPOSITORY / ".ci/run", "packages", "build")
 
 
-def check(minutes, logs):
+def check(kinds, minutes, logs):
     run("ip", "link", "set", "lo", "up")
-    with Soak(logs) as soak:
-        soak.start()
+    run("ip", "route", "add", "local", str(traffic.NETWORK), "dev", "lo")
+    with Soak(minutes * 60, logs) as soak:
+        soak.start(kinds)
         try:
-            soak.run(minutes * 60)
+            soak.run()
         finally:
             print("".join(f"\n{count:9,} {name}" for name, count in soak.counts.items()))
-    quarter = max(1, len(soak.memory) // 4)
-    early, late = statistics.median(soak.memory[quarter:2 * quarter]), statistics.median(soak.memory[-quarter:])
-    print(f"Anonymous memory of n1: {early:.0f} MiB in the second quarter of the run, {late:.0f} MiB in the last")
+    for server in soak.servers:
+        print(f"n{server.id} evicted {server.evicted:,} objects and rejected {server.rejected:,}")
+    is_flat = _report_memory(soak.memory, *soak.live_heap)
     expect_clean_logs(*logs.glob("n?.log"))
     expect(not any(soak.counts[name] for name in VIOLATIONS), f"some responses were wrong; see the logs in {logs}")
     for name in ("hits", "edits purged automatically", "purges confirmed", "purges pending"):
         expect(soak.counts[name], f"the run is inconclusive, because it had no {name}")
-    expect(minutes < MIN_MINUTES_FOR_MEMORY or late <= early * MAX_MEMORY_GROWTH, "n1's memory usage keeps growing")
+    displaced = sum(server.evicted + server.rejected for server in soak.servers)
+    expect(
+        displaced >= MIN_DISPLACED and all(server.evicted for server in soak.servers),
+        "the run is inconclusive, because the caches did not overflow")
+    expect(minutes < MIN_MINUTES_FOR_MEMORY or is_flat, "n1's memory usage keeps growing")
+
+
+def _report_memory(samples, early_heap, late_heap):
+    """Prints the memory usage of node 1, and returns whether it was flat."""
+    quarters = [statistics.median(samples[len(samples) * i // 4:len(samples) * (i + 1) // 4]) for i in range(4)]
+    medians = ", ".join(f"{mib:.0f}" for mib in quarters)
+    print(f"Anonymous memory of n1: {medians} MiB in the four quarters of the run, and {max(samples)} MiB at most")
+    print(f"Live heap of n1: {early_heap:.1f} MiB after the first quarter, and {late_heap:.1f} MiB at the end")
+    return quarters[3] <= quarters[1] * MAX_MEMORY_GROWTH and late_heap <= early_heap + MAX_LIVE_HEAP_GROWTH_MIB
 
 
 class Server:
@@ -62,16 +85,17 @@ class Server:
     def __init__(self, soak, number):
         self.soak = soak
         self.id = number
-        self.address = f"127.0.0.1{number}"
+        self.address = f"127.0.0.{number}"
         self.data = soak.home / f"n{number}"
         self.is_healthy = False
         self.is_killed = False
+        self.evicted = self.rejected = 0
 
     def start(self):
         home = self.soak.home
         self.process = self.soak.enter_context(background(
-            home / "bin/neurod", f"--id={self.id}", "--config=nodes.yaml", "--origins=origins.yaml",
-            "--raft-secret-file=secret", f"--data-dir={self.data}", "--drain-delay=7s",
+            self.soak.release / "bin/neurod", f"--id={self.id}", "--config=nodes.yaml", "--origins=origins.yaml",
+            "--raft-secret-file=secret", f"--data-dir={self.data}", "--drain-delay=7s", f"--slab-size={CACHE_MIB}m",
             cwd=home, env={"ADDRESS": self.address, "XDG_STATE_HOME": home}, log=self.soak.logs / f"n{self.id}.log"))
 
     def await_health(self):
@@ -96,31 +120,46 @@ class Server:
             response = connection.getresponse()
             return response.status, response.read().decode()
 
+    def count_displaced(self):
+        """Adds up the objects for which the cache had no room. Call this once before each process ends."""
+        metrics = json.loads(self.api("GET", "/metrics.json")[1])
+        self.evicted += metrics["storage"]["evictions"]
+        self.rejected += metrics["cache"]["not_admitted"]
+
+    def live_heap_mib(self):
+        """Forces a full garbage collection, logs the remaining objects by class, and returns their total size."""
+        jcmd = Path(f"/proc/{self.process.pid}/exe").resolve().with_name("jcmd")
+        histogram = run(jcmd, str(self.process.pid), "GC.class_histogram")
+        (self.soak.logs / f"heap-{time.time():.0f}.txt").write_text(histogram)
+        return int(re.search(r"^Total +\d+ +(\d+)", histogram, re.MULTILINE)[1]) / MIB
+
     def anonymous_mib(self):
         """Returns the node's resident memory without the cache file, which the kernel can reclaim."""
         return int(re.search(r"RssAnon:\s+(\d+)", Path(f"/proc/{self.process.pid}/status").read_text())[1]) // 1024
 
 
-class Visitor(Browser):
-    """A browser that reaches the nodes as it would through a load balancer with health checks."""
+class BalancedVisitor(Visitor):
+    """A visitor who reaches the nodes as if through a load balancer with health checks."""
 
-    def __init__(self, soak, site, cookies=()):
-        super().__init__(site, cookies, f"127.1.0.{random.randint(1, 64)}")
+    def __init__(self, soak, site, person):
         self.soak = soak
+        # Several threads fetch a page's files, and each has its own node.
+        self.route = threading.local()
         self.saw_purge = False
+        super().__init__(site, person)
 
-    def connect(self, url):
-        return http.client.HTTPConnection(self.server.address, 80, timeout=30)
+    def borrow_connection(self, url):
+        return closing(http.client.HTTPConnection(self.route.server.address, PORT, timeout=120))
 
-    def send(self, method, url, body=None, headers=None):
-        self.server = self.soak.choose_server()
+    def fetch(self, method, url, body, headers):
+        server = self.route.server = self.soak.choose_server()
         try:
-            response = super().send(method, url, body, headers)
+            response = super().fetch(method, url, body, headers)
         except NETWORK_ERRORS as error:
-            expect(self.server.is_killed, f"{method} {self.site}{url} on n{self.server.id}: {error!r}")
+            expect(server.is_killed, f"{method} {urljoin(self.site, url)} on n{server.id}: {error!r}")
             self.soak.count("requests repeated because their node was killed")
-            self.server = self.soak.choose_server(other_than=self.server)
-            response = super().send(method, url, body, headers)
+            self.route.server = self.soak.choose_server(other_than=server)
+            response = super().fetch(method, url, body, headers)
         self.soak.count("responses")
         if response.is_hit:
             self.soak.count("hits")
@@ -128,50 +167,82 @@ class Visitor(Browser):
         return response
 
 
-class Site:
-    """The anonymous visitors and the editor of one application. Each edit increments an edition number on the pages."""
+class SoakScore(score.Score):
+    """Judges responses as on the ordinary day, and reports each fault immediately."""
 
-    def __init__(self, soak, application):
+    def __init__(self, soak, site):
+        super().__init__(site, [])
         self.soak = soak
-        self.application = application
+
+    def _add_fault(self, kind, click, detail):
+        super()._add_fault(kind, click, detail)
+        self.soak.count(LEAKED if kind == score.LEAKS else FAILED, f"{detail} for the {click.person.role} ({kind})")
+
+
+class Site:
+    """An application with its visitors and its editor. Each edit increments an edition number on the pages."""
+
+    def __init__(self, soak, kind, port):
+        """Creates the site, records its pages without a cache, and then starts it on the given port."""
+        print(f"== {kind.name}: creating the site and recording its pages")
+        self.soak = soak
+        self.host = f"{kind.key}.localhost"
+        length = min(DAY_SECONDS, soak.seconds)
+        self.days = [traffic.plan(kind, length, day) for day in range(math.ceil(soak.seconds / length))]
+        directory, logs, url = soak.new_directory(), soak.logs / kind.key, f"http://{self.host}:{PORT}"
+        logs.mkdir()
+        with kind(directory, logs, PORT, url) as application:
+            application.start()
+            self.recordings = record(application, itertools.chain(*self.days))
+        self.application = soak.enter_context(kind(directory, logs, port, url))
+        self.application.start()
+        self.application.warm_up()
+        self.score = SoakScore(soak, self.application)
         self.edition = 0
         # The oldest edition that each node may still serve, by node ID.
         self.oldest = {server.id: 0 for server in soak.servers}
-        self.editor = Visitor(soak, application.url)
-        application.sign_in(self.editor, PASSWORD)
-        self.session = dict(self.editor.cookies)
+        self.edit_lock = threading.Lock()
 
-    def visit_anonymously(self):
-        analytics, forged = {"_ga": f"GA1.1.{random.randrange(10**9)}.1"}, dict.fromkeys(self.session, "0" * 32)
-        client = Visitor(self.soak, self.application.url, *random.choices([{}, analytics, forged], [49, 49, 2]))
-        page = random.choice(
-            self.application.personal_pages if random.random() < 0.02 else self.application.public_pages)
-        oldest = dict(self.oldest)
-        response = client.get(page).expect()
-        source = f"{response} from n{client.server.id}"
-        if USER in response.text:
-            self.soak.count("leaked responses", source)
-        edition = edition_of(response)
-        if page in self.application.edited_pages and edition < oldest[client.server.id]:
-            self.soak.count("purged responses", f"{source} has edition {edition}, not {oldest[client.server.id]}")
+    def sign_in(self):
+        people = {click.person.role: click.person for click in self.days[0]}
+        self.signed_in = {role: self._visitor(people[role]) for role in (traffic.EDITOR, traffic.CUSTOMER)}
+        self.editor = self._visitor(people[traffic.EDITOR])
 
-    def visit_as_editor(self):
-        page = random.choice(self.application.personal_pages)
-        Visitor(self.soak, self.application.url, self.session).get(page).expect(USER)
+    def browse(self):
+        """Replays one day after another until the test stops."""
+        for clicks in itertools.cycle(self.days):
+            people = {click.person for click in clicks}
+            self.visitors = {person: self.signed_in.get(person.role) or self._visitor(person) for person in people}
+            play(clicks, partial(self.soak.attempt, self._visit), stopped=self.soak.stopped)
+            if self.soak.stopped.is_set():
+                return
+
+    def _visitor(self, person):
+        return BalancedVisitor(self.soak, self.application, person)
+
+    def _visit(self, click):
+        visitor, oldest = self.visitors[click.person], dict(self.oldest)
+        view = visitor.view(click.path + click.query, self.recordings.get((click.person.role, click.path)))
+        self.score.add_view(click, view)
+        if click.path in self.application.edited_pages and view.page.status == 200:
+            node, edition = visitor.route.server.id, edition_of(view.page)
+            if edition < oldest[node]:
+                self.soak.count(PURGED, f"{view.page} from n{node} has edition {edition}, not {oldest[node]}")
 
     def edit(self):
         """Alternates between edits that the nodes purge automatically and edits that need an explicit purge."""
-        self.edition += 1
-        self.editor.saw_purge = False
-        editor = self.editor if self.edition % 2 else OriginVisitor(self.application, self.session)
-        self.application.edit(editor, edition_text(self.edition))
-        if self.editor.saw_purge:
-            self.soak.count("edits purged automatically")
-            pending = set()
-        else:
-            pending = eventually(self._purge, seconds=60)
-            self.soak.count("purges pending" if pending else "purges confirmed")
-        self.oldest.update(dict.fromkeys(self.oldest.keys() - pending, self.edition))
+        with self.edit_lock:
+            self.edition += 1
+            self.editor.saw_purge = False
+            editor = self.editor if self.edition % 2 else OriginVisitor(self.application, self.editor.cookies)
+            self.application.edit(editor, edition_text(self.edition))
+            if self.editor.saw_purge:
+                self.soak.count("edits purged automatically")
+                pending = set()
+            else:
+                pending = eventually(self._purge, seconds=60)
+                self.soak.count("purges pending" if pending else "purges confirmed")
+            self.oldest.update(dict.fromkeys(self.oldest.keys() - pending, self.edition))
 
     def _purge(self):
         """Purges the edited pages, and returns the IDs of the nodes that may still serve them."""
@@ -185,55 +256,60 @@ class Site:
             return {entry["node"] for entry in json.loads(body).get("pending", [])}
         problem = f"a purge on n{server.id} got {status}: {body}"
         is_expected = status == 503 or server.is_killed
-        self.soak.count("purges repeated after a 503 or a kill" if is_expected else "failed responses", problem)
+        self.soak.count("purges repeated after a 503 or a kill" if is_expected else FAILED, problem)
         raise Failure(problem)
 
 
 class Soak(ExitStack):
     """The cluster and its applications. All processes stop when the context ends."""
 
-    def __init__(self, logs):
+    def __init__(self, seconds, logs):
         super().__init__()
+        self.seconds = seconds
         self.logs = logs
-        self.home = self._new_directory()
+        self.home = self.new_directory()
         self.servers = [Server(self, number) for number in (1, 2, 3)]
         self.counts = Counter(dict.fromkeys(["responses", "hits", *VIOLATIONS], 0))
-        self.memory = []
+        self.memory, self.live_heap = [], []
         self.lock = threading.Lock()
         self.stopped = threading.Event()
 
-    def start(self):
-        archives = list(REPOSITORY.glob("target/packages/*.tar.gz"))
-        expect(len(archives) == 1, "expected one archive in target/packages; run .ci/run packages build")
-        run("tar", "--extract", "--strip-components=1", "--file", archives[0], cwd=self.home)
-        applications, sites = [], []
-        for port, kind in enumerate(APPLICATIONS, 3000):
-            host = f"{kind.name.lower()}.example.com"
-            (self.logs / host).mkdir()
-            application = self.enter_context(kind(self._new_directory(), self.logs / host, port, f"http://{host}"))
-            application.start()
-            applications.append(application)
-            sites.append({"hosts": host, "origin": f"http://127.0.0.1:{port}", "http": "serve"})
+    def start(self, kinds):
+        self.release = self._unpack_archive() if BUILD == REPOSITORY else BUILD
+        self.sites = [Site(self, kind, port) for port, kind in enumerate(kinds, ORIGIN_PORT)]
+        sites = [
+            {"hosts": site.host, "origin": f"http://127.0.0.1:{site.application.port}", "http": "serve"}
+            for site in self.sites]
+        listen = [{"http": f"${{ADDRESS}}:{PORT}"}]
         nodes = [{"id": each.id, "raft": f"{each.address}:7000", "edge": f"{each.address}:8080"} for each in self.servers]
         (self.home / "nodes.yaml").write_text(json.dumps({"nodes": nodes}))
-        (self.home / "origins.yaml").write_text(json.dumps({"sites": sites, "listen": [{"http": "${ADDRESS}:80"}]}))
+        (self.home / "origins.yaml").write_text(json.dumps({"sites": sites, "listen": listen}))
         (self.home / "secret").touch(0o600)
         (self.home / "secret").write_text(secrets.token_hex(32))
         for server in self.servers:
             server.start()
         for server in self.servers:
             server.await_health()
-        self.sites = [Site(self, application) for application in applications]
-
-    def run(self, seconds):
-        """Sends traffic while nodes are killed for the given time, and then during a rolling restart."""
-        tasks = [(server.check_health, 1) for server in self.servers]
         for site in self.sites:
-            tasks += [(site.visit_anonymously, 0.1)] * VISITORS_PER_SITE + [(site.visit_as_editor, 2), (site.edit, 7)]
+            site.sign_in()
+
+    def _unpack_archive(self):
+        archives = list(REPOSITORY.glob("target/packages/*.tar.gz"))
+        expect(len(archives) == 1, "expected one archive in target/packages; run .ci/run packages build")
+        run("tar", "--extract", "--strip-components=1", "--file", archives[0], cwd=self.home)
+        return self.home
+
+    def run(self):
+        """Sends traffic while nodes are killed, and then during a rolling restart."""
+        print(f"== sending traffic for {self.seconds} s")
+        tasks = [partial(self._repeat, server.check_health, 1) for server in self.servers]
+        tasks.append(self._watch_memory)
+        for site in self.sites:
+            tasks += [site.browse, partial(self._repeat, site.edit, min(EDIT_PAUSE_SECONDS, self.seconds / 10))]
         with ThreadPoolExecutor(len(tasks)) as threads:
-            running = [threads.submit(self._repeat, *task) for task in tasks]
+            running = [threads.submit(task) for task in tasks]
             try:
-                self._kill_nodes(seconds)
+                self._kill_nodes(running)
                 self._restart_nodes()
             finally:
                 self.stopped.set()
@@ -252,54 +328,66 @@ class Soak(ExitStack):
             if detail and self.counts[name] <= 50:
                 print(f"{time.strftime('%T', time.gmtime())} {name}: {detail}")
 
+    def attempt(self, action, *arguments):
+        try:
+            action(*arguments)
+        except (Failure, *NETWORK_ERRORS) as failure:
+            self.count(FAILED, repr(failure))
+
     def _repeat(self, action, pause_seconds):
         while not self.stopped.wait(pause_seconds):
-            try:
-                action()
-            except (Failure, *NETWORK_ERRORS) as failure:
-                self.count("failed responses", repr(failure))
+            self.attempt(action)
 
-    def _kill_nodes(self, seconds):
-        """Kills leaders and followers in turn. Node 1 is spared, so that a memory leak has time to show up."""
-        end, interval = time.monotonic() + seconds, min(300, seconds / 5)
+    def _kill_nodes(self, tasks):
+        """Kills leaders and followers in turn, until a task ends. Node 1 is spared, so that a leak can show up."""
         for is_leader in itertools.cycle([True, False]):
-            self._watch(min(interval, end - time.monotonic()))
-            if time.monotonic() >= end:
+            if ended := wait(tasks, min(300, self.seconds / 4), FIRST_COMPLETED).done:
+                ended.pop().result()
                 return
             victim, other = random.sample(self.servers[1:], 2)
             eventually(lambda: self._make_leader(victim if is_leader else other), seconds=60)
             self.count("kills", f"n{victim.id}, {'the leader' if is_leader else 'a follower'}")
             victim.expect_running()
+            victim.count_displaced()
             victim.is_killed = True
             victim.process.kill()
             victim.process.wait()
-            self._watch(random.uniform(5, 20))
+            # The node misses this purge, and has to catch up with it.
+            self.attempt(random.choice(self.sites).edit)
+            time.sleep(random.uniform(5, 20))
             victim.start()
             victim.await_health()
 
     def _make_leader(self, server):
         variables = {"NEURO_DATA_DIR": server.data, "XDG_STATE_HOME": self.home}
-        run(self.home / "bin/neuroctl", "cluster", "transfer-leader", str(server.id), env=variables)
+        run(self.release / "bin/neuroctl", "cluster", "transfer-leader", str(server.id), env=variables)
 
     def _restart_nodes(self):
         for server in self.servers:
             self.count("graceful restarts", f"n{server.id}")
             server.expect_running()
+            server.count_displaced()
             server.process.terminate()
             expect(server.process.wait(120) == 0, f"n{server.id} exited with {server.process.returncode}")
             server.start()
             server.await_health()
             time.sleep(5)
 
-    def _watch(self, seconds):
-        """Waits, recording node 1's memory usage every second."""
-        with open(self.logs / "memory.csv", "a") as log:
-            end = time.monotonic() + seconds
-            while time.monotonic() < end:
-                time.sleep(1)
-                self.servers[0].expect_running()
-                self.memory.append(self.servers[0].anonymous_mib())
-                log.write(f"{time.time():.0f},{self.memory[-1]}\n")
+    def _watch_memory(self):
+        """Records node 1's memory usage every second, and returns when the test's time is up.
 
-    def _new_directory(self):
+        Measuring the live heap removes the garbage, so it is not done between the quarters that are compared.
+        """
+        server, start = self.servers[0], time.monotonic()
+        with open(self.logs / "memory.csv", "w", buffering=1) as log:
+            for end in (start + self.seconds / 4, start + self.seconds):
+                while time.monotonic() < end:
+                    if self.stopped.wait(1):
+                        return
+                    server.expect_running()
+                    self.memory.append(server.anonymous_mib())
+                    log.write(f"{time.time():.0f},{self.memory[-1]}\n")
+                self.live_heap.append(server.live_heap_mib())
+
+    def new_directory(self):
         return Path(self.enter_context(tempfile.TemporaryDirectory()))

@@ -14,7 +14,6 @@ from day.caches import PORT, NeuroCache, Nginx, Varnish
 from day.recording import record
 from day.replay import Replay
 from day.sites import DjangoMagazine, GhostMagazine, NextJsMagazine, WordPressShop
-from day.visitor import Visitor
 from node import ORIGIN_PORT, SITE
 from report import Table
 from system import SUITE, Failure, expect, install_debian_packages, install_npm_project, run
@@ -88,12 +87,7 @@ class Comparison:
         (self.directory / "recording/site").mkdir(parents=True)
         with self._site("recording", PORT) as site:
             site.start()
-            views = [
-                click for click in self.clicks
-                if click.person.role != traffic.CRAWLER and not click.path.startswith(site.media_url)]
-            people = {click.person.role: click.person for click in views}
-            cookies = {role: Visitor(site, person).cookies for role, person in people.items()}
-            self.recordings = record(site, sorted({(click.person.role, click.path) for click in views}), cookies)
+            self.recordings = record(site, self.clicks)
 
     def _replay(self, cache_kind, barrier):
         """Runs in a separate process for each cache. Returns the cache's column of the table and its problems."""

@@ -5,6 +5,8 @@ import re
 import shutil
 from dataclasses import dataclass
 
+from day.traffic import CRAWLER
+from day.visitor import Visitor
 from system import INSTALLS, expect, run
 
 
@@ -50,8 +52,12 @@ class Recording:
             if cookie["name"] not in earlier_cookies and cookie["name"] + "=" not in set_by_server}
 
 
-def record(site, pages, cookies):
-    """Records each pair of a role and a path in `pages` with that role's cookies. Returns the recordings by pair."""
+def record(site, clicks):
+    """Records the pages that the clicks open in a browser. Returns the recordings by pairs of a role and a path."""
+    views = [click for click in clicks if click.person.role != CRAWLER and not click.path.startswith(site.media_url)]
+    pages = sorted({(click.person.role, click.path) for click in views})
+    people = {click.person.role: click.person for click in views}
+    cookies = {role: Visitor(site, person).cookies for role, person in people.items()}
     source, target = site.logs / "pages.json", site.logs / "views.json"
     source.write_text(json.dumps([{"url": site.url + path, "cookies": cookies[role]} for role, path in pages]))
     run("node", INSTALLS / "recorder/record.js", shutil.which("chromium"), source, target)

@@ -1,5 +1,6 @@
 """Takes one cache and its own copy of a site through the day."""
 
+import threading
 import time
 from multiprocessing.pool import ThreadPool
 
@@ -36,7 +37,7 @@ class Replay:
             event()
             await_others(number)
             cpu_seconds = self.cache.cpu_seconds()
-            self._send_traffic(start, end)
+            play([click for click in self.clicks if start <= click.time < end], self._visit, start)
             self.score.add_usage(self.cache.cpu_seconds() - cpu_seconds, self.cache.memory_mib())
 
     def _sign_in(self):
@@ -57,24 +58,31 @@ class Replay:
         self.site.database.start()
         self.score.is_outage = False
 
-    def _send_traffic(self, start, end):
-        """Gives each person a thread, so that a slow response does not delay anyone else."""
-        midnight = time.monotonic() - start
-        by_person = {}
-        for click in self.clicks:
-            if start <= click.time < end:
-                by_person.setdefault(click.person, []).append(click)
-        # Unlike ThreadPoolExecutor, this pool does not wait for the rest of the period after Ctrl+C.
-        with ThreadPool(len(by_person)) as threads:
-            threads.map(lambda clicks: self._browse(clicks, midnight), by_person.values(), chunksize=1)
+    def _visit(self, click):
+        visitor, recording = self.visitors[click.person], self.recordings.get((click.person.role, click.path))
+        try:
+            self.score.add_view(click, visitor.view(click.path + click.query, recording))
+        except (Failure, *NETWORK_ERRORS) as error:
+            self.score.add_failure(click, error)
+        finally:
+            visitor.disconnect()
 
-    def _browse(self, clicks, midnight):
-        for click in clicks:
-            time.sleep(max(0, midnight + click.time - time.monotonic()))
-            visitor, recording = self.visitors[click.person], self.recordings.get((click.person.role, click.path))
-            try:
-                self.score.add_view(click, visitor.view(click.path + click.query, recording))
-            except (Failure, *NETWORK_ERRORS) as error:
-                self.score.add_failure(click, error)
-            finally:
-                visitor.disconnect()
+
+def play(clicks, visit, start=0, stopped=None):
+    """Calls `visit` at the time of each click, from `start` seconds into the day until the event `stopped` is set.
+
+    Each person has a thread, so that a slow response does not delay anyone else.
+    """
+    midnight, stopped = time.monotonic() - start, stopped or threading.Event()
+
+    def browse(own_clicks):
+        for click in own_clicks:
+            if not stopped.wait(midnight + click.time - time.monotonic()):
+                visit(click)
+
+    by_person = {}
+    for click in clicks:
+        by_person.setdefault(click.person, []).append(click)
+    # Unlike ThreadPoolExecutor, this pool does not wait for the remaining clicks after Ctrl+C.
+    with ThreadPool(len(by_person)) as threads:
+        threads.map(browse, by_person.values(), chunksize=1)

@@ -1,4 +1,4 @@
-"""Plans who opens which page at what time. The plan depends only on the site and the length of the day."""
+"""Plans who opens which page at what time. The plan depends only on the site and the day's length and number."""
 
 import itertools
 import random
@@ -36,15 +36,15 @@ class Click:
     query: str = ""
 
 
-def plan(site, seconds):
-    """Returns the day's clicks in order."""
-    addresses = map(str, itertools.islice(NETWORK.hosts(), 0, None, 61))
+def plan(site, seconds, day=0):
+    """Returns the day's clicks in order. Each day has different anonymous visitors."""
+    addresses = map(str, itertools.islice(NETWORK.hosts(), day, None, 61))
     times = range(1, seconds, 10)
     clicks = [
         *_signed_in(Person(EDITOR, next(addresses)), site.personal_pages + site.edited_pages, times[1::2]),
         *_signed_in(Person(CUSTOMER, next(addresses)), site.customer_pages + site.public_pages[:3], times[::2]),
         *_crawler(site, seconds, addresses),
-        *_guests(site, seconds, addresses),
+        *_guests(site, seconds, addresses, day),
     ]
     return sorted((click for click in clicks if click.time < seconds), key=lambda click: click.time)
 
@@ -67,8 +67,8 @@ def _crawler(site, seconds, addresses):
         yield Click(number * seconds / len(paths), chance.choice(crawlers), path)
 
 
-def _guests(site, seconds, addresses):
-    chance = random.Random("guests")
+def _guests(site, seconds, addresses, day):
+    chance = random.Random("guests" + "+" * day)
     pages = [*site.public_pages, site.moved_page, site.missing_page]
     # The popularity of the pages follows Zipf's law.
     weights = [1 / rank for rank in range(1, len(pages) + 1)]
