@@ -165,19 +165,19 @@ class FieldRulesTest {
                 RouteKey.HEADERS,
                 Map.of(
                         "+Link",
-                        "<$http_origin>",
+                        "<$http_referer>",
                         "X-Id",
                         "$request_id",
                         "Cache-Control",
                         "max-age=999"));
 
         for (String from : List.of("first", "second")) {
-            String response = rig.ask("GET", "a", "/p", "Origin: " + from);
+            String response = rig.ask("GET", "a", "/p", "Referer: " + from);
             assertThat(response).contains("Link: </o>\r\n");
             assertThat(response).contains("Link: <" + from + ">\r\n");
             assertTrue(response.matches("(?s).*X-Id: \\p{XDigit}{16}\r\n.*"), response);
             assertThat(response).contains("max-age=999");
-            assertThat(response).contains("Vary: origin\r\n");
+            assertThat(response).contains("Vary: referer\r\n");
         }
         assertEquals(1, origin.requests().size());
         String missing = rig.ask("GET", "a", "/missing");
