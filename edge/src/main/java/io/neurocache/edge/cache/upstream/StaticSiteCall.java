@@ -3,7 +3,6 @@ package io.neurocache.edge.cache.upstream;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.EventLoop;
-import io.netty.handler.codec.http.HttpResponseStatus;
 import io.neurocache.edge.client.Caller;
 import io.neurocache.edge.client.OriginCall;
 import io.neurocache.edge.client.OriginFailure;
@@ -164,7 +163,8 @@ final class StaticSiteCall extends ForwardingCall {
     /** Sends a response that consists of the status in plain text. */
     private void respond(int status, Fields more) {
         byte[] body =
-                (HttpResponseStatus.valueOf(status) + "\n").getBytes(StandardCharsets.US_ASCII);
+                (status == 404 ? "Not found.\n" : "Status " + status + ".\n")
+                        .getBytes(StandardCharsets.US_ASCII);
         Fields fields =
                 more.toBuilder()
                         .add("Content-Type", "text/plain")
