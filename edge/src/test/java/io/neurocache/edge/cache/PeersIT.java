@@ -60,7 +60,6 @@ import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests edges that fetch objects from each other. */
 @Tag("long")
@@ -586,28 +585,29 @@ class PeersIT {
     }
 
     @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void theOriginResumesTheBodyOfAFailedPeer(boolean isPrefetch) throws Exception {
+    @CsvSource({"false, site/a, \"e\"", "true, site/a, \"e\"", "false, site/a.js, W/\"e\""})
+    void theOriginResumesTheBodyOfAFailedPeer(boolean isPrefetch, String key, String tag)
+            throws Exception {
         String half = "x".repeat(1 << 20);
         CountDownLatch halfway = new CountDownLatch(1);
         CountDownLatch dead = new CountDownLatch(1);
         try (FakeOrigin slow =
                 FakeOrigin.start(
-                        FakeOrigin.each(
-                                (request, with) -> half(request, with, half, halfway, dead)))) {
+                        FakeOrigin.each((request, with) ->
+                                half(request, with, tag, half, halfway, dead)))) {
             for (EdgeRig rig : rigs) {
                 rig.edge().replaceRoutes(EdgeRig.routes(slow.address()));
             }
-            int fetcher = fetcher("site/a");
+            int fetcher = fetcher(key);
             int requester = other(fetcher);
             if (isPrefetch) {
-                edge(requester).edge().prefetch(List.of("site/a"));
+                edge(requester).edge().prefetch(List.of(key));
                 Await.until(
                         () -> edge(requester).edge().counters().peerFills.sum() == 1,
                         () -> "the prefetch gets no head");
             }
             HttpRequest request =
-                    HttpRequest.newBuilder(edge(requester).uri("/cache/site/a")).build();
+                    HttpRequest.newBuilder(edge(requester).uri("/cache/" + key)).build();
             CompletableFuture<HttpResponse<String>> answer =
                     edge(requester)
                             .client()
@@ -634,6 +634,7 @@ class PeersIT {
     private static void half(
             Conversation.Request request,
             Conversation with,
+            String tag,
             String half,
             CountDownLatch halfway,
             CountDownLatch dead)
@@ -646,7 +647,8 @@ class PeersIT {
                     FakeOrigin.lines(
                             "HTTP/1.1 206 Partial Content",
                             "Cache-Control: max-age=600",
-                            "ETag: \"e\"",
+                            "ETag: " + tag,
+                            "Content-Type: text/javascript",
                             "Content-Range: bytes %d-%d/%d".formatted(from, all - 1, all),
                             "Content-Length: " + (all - from),
                             "",
@@ -657,7 +659,8 @@ class PeersIT {
                 FakeOrigin.lines(
                         "HTTP/1.1 200 OK",
                         "Cache-Control: max-age=600",
-                        "ETag: \"e\"",
+                        "ETag: " + tag,
+                        "Content-Type: text/javascript",
                         "Content-Length: " + all,
                         "",
                         half));

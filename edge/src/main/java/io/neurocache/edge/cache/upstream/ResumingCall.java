@@ -10,6 +10,7 @@ import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.ResponseHead;
 import io.neurocache.edge.http.Tokens;
+import io.neurocache.edge.http.rules.StaticFiles;
 import java.nio.ByteBuffer;
 import java.util.Iterator;
 import java.util.List;
@@ -31,13 +32,16 @@ import org.jspecify.annotations.Nullable;
  *   <li>An upstream that ignores the range can still continue a 200 response by sending the whole
  *       object. The first N bytes are then skipped, and their checksum must match that of the bytes
  *       already delivered.
+ *   <li>A {@linkplain StaticFiles static file} that has neither a strong entity tag nor a digest is
+ *       requested again in full, and verified in the same way. Pages are not, because a personal
+ *       page may begin like the shared one.
  *   <li>An upstream that sends more or fewer bytes than it declared is treated as having failed.
  *   <li>If an upstream fails after sending every byte of a body of known length, the response is
  *       treated as complete.
  * </ul>
  *
- * <p>Only a 200 or 206 response to a GET request can be resumed, and only if it has a strong entity
- * tag or a digest. For any other response, a failure in the body ends the call.
+ * <p>Only a 200 or 206 response to a GET request can be resumed. For any other response, a failure
+ * in the body ends the call.
  */
 public final class ResumingCall extends ForwardingCall {
     /**
@@ -59,6 +63,9 @@ public final class ResumingCall extends ForwardingCall {
     private @Nullable Attempt current;
     private boolean headGiven;
     private boolean beganPrivately;
+
+    /** Whether the response is a static file that only its bytes identify. */
+    private boolean needsWholeFile;
 
     /** The status code of the response that was passed to the listener. */
     private int status;
@@ -152,6 +159,16 @@ public final class ResumingCall extends ForwardingCall {
                 || Tokens.has(head.fields(), "Cache-Control", "no-store");
     }
 
+    private boolean isWholeFile(ResponseHead head) {
+        return head.status() == 200 && StaticFiles.isStatic(request.target(), head.fields());
+    }
+
+    private boolean mayContinue(ServedRange known, ServedRange carried, ResponseHead head) {
+        return needsWholeFile
+                ? isWholeFile(head) && known.coding().equals(carried.coding())
+                : known.isSameObject(carried);
+    }
+
     private long from() {
         return part == null ? 0 : part.from();
     }
@@ -161,7 +178,11 @@ public final class ResumingCall extends ForwardingCall {
         String last = isToTheEnd ? "" : Long.toString(end - 1);
         Fields.Builder fields = request.fields().toBuilder();
         CONDITIONS.forEach(fields::remove);
-        fields.set("Range", "bytes=" + position + '-' + last);
+        if (needsWholeFile) {
+            fields.remove("Range");
+        } else {
+            fields.set("Range", "bytes=" + position + '-' + last);
+        }
         return request.withFields(fields.build());
     }
 
@@ -177,7 +198,7 @@ public final class ResumingCall extends ForwardingCall {
             if (interruption == null) {
                 interruption = failure;
             }
-            if (part != null && part.isIdentified()) {
+            if (needsWholeFile || (part != null && part.isIdentified())) {
                 next(failure);
             } else {
                 drop();
@@ -259,6 +280,7 @@ public final class ResumingCall extends ForwardingCall {
             status = head.status();
             beganPrivately = isPrivate(head);
             part = carried;
+            needsWholeFile = carried != null && !carried.isIdentified() && isWholeFile(head);
             position = from();
             end = carried == null ? bodyLength : carried.end();
             listener.head(head, bodyLength);
@@ -272,7 +294,7 @@ public final class ResumingCall extends ForwardingCall {
                     || carried == null
                     || head.status() != (repeated ? status : 206)
                     || carried.from() != (repeated ? from() : position)
-                    || !known.isSameObject(carried)
+                    || !mayContinue(known, carried, head)
                     || !endsAsBegun(carried)) {
                 reject(Kind.MALFORMED, "the response is for a different version or range");
                 return;

@@ -201,6 +201,20 @@ class ResumingCallTest {
     }
 
     @Test
+    void resumesAFileWithoutAStrongTagByComparingItsBytes() {
+        Fields script = Fields.of("Content-Type", "text/javascript", "ETag", "W/\"v1\"");
+        source(Spec.failingUpstreams("a", 4), BODY, script);
+        source(Spec.honest("changed"), "012defghij", script);
+        source(Spec.honest("longer"), "0123efghijk", script);
+        source(Spec.honest("page"), "0123efghij", Fields.of("Content-Type", "text/html"));
+        FakeUpstream same = source(Spec.honest("same"), BODY, script);
+        ResumingCall.start(List.copyOf(sources), PeerRig.get("/app.js?v=1"), received);
+        run();
+        assertWhole();
+        assertNull(same.requests.getFirst().fields().first("Range"));
+    }
+
+    @Test
     void resumesWithTheSameDigest() {
 
         Fields marks =
