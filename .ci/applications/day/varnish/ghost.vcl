@@ -6,5 +6,5 @@ sub bypass_private_requests {
 }
 
 sub set_page_lifetime {
-    set beresp.ttl = 2m;
+    set beresp.ttl = 10m;
 }

@@ -8,5 +8,5 @@ sub bypass_private_requests {
 sub set_page_lifetime {
     # Polylang sets its cookie on every page, although the URL already determines the language.
     unset beresp.http.Set-Cookie;
-    set beresp.ttl = 2m;
+    set beresp.ttl = 10m;
 }
