@@ -14,6 +14,7 @@ import io.neurocache.edge.http.rules.StaticFiles;
 import java.nio.ByteBuffer;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Objects;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
@@ -33,8 +34,9 @@ import org.jspecify.annotations.Nullable;
  *       object. The first N bytes are then skipped, and their checksum must match that of the bytes
  *       already delivered.
  *   <li>A {@linkplain StaticFiles static file} that has neither a strong entity tag nor a digest is
- *       requested again in full, and verified in the same way. Pages are not, because a personal
- *       page may begin like the shared one.
+ *       requested again in full, and verified in the same way. Its weak tag and its date must be
+ *       unchanged, or one version could be stored under the validators of another. Pages are not,
+ *       because a personal page may begin like the shared one.
  *   <li>An upstream that sends more or fewer bytes than it declared is treated as having failed.
  *   <li>If an upstream fails after sending every byte of a body of known length, the response is
  *       treated as complete.
@@ -62,10 +64,12 @@ public final class ResumingCall extends ForwardingCall {
 
     private @Nullable Attempt current;
     private boolean headGiven;
-    private boolean beganPrivately;
 
     /** Whether the response is a static file that only its bytes identify. */
     private boolean needsWholeFile;
+
+    /** The headers of the response that was passed to the listener. */
+    private Fields givenFields = Fields.EMPTY;
 
     /** The status code of the response that was passed to the listener. */
     private int status;
@@ -154,9 +158,9 @@ public final class ResumingCall extends ForwardingCall {
         return new OriginFailure(first.kind(), first.origin(), detail);
     }
 
-    private static boolean isPrivate(ResponseHead head) {
-        return Tokens.has(head.fields(), "Cache-Control", "private")
-                || Tokens.has(head.fields(), "Cache-Control", "no-store");
+    private static boolean isPrivate(Fields fields) {
+        return Tokens.has(fields, "Cache-Control", "private")
+                || Tokens.has(fields, "Cache-Control", "no-store");
     }
 
     private boolean isWholeFile(ResponseHead head) {
@@ -165,8 +169,15 @@ public final class ResumingCall extends ForwardingCall {
 
     private boolean mayContinue(ServedRange known, ServedRange carried, ResponseHead head) {
         return needsWholeFile
-                ? isWholeFile(head) && known.coding().equals(carried.coding())
+                ? isWholeFile(head)
+                        && isUnchanged("Content-Encoding", head)
+                        && isUnchanged("ETag", head)
+                        && isUnchanged("Last-Modified", head)
                 : known.isSameObject(carried);
+    }
+
+    private boolean isUnchanged(String name, ResponseHead head) {
+        return Objects.equals(givenFields.combined(name), head.fields().combined(name));
     }
 
     private long from() {
@@ -278,7 +289,7 @@ public final class ResumingCall extends ForwardingCall {
             ServedRange carried = ServedRange.of(sent, head, bodyLength);
             headGiven = true;
             status = head.status();
-            beganPrivately = isPrivate(head);
+            givenFields = head.fields();
             part = carried;
             needsWholeFile = carried != null && !carried.isIdentified() && isWholeFile(head);
             position = from();
@@ -299,7 +310,7 @@ public final class ResumingCall extends ForwardingCall {
                 reject(Kind.MALFORMED, "the response is for a different version or range");
                 return;
             }
-            if (isPrivate(head) && !beganPrivately) {
+            if (isPrivate(head.fields()) && !isPrivate(givenFields)) {
                 reject(Kind.MALFORMED, "a private response cannot continue a shared one");
                 return;
             }

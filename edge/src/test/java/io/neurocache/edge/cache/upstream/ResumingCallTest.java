@@ -22,6 +22,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Queue;
 import org.junit.jupiter.api.Test;
 
@@ -206,7 +207,20 @@ class ResumingCallTest {
         source(Spec.failingUpstreams("a", 4), BODY, script);
         source(Spec.honest("changed"), "012defghij", script);
         source(Spec.honest("longer"), "0123efghijk", script);
-        source(Spec.honest("page"), "0123efghij", Fields.of("Content-Type", "text/html"));
+        Map.of(
+                        "Content-Type",
+                        "text/html",
+                        "Content-Encoding",
+                        "gzip",
+                        "ETag",
+                        "W/\"v0\"",
+                        "Last-Modified",
+                        "Thu, 01 Jan 2026 00:00:00 GMT")
+                .forEach((name, value) ->
+                        source(
+                                Spec.honest(name),
+                                "0123efghij",
+                                script.toBuilder().set(name, value).build()));
         FakeUpstream same = source(Spec.honest("same"), BODY, script);
         ResumingCall.start(List.copyOf(sources), PeerRig.get("/app.js?v=1"), received);
         run();
