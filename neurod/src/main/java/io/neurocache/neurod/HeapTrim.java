@@ -20,7 +20,8 @@ import java.util.function.ToLongFunction;
  * the live data then belongs to in-flight requests.
  *
  * <p>A busy node is left to the JVM, because a full collection would stop all of its requests for
- * hundreds of milliseconds.
+ * hundreds of milliseconds. A node with light traffic counts as idle, because crawlers and monitors
+ * ensure that a public site is never without requests.
  *
  * <p>This class is not thread-safe.
  */
@@ -32,13 +33,13 @@ final class HeapTrim {
      * The node counts as idle if at most this many young collections occur between two calls to
      * {@link #trim}.
      */
-    static final long IDLE_COLLECTIONS = 1;
+    static final long IDLE_COLLECTIONS = 5;
 
     /**
      * An idle node also serves at most this many requests between two calls. Hits allocate so
      * little that thousands of them fit between two young collections.
      */
-    static final long IDLE_REQUESTS = 100;
+    static final long IDLE_REQUESTS = 1000;
 
     /** The serial collector's old generation, or an empty list if another collector is in use. */
     private static final List<MemoryPoolMXBean> OLD_GENERATION =

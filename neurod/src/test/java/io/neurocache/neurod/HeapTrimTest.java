@@ -56,7 +56,7 @@ class HeapTrimTest {
     }
 
     @Test
-    void waitsUntilTheRequestsHaveStopped() {
+    void waitsUntilTheTrafficIsLight() {
         System.gc();
         long tooLargeToBeYoung = Runtime.getRuntime().maxMemory() / 3;
         var garbage = new WeakReference<>(new byte[Math.toIntExact(tooLargeToBeYoung)]);
@@ -66,7 +66,8 @@ class HeapTrimTest {
         heapTrim.trim(HeapTrim.IDLE_REQUESTS + 1);
         assertFalse(garbage.refersTo(null), "a busy node was paused");
 
-        heapTrim.trim(HeapTrim.IDLE_REQUESTS + 2);
+        long lightTraffic = 500;
+        heapTrim.trim(HeapTrim.IDLE_REQUESTS + 1 + lightTraffic);
         assertTrue(garbage.refersTo(null), "there was no collection");
     }
 
