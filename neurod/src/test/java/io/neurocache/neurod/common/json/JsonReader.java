@@ -95,16 +95,6 @@ public final class JsonReader {
         return child;
     }
 
-    /** Returns the integers of an array; empty if there is no such array. */
-    public static int[] numbers(Map<String, Object> object, String name) {
-        return object.get(name) instanceof List<?> values
-                ? values.stream()
-                        .filter(Long.class::isInstance)
-                        .mapToInt(value -> Math.toIntExact((Long) value))
-                        .toArray()
-                : new int[0];
-    }
-
     /** Returns the objects of an array. */
     public static List<Map<String, Object>> objects(Map<String, Object> object, String name) {
         List<Map<String, Object>> found = new ArrayList<>();

@@ -110,10 +110,6 @@ final class Client implements AutoCloseable {
         return in.read() == -1;
     }
 
-    void setTimeout(int millis) throws IOException {
-        socket.setSoTimeout(millis);
-    }
-
     @Override
     public void close() throws IOException {
         socket.close();
