@@ -13,6 +13,7 @@ import io.neurocache.edge.server.Http3RawClient;
 import io.neurocache.edge.testing.EdgeRig;
 import io.neurocache.edge.testing.FakeOrigin;
 import io.neurocache.edge.testing.Rules;
+import io.neurocache.edge.testing.TestCertificates;
 import io.neurocache.testing.TestTimeouts;
 import java.io.InputStream;
 import java.lang.management.ManagementFactory;
@@ -158,7 +159,7 @@ class AllocationIT {
     private static HttpClient client(String protocol, EdgeRig rig) throws Exception {
         return switch (protocol) {
             case "h1" -> rig.client();
-            case "h2" -> HttpClient.newBuilder().sslContext(ProtocolsIT.trustAll()).build();
+            case "h2" -> HttpClient.newBuilder().sslContext(TestCertificates.trustAll()).build();
             default -> throw new IllegalArgumentException(protocol);
         };
     }

@@ -12,6 +12,7 @@ import io.neurocache.edge.testing.Conversation;
 import io.neurocache.edge.testing.EdgeRig;
 import io.neurocache.edge.testing.FakeOrigin;
 import io.neurocache.edge.testing.Rules;
+import io.neurocache.edge.testing.TestCertificates;
 import java.io.File;
 import java.io.IOException;
 import java.net.URI;
@@ -112,7 +113,7 @@ class DictionaryBrowserSlowIT {
     /** Requests a version as another visitor does, and waits until it is compressed. */
     private void deploy(String path, int version) throws Exception {
         URI uri = URI.create("https://localhost:" + rig.port() + path);
-        try (var client = HttpClient.newBuilder().sslContext(ProtocolsIT.trustAll()).build()) {
+        try (var client = HttpClient.newBuilder().sslContext(TestCertificates.trustAll()).build()) {
             client.send(
                     HttpRequest.newBuilder(uri).build(), HttpResponse.BodyHandlers.discarding());
         }

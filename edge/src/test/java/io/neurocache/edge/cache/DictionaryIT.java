@@ -13,6 +13,7 @@ import io.neurocache.edge.testing.Await;
 import io.neurocache.edge.testing.EdgeRig;
 import io.neurocache.edge.testing.FakeOrigin;
 import io.neurocache.edge.testing.Rules;
+import io.neurocache.edge.testing.TestCertificates;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.net.URI;
@@ -80,7 +81,7 @@ class DictionaryIT {
         Rule site =
                 Rules.of(Glob.of("**"), List.of(origin.address())).with(RouteKey.COMPRESS, true);
         rig = EdgeRig.start(folder, new Routes(List.of(site)));
-        client = HttpClient.newBuilder().sslContext(ProtocolsIT.trustAll()).build();
+        client = HttpClient.newBuilder().sslContext(TestCertificates.trustAll()).build();
     }
 
     @AfterEach

@@ -9,6 +9,7 @@ import io.neurocache.edge.model.config.Routes;
 import io.neurocache.edge.testing.EdgeRig;
 import io.neurocache.edge.testing.FakeOrigin;
 import io.neurocache.edge.testing.Http3Clients;
+import io.neurocache.edge.testing.TestCertificates;
 import io.neurocache.testing.TestSize;
 import java.io.IOException;
 import java.io.InputStream;
@@ -19,15 +20,9 @@ import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
-import java.security.SecureRandom;
-import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.HexFormat;
 import java.util.stream.LongStream;
-import javax.net.ssl.SSLContext;
-import javax.net.ssl.SSLEngine;
-import javax.net.ssl.TrustManager;
-import javax.net.ssl.X509ExtendedTrustManager;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -91,7 +86,8 @@ class ProtocolsIT {
                                 SLAB_BYTES)) {
             String plain = "http://127.0.0.1:" + rig.port() + "/" + length;
             String secure = "https://127.0.0.1:" + rig.port() + "/" + length;
-            HttpClient tls = HttpClient.newBuilder().sslContext(trustAll()).build();
+            HttpClient tls =
+                    HttpClient.newBuilder().sslContext(TestCertificates.trustAll()).build();
             // Request one of the node's own pages, so that no request reaches the origin.
             URI health = URI.create("https://127.0.0.1:" + rig.port() + "/health");
             HttpClient http3 = Http3Clients.connected(health);
@@ -145,7 +141,8 @@ class ProtocolsIT {
 
     private static String https(EdgeRig rig, String path) throws Exception {
         URI uri = URI.create("https://127.0.0.1:" + rig.port() + path);
-        try (HttpClient client = HttpClient.newBuilder().sslContext(trustAll()).build()) {
+        try (HttpClient client =
+                HttpClient.newBuilder().sslContext(TestCertificates.trustAll()).build()) {
             HttpRequest request = HttpRequest.newBuilder(uri).build();
             return client.send(request, HttpResponse.BodyHandlers.ofString()).body();
         }
@@ -169,39 +166,5 @@ class ProtocolsIT {
             }
         }
         return HexFormat.of().formatHex(digest.digest());
-    }
-
-    static SSLContext trustAll() throws Exception {
-        SSLContext context = SSLContext.getInstance("TLS");
-        context.init(null, new TrustManager[] {new TrustAllManager()}, new SecureRandom());
-        return context;
-    }
-
-    /** Accepts the development certificate under any name. */
-    private static final class TrustAllManager extends X509ExtendedTrustManager {
-        @Override
-        public void checkClientTrusted(X509Certificate[] chain, String type) {}
-
-        @Override
-        public void checkServerTrusted(X509Certificate[] chain, String type) {}
-
-        @Override
-        public void checkClientTrusted(
-                X509Certificate[] chain, String type, java.net.Socket socket) {}
-
-        @Override
-        public void checkServerTrusted(
-                X509Certificate[] chain, String type, java.net.Socket socket) {}
-
-        @Override
-        public void checkClientTrusted(X509Certificate[] chain, String type, SSLEngine engine) {}
-
-        @Override
-        public void checkServerTrusted(X509Certificate[] chain, String type, SSLEngine engine) {}
-
-        @Override
-        public X509Certificate[] getAcceptedIssuers() {
-            return new X509Certificate[0];
-        }
     }
 }

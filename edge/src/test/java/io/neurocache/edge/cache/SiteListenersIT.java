@@ -125,7 +125,7 @@ class SiteListenersIT {
     private String https(String method, String target, String... fields) throws Exception {
         try (SSLSocket socket =
                 (SSLSocket)
-                        ProtocolsIT.trustAll()
+                        TestCertificates.trustAll()
                                 .getSocketFactory()
                                 .createSocket(InetAddress.getLoopbackAddress(), httpsPort)) {
             SSLParameters parameters = socket.getSSLParameters();
@@ -215,7 +215,7 @@ class SiteListenersIT {
         for (String host : List.of("other.test", "192.0.2.1", "other.test")) {
             try (SSLSocket socket =
                     (SSLSocket)
-                            ProtocolsIT.trustAll()
+                            TestCertificates.trustAll()
                                     .getSocketFactory()
                                     .createSocket(InetAddress.getLoopbackAddress(), httpsPort)) {
                 SSLParameters parameters = socket.getSSLParameters();

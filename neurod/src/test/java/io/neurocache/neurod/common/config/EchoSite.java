@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * Runs an origins.yaml on a {@link VirtualEdge}. Each origin that it names is replaced by one that
  * responds with its name followed by the request. Confined to the test's thread.
  */
-final class EchoSite implements AutoCloseable {
+public final class EchoSite implements AutoCloseable {
     private static final Pattern ORIGIN =
             Pattern.compile("(?<=origin: \"?)(https?|unix):[^\\s\",]+");
 
@@ -31,26 +31,26 @@ final class EchoSite implements AutoCloseable {
     private volatile List<String> fields = List.of();
 
     /** A response as the client got it. */
-    record Response(String text) {
-        int status() {
+    public record Response(String text) {
+        public int status() {
             return Integer.parseInt(text.split(" ", 3)[1]);
         }
 
         /** Returns the first value of a field; null if there is none. */
-        @Nullable String field(String name) {
+        public @Nullable String field(String name) {
             return fieldOf(text.split("\r\n\r\n", 2)[0], name);
         }
 
-        String body() {
+        public String body() {
             return text.split("\r\n\r\n", 2)[1];
         }
 
         /** Returns a field of the request that the origin got; null if it had none. */
-        @Nullable String received(String name) {
+        public @Nullable String received(String name) {
             return fieldOf(body(), name);
         }
 
-        boolean isHit() {
+        public boolean isHit() {
             return String.valueOf(field("Cache-Status")).contains("; hit");
         }
 
@@ -60,7 +60,7 @@ final class EchoSite implements AutoCloseable {
         }
     }
 
-    EchoSite(Path folder, String host, String yaml) throws IOException, ConfigException {
+    public EchoSite(Path folder, String host, String yaml) throws IOException, ConfigException {
         this.host = host;
         String text =
                 ORIGIN.matcher(yaml)
@@ -73,7 +73,7 @@ final class EchoSite implements AutoCloseable {
     }
 
     /** Runs the first configuration on a documentation page that mentions the host. */
-    static EchoSite ofPage(Path folder, String name, String host)
+    public static EchoSite ofPage(Path folder, String name, String host)
             throws IOException, ConfigException {
         Path page = MarkdownFiles.PROJECT.resolve("docs").resolve(name);
         String yaml =
@@ -101,31 +101,31 @@ final class EchoSite implements AutoCloseable {
     }
 
     /** Sets what all origins respond with from now on. */
-    void responds(int newStatus, String... newFields) {
+    public void responds(int newStatus, String... newFields) {
         status = newStatus;
         fields = List.of(newFields);
     }
 
-    Response get(String target, String... requestFields) throws IOException {
+    public Response get(String target, String... requestFields) throws IOException {
         return send("GET", target, requestFields);
     }
 
-    Response send(String method, String target, String... requestFields) throws IOException {
+    public Response send(String method, String target, String... requestFields) throws IOException {
         return new Response(edge.ask(method, host, target, requestFields));
     }
 
     /** Requests a target until it is served from the cache, which takes two requests. */
-    void store(String target, String... requestFields) throws IOException {
+    public void store(String target, String... requestFields) throws IOException {
         get(target, requestFields);
         Response second = get(target, requestFields);
         assertTrue(second.isHit(), second::text);
     }
 
-    void pass(Duration duration) {
+    public void pass(Duration duration) {
         edge.pass(duration);
     }
 
-    void stopOrigins() {
+    public void stopOrigins() {
         origins.values().forEach(FakeOrigin::close);
     }
 

@@ -1,4 +1,4 @@
-package io.neurocache.neurod.common.config;
+package io.neurocache.neurod.cluster.recognition;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -9,7 +9,11 @@ import io.neurocache.edge.model.config.Site;
 import io.neurocache.edge.model.insight.OriginSample;
 import io.neurocache.edge.testing.FakeOrigin;
 import io.neurocache.edge.testing.VirtualEdge;
-import io.neurocache.neurod.cluster.recognition.Recognizer;
+import io.neurocache.neurod.common.config.EchoSite;
+import io.neurocache.neurod.common.config.Origins;
+import io.neurocache.neurod.common.config.OriginsFile;
+import io.neurocache.neurod.common.config.Preset;
+import io.neurocache.neurod.common.config.Recognitions;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.file.Files;

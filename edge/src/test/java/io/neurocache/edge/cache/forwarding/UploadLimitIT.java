@@ -1,4 +1,4 @@
-package io.neurocache.edge.cache;
+package io.neurocache.edge.cache.forwarding;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -12,6 +12,7 @@ import io.neurocache.edge.testing.EdgeRig;
 import io.neurocache.edge.testing.FakeOrigin;
 import io.neurocache.edge.testing.Http2Frames;
 import io.neurocache.edge.testing.Rules;
+import io.neurocache.edge.testing.TestCertificates;
 import java.io.ByteArrayInputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -62,7 +63,7 @@ class UploadLimitIT {
             URI uri = URI.create("https://127.0.0.1:" + rig.port() + "/a");
             HttpClient client =
                     HttpClient.newBuilder()
-                            .sslContext(ProtocolsIT.trustAll())
+                            .sslContext(TestCertificates.trustAll())
                             .version(version)
                             .build();
 

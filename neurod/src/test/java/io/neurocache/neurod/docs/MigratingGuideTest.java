@@ -1,4 +1,4 @@
-package io.neurocache.neurod.common.config;
+package io.neurocache.neurod.docs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.neurocache.neurod.common.config.EchoSite;
 import io.neurocache.neurod.common.config.EchoSite.Response;
 import java.nio.file.Files;
 import java.nio.file.Path;

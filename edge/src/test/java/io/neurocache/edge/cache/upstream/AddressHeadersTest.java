@@ -1,11 +1,9 @@
-package io.neurocache.edge.cache;
+package io.neurocache.edge.cache.upstream;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
-import io.neurocache.edge.cache.upstream.ClientRequest;
-import io.neurocache.edge.cache.upstream.UpstreamRequestBuilder;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.HttpVersion;
 import io.neurocache.edge.http.RequestHead;

@@ -1,4 +1,4 @@
-package io.neurocache.edge.cache;
+package io.neurocache.edge.cache.forwarding;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -10,6 +10,7 @@ import io.neurocache.edge.testing.Await;
 import io.neurocache.edge.testing.Conversation;
 import io.neurocache.edge.testing.EdgeRig;
 import io.neurocache.edge.testing.FakeOrigin;
+import io.neurocache.edge.testing.TestCertificates;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
@@ -124,7 +125,7 @@ class WebSocketIT {
 
     private static void echoOverTls(EdgeRig rig) throws Exception {
         try (Socket client =
-                ProtocolsIT.trustAll()
+                TestCertificates.trustAll()
                         .getSocketFactory()
                         .createSocket(InetAddress.getLoopbackAddress(), rig.port())) {
             assertThat(open(client)).startsWith("HTTP/1.1 101 ");

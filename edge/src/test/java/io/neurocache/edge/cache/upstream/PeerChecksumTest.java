@@ -1,4 +1,4 @@
-package io.neurocache.edge.cache;
+package io.neurocache.edge.cache.upstream;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,7 +1,8 @@
-package io.neurocache.neurod.common.config;
+package io.neurocache.neurod.docs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.neurocache.neurod.common.config.EchoSite;
 import io.neurocache.neurod.common.config.EchoSite.Response;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;

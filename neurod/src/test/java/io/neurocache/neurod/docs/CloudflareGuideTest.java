@@ -1,9 +1,9 @@
-package io.neurocache.neurod.common.config;
+package io.neurocache.neurod.docs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.neurocache.neurod.common.config.EchoSite;
 import io.neurocache.neurod.common.config.EchoSite.Response;
-import io.neurocache.neurod.docs.MarkdownFiles;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -1,4 +1,4 @@
-package io.neurocache.edge.cache;
+package io.neurocache.edge.client.pool;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
