@@ -56,7 +56,7 @@ enum PrivacyBug implements SimulatedBug {
     SIGNED_IN_VISITOR_GETS_ANY_HIT(
             2, "edge/cache/Lookup.java", "[request.mayGet(object.head())]", "true"),
     SIGNED_IN_VISITOR_GETS_ANY_FILL(
-            210, "edge/cache/Miss.java", "[request.mayGet(response)]", "true"),
+            218, "edge/cache/Miss.java", "[request.mayGet(response)]", "true"),
     EXTENSION_MAKES_A_STATIC_FILE(
             2,
             "edge/http/rules/SharingRules.java",
@@ -70,7 +70,7 @@ enum PrivacyBug implements SimulatedBug {
 
     // Rule 5
     VISITOR_REMOVES_THE_COPY(
-            467, "edge/http/rules/SharingRules.java", "[!sender.isVisitor()]", "true"),
+            492, "edge/http/rules/SharingRules.java", "[!sender.isVisitor()]", "true"),
 
     // The node's own request
     OWN_REQUEST_KEEPS_A_HEADER(
@@ -98,7 +98,7 @@ enum PrivacyBug implements SimulatedBug {
             "[put(key, Hint.CACHEABLE, outlook, OF_OUTLOOKS);]",
             ""),
     RANGE_REQUEST_IS_REPEATED(
-            38, "edge/cache/fill/Fill.java", "wantsPart && [excerpt == null]", "true");
+            94, "edge/cache/fill/Fill.java", "wantsPart && [excerpt == null]", "true");
 
     private final long seed;
     private final List<Place> places;
