@@ -274,6 +274,7 @@ class NodeCommandsIT {
         assertEquals(List.of(), targets);
         statuses.put("/purge", 400);
         assertEquals(2, run("cache", "purge", "/img/*"));
+        assertThat(err.toString(UTF_8).lines()).last().asString().contains("help", "cache purge");
     }
 
     @Test

@@ -163,6 +163,14 @@ class TokenCommandsIT {
     }
 
     @Test
+    void aLoopbackAddressIsNotOfferedToOtherMachines() {
+        assertEquals(0, run("token", "create", "--scope", "purge"));
+        assertThat(err.toString(UTF_8))
+                .contains("--edge-listen", "on this machine: neuroctl login https://127.0.0.1:")
+                .doesNotContain("on another machine");
+    }
+
+    @Test
     void aPrefixBecomesPartOfTheScope() {
         assertEquals(0, run("token", "create", "--scope", "upload"));
         assertEquals(0, run("token", "create", "--scope", "upload", "--prefix", "a/"));

@@ -308,6 +308,7 @@ final class DaemonIT {
         try (Running running = start()) {
             apply(running.node, TWO_ROUTES);
             running.awaitReport(1, "");
+            assertThat(running.reports(2).get(1)).startsWith("not confirmed; a busy or");
             assertEquals(2, running.routes());
             assertEquals(
                     2, settings().origins().routes().list().size(), "the next start uses them");

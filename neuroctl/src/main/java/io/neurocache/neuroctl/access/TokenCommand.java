@@ -143,10 +143,18 @@ public sealed interface TokenCommand extends Action {
             } catch (RaftClientException e) {
                 io.info("some nodes may not accept the token yet: " + e.getMessage());
             }
-            io.info(
-                    scopeName.contains(TokenList.OBJECTS)
-                            ? "to use the token, send it as a password or bearer token to " + urls
-                            : "to use the token on another machine: neuroctl login " + urls);
+            io.info(instructions(scopeName, urls));
+        }
+
+        private static String instructions(String scopeName, String urls) {
+            if (scopeName.contains(TokenList.OBJECTS)) {
+                return "to use the token, send it as a password or bearer token to " + urls;
+            }
+            return urls.contains("://127.")
+                    ? "other machines need a non-loopback address (see --edge-listen); to use the"
+                            + " token on this machine: neuroctl login "
+                            + urls
+                    : "to use the token on another machine: neuroctl login " + urls;
         }
 
         private String scopeName() throws CommandException {

@@ -586,9 +586,7 @@ public final class EdgeClient {
 
         private CommandException failure(String text) {
             return switch (status) {
-                case 400 ->
-                        CommandException.usage(
-                                text, "see docs/reference/api.md for the request format");
+                case 400 -> CommandException.usage(text);
                 case 401, 403 ->
                         new CommandException(
                                 ExitCode.UNAUTHORIZED,

@@ -243,8 +243,8 @@ public final class ClusterConfig {
             problems.put(
                     each,
                     report.orElse(
-                            "not confirmed; the node will apply this version when it reconnects,"
-                                    + " unless it uses its own --origins file"));
+                            "not confirmed; a busy or disconnected node will apply this version"
+                                    + " later, unless it uses its own --origins file"));
         }
         return problems;
     }
