@@ -456,7 +456,6 @@ export interface PolicyLine {
     src?: number;
     name: string;
     action: string;
-    reward: number | null;
     fallback: boolean;
 }
 /**
@@ -776,7 +775,7 @@ export const requiredFields: Readonly<Record<string, Readonly<Record<string, str
     "evict": { seq: "number", t: "number", node: "number", key: "string", bytes: "number", policy: "string", sample: "number" },
     "purge": { seq: "number", t: "number", node: "number", scope: "string", names: "array", soft: "boolean", count: "number", index: "number", by: "number" },
     "prefetch": { seq: "number", t: "number", node: "number", key: "string", sample: "number", score: "number?", reason: "string" },
-    "policy": { seq: "number", t: "number", node: "number", name: "string", action: "string", reward: "number?", fallback: "boolean" },
+    "policy": { seq: "number", t: "number", node: "number", name: "string", action: "string", fallback: "boolean" },
     "alert": { seq: "number", t: "number", node: "number", id: "string", severity: "string", subject: "string", since: "number", count: "number", message: "string", hint: "string", state: "string" },
     "annotation": { seq: "number", t: "number", node: "number", text: "string" },
     "reload": { seq: "number", t: "number", node: "number", ok: "boolean", changed: "string", error: "string" },

@@ -6,8 +6,7 @@ import { isObject, jsonOrNull, parseLine, type WireEvent } from "./wire";
 export type Connection =
     | { phase: "connecting" }
     | { phase: "open" }
-    | { phase: "reconnecting"; attempt: number; retryAt: number; reason: string }
-    | { phase: "offline"; retryAt: number; reason: string }
+    | { phase: "reconnecting" | "offline"; retryAt: number }
     | { phase: "unauthorized" }
     | { phase: "closed" };
 
@@ -19,8 +18,6 @@ export interface WireListener {
      */
     onReset(reason: string): void;
     onConnection(connection: Connection): void;
-    /** Called whenever data arrives, including keep-alive comments. */
-    onActivity(): void;
 }
 
 /** The number of consecutive failures after which the connection is reported as offline. */
@@ -80,7 +77,6 @@ export class WireStream {
     private async connect(): Promise<void> {
         const abort = new AbortController();
         this.abort = abort;
-        let reason = "the node closed the stream";
         let waitMs: number | null = null;
         try {
             await this.read(abort);
@@ -90,10 +86,9 @@ export class WireStream {
                 return;
             }
             if (error instanceof StreamError) waitMs = error.retryAfterMs;
-            reason = error instanceof StreamError ? error.message : "the node is not responding";
         }
         // Ignore the outcome if the stream was stopped or restarted in the meantime.
-        if (this.abort === abort) this.scheduleRetry(reason, waitMs);
+        if (this.abort === abort) this.scheduleRetry(waitMs);
     }
 
     private async read(abort: AbortController): Promise<void> {
@@ -131,7 +126,6 @@ export class WireStream {
                 if (done || this.abort !== abort) return;
                 clearTimeout(watchdog);
                 watchdog = setTimeout(() => abort.abort(), SILENCE_MS);
-                this.listener.onActivity();
                 parser.push(decoder.decode(value, { stream: true }));
             }
         } finally {
@@ -155,18 +149,15 @@ export class WireStream {
         if (events.length > 0) this.listener.onEvents(events);
     }
 
-    private scheduleRetry(reason: string, waitMs: number | null): void {
+    private scheduleRetry(waitMs: number | null): void {
         this.failures++;
         // Start with a short backoff, because the node may just be restarting. The jitter keeps
         // open dashboards from all reconnecting at the same time.
         const backoff = this.retryMs * 2 ** (this.failures - 1) * (0.3 + 0.4 * Math.random());
         const delay = waitMs ?? Math.min(backoff, MAX_DELAY_MS);
         const retryAt = Date.now() + delay;
-        this.listener.onConnection(
-            this.failures < OFFLINE_AFTER
-                ? { phase: "reconnecting", attempt: this.failures, retryAt, reason }
-                : { phase: "offline", retryAt, reason },
-        );
+        const phase = this.failures < OFFLINE_AFTER ? "reconnecting" : "offline";
+        this.listener.onConnection({ phase, retryAt });
         this.timer = setTimeout(() => void this.connect(), delay);
     }
 }

@@ -22,7 +22,7 @@ export interface Explanation {
         took: number | null;
         error: string;
     } | null;
-    stored: { bytes: number; variants: number } | null;
+    stored: { bytes: number } | null;
     /** The predicted demand for the object, and the decision that the node bases on it. */
     forecast: { text: string; decision: string; files: readonly string[] } | null;
     node: number;
@@ -65,9 +65,7 @@ export function readExplanation(value: unknown): Explanation | null {
         route: isObject(value.route) ? readRoute(value.route) : null,
         rules: list(object(value, "route"), "rules").filter(isObject).map(readRule),
         origin: isObject(value.origin) ? readOrigin(value.origin) : null,
-        stored: isObject(value.stored)
-            ? { bytes: number(value.stored, "bytes"), variants: number(value.stored, "variants") }
-            : null,
+        stored: isObject(value.stored) ? { bytes: number(value.stored, "bytes") } : null,
         forecast: isObject(value.forecast) ? readForecast(value.forecast) : null,
         node: number(value, "node"),
         edges: list(value, "edges")

@@ -63,12 +63,6 @@ function apply(state: ClusterState, event: WireEvent): ClusterState {
             return markReachable(state, event);
         case "node-down":
             return markUnreachable(state, event);
-        case "policy":
-            return withNode(state, event.node, {
-                action: event.action,
-                reward: event.reward,
-                fallback: event.fallback,
-            });
         case "slab":
             return withNode(state, event.node, {
                 slab: withCells(nodeOf(state, event.node)?.slab ?? EMPTY_SLAB, event),
@@ -83,6 +77,7 @@ function apply(state: ClusterState, event: WireEvent): ClusterState {
         case "evict":
         case "purge":
         case "prefetch":
+        case "policy":
         case "alert":
         case "annotation":
         case "reload":

@@ -58,10 +58,6 @@ export interface NodeState {
      * progress.
      */
     snap: { t: number; bytes: number; phase: "begin" | "end" } | null;
-    /** The active eviction policy. */
-    action: string;
-    reward: number | null;
-    fallback: boolean | null;
     slab: SlabCells;
     metrics: Metrics | null;
     metricsAt: number | null;
@@ -142,9 +138,6 @@ export function unknownNode(id: number): NodeState {
         match: null,
         misses: [],
         snap: null,
-        action: "",
-        reward: null,
-        fallback: null,
         slab: EMPTY_SLAB,
         metrics: null,
         metricsAt: null,

@@ -63,9 +63,6 @@ export class Dashboard {
                 onEvents: (events) => this.receive(events),
                 onReset: (reason) => this.reset(reason),
                 onConnection: (connection) => this.setConnection(connection),
-                onActivity: () => {
-                    this.view = { ...this.view, lastActivityAt: Date.now() };
-                },
             },
             () => this.journal.lastSeq,
         );

@@ -29,8 +29,6 @@ export interface View {
     skipsIdle: boolean;
     /** The number of events received since the view was paused. */
     newCount: number;
-    /** When data last arrived from the node, according to the browser's clock. */
-    lastActivityAt: number | null;
     /**
      * How far the node's clock is ahead of the browser's clock in milliseconds, or 0 if the
      * difference is negligible.
@@ -74,7 +72,6 @@ export const FIRST_VIEW: View = {
     speed: 1,
     skipsIdle: false,
     newCount: 0,
-    lastActivityAt: null,
     clockOffset: 0,
     dropped: 0,
     notice: null,

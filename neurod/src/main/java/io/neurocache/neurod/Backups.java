@@ -108,7 +108,7 @@ record Backups(Path directory, int node, long reserveBytes) {
         Files.createDirectories(directory, AtomicFiles.mode("rwx------"));
         Path partial = directory.resolve("n" + node + "-" + clusterId + ".tmp");
         Files.deleteIfExists(partial);
-        if (DiskSpace.of(directory).usableBytes() - Files.size(snapshot) < reserveBytes) {
+        if (DiskSpace.usableBytes(directory) - Files.size(snapshot) < reserveBytes) {
             throw new IOException(
                     "less than " + (reserveBytes >> 20) + " MiB would remain free in " + directory);
         }

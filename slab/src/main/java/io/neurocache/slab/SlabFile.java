@@ -184,7 +184,7 @@ final class SlabFile implements AutoCloseable {
         long before = channel.size();
         boolean grows = before < bytes;
         try {
-            if (grows && DiskSpace.of(path).usableBytes() < bytes - channel.size()) {
+            if (grows && DiskSpace.usableBytes(path) < bytes - channel.size()) {
                 // Fail early, because the allocation could not succeed and would temporarily take
                 // the last free blocks away from other programs.
                 throw noSpace(bytes, Preallocation.NO_SPACE);
@@ -205,7 +205,7 @@ final class SlabFile implements AutoCloseable {
     }
 
     private SlabException noSpace(long bytes, int error) throws IOException {
-        long available = DiskSpace.of(path).usableBytes();
+        long available = DiskSpace.usableBytes(path);
         String cause = error == Preallocation.NO_SPACE ? "" : " (error " + error + ")";
         return new SlabException(
                 "cannot allocate the slab file %s: it needs %s bytes, but only %s are available%s"

@@ -168,7 +168,7 @@ class RecoveryTest {
     @Test
     void fullDiskIsReportedAtOpenWithBothSizes() throws IOException {
         long size = SlabConfig.MAX_SIZE_BYTES;
-        assumeTrue(DiskSpace.of(directory).usableBytes() < size);
+        assumeTrue(DiskSpace.usableBytes(directory) < size);
         Path large = directory.resolve("large");
         SlabException e =
                 assertThrows(

@@ -86,7 +86,7 @@ final class DiagnosticsApi {
     AdminReply.Host host() {
         Long disk;
         try {
-            disk = DiskSpace.of(data).usableBytes();
+            disk = DiskSpace.usableBytes(data);
         } catch (IOException _) {
             disk = null; // The health checks report this failure separately.
         }

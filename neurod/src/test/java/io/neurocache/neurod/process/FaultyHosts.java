@@ -181,7 +181,7 @@ final class FaultyHosts implements Ground, AutoCloseable {
         Path filler = data(node).resolve("filler");
         // The file does not fit, but it keeps the blocks that were allocated before the failure.
         if (StartFailuresIT.run("fallocate", "--length", "1g", filler.toString())
-                || DiskSpace.of(filler).usableBytes() > 1 << 20) {
+                || DiskSpace.usableBytes(filler) > 1 << 20) {
             throw new IOException("cannot fill " + data(node));
         }
         PurgeTraffic.pass(millis);

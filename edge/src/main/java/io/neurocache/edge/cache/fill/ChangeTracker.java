@@ -110,9 +110,7 @@ public final class ChangeTracker {
                         object,
                         Math.max(ageMillis(object), lifetime),
                         StaleRule.NEW_CLIENT),
-                counts.refetches() == 0
-                        ? null
-                        : new RouteChanges(route.site(), route.name(), kind, counts));
+                counts.refetches() == 0 ? null : new RouteChanges(route.site(), kind, counts));
     }
 
     private long ageMillis(ObjectRef object) {

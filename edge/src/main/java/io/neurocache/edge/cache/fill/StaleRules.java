@@ -101,7 +101,7 @@ public final class StaleRules {
             for (ContentKind kind : ContentKind.values()) {
                 StaleRule.Counts counts = entry.rule.counts(kind);
                 if (counts.refetches() > 0) {
-                    all.add(new RouteChanges(entry.site, entry.route, kind, counts));
+                    all.add(new RouteChanges(entry.site, kind, counts));
                 }
             }
         }

@@ -6,7 +6,5 @@ import io.neurocache.base.staleness.StaleRule;
 /**
  * One edge's statistics on how often a route's expired responses had changed, for one kind of
  * content.
- *
- * @param route the name of the route, as it appears in the metrics
  */
-public record RouteChanges(String site, String route, ContentKind kind, StaleRule.Counts counts) {}
+public record RouteChanges(String site, ContentKind kind, StaleRule.Counts counts) {}

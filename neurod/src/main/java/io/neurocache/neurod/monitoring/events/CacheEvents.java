@@ -246,18 +246,7 @@ final class CacheEvents {
             return;
         }
         lastPolicy = action;
-        double reward = guard.map(CacheEvents::reward).orElse(Double.NaN);
         boolean isFallback = guard.filter(stats -> stats.live() != Expert.LEARNED).isPresent();
-        publisher.accept(new EventBody.Policy(eviction.label(), action, reward, isFallback));
-    }
-
-    /**
-     * Returns the amount by which the active policy's hit ratio exceeds that of S3-FIFO or LRU,
-     * whichever is better, or NaN if no requests have been sampled.
-     */
-    private static double reward(GuardStats guard) {
-        return guard.sampledRequests() == 0
-                ? Double.NaN
-                : guard.liveHitRatio() - Math.max(guard.s3fifoHitRatio(), guard.lruHitRatio());
+        publisher.accept(new EventBody.Policy(eviction.label(), action, isFallback));
     }
 }

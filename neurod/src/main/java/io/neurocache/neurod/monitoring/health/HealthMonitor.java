@@ -305,7 +305,7 @@ public final class HealthMonitor {
     private void disk(List<Finding> found) {
         String name = data.toString();
         try {
-            DiskSpace disk = DiskSpace.of(data);
+            long usableBytes = DiskSpace.usableBytes(data);
             if (!Files.isWritable(data)) {
                 String hint =
                         "Check the disk, because Linux remounts a file system read-only after I/O"
@@ -313,7 +313,7 @@ public final class HealthMonitor {
                 found.add(
                         Kind.DISK_READ_ONLY.about(
                                 name, "The data directory is not writable.", hint));
-            } else if (disk.usableBytes() < MIN_FREE_BYTES) {
+            } else if (usableBytes < MIN_FREE_BYTES) {
                 String message =
                         "The disk is almost full. Pages are still served, but purges and writes may"
                                 + " fail.";

@@ -397,6 +397,9 @@ final class PeerWatch {
     private synchronized void probed(
             Peer peer, Transport transport, Probed probed, long sentMillis) {
         peer.inFlight.remove(transport);
+        if (probed.result() instanceof Probe.Silence(String reason)) {
+            LOG.debug("n{} did not respond to a probe: {}", peer.member, reason);
+        }
         if (!(probed.result() instanceof Probe.NotSent)) {
             peer.results.put(transport, probed);
         }

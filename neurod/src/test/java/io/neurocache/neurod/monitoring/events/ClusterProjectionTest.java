@@ -91,7 +91,7 @@ class ClusterProjectionTest {
         apply(2, "leader", "\"id\":2,\"term\":7");
         apply(1, "leader", "\"id\":2,\"term\":7");
         apply(2, "commit", "\"index\":9,\"applied\":8,\"term\":7,\"role\":\"leader\"");
-        apply(2, "policy", "\"name\":\"ppo\",\"action\":\"lru\",\"reward\":0,\"fallback\":true");
+        apply(2, "policy", "\"name\":\"ppo\",\"action\":\"lru\",\"fallback\":true");
         apply(2, "stats", "\"stats\":{\"a\":[1,{\"b\":null}]}");
         apply(2, "node-down", "\"id\":3,\"reason\":\"no message for 2 s\"");
 

@@ -109,7 +109,7 @@ final class RealDisk implements Disk {
 
     @Override
     public long usableBytes(Path directory) throws IOException {
-        return DiskSpace.of(directory).usableBytes();
+        return DiskSpace.usableBytes(directory);
     }
 
     /**

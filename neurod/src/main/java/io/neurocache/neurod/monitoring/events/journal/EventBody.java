@@ -102,8 +102,7 @@ public sealed interface EventBody {
 
     /** Reports that the active eviction policy has changed. */
     @JsonTypeName("policy")
-    record Policy(String name, String action, @Measured double reward, boolean fallback)
-            implements EventBody {}
+    record Policy(String name, String action, boolean fallback) implements EventBody {}
 
     /** Reports that a problem found by a health check has started, changed or ended. */
     @JsonTypeName("alert")
