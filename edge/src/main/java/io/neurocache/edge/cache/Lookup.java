@@ -467,7 +467,7 @@ final class Lookup {
         if (attempt.isFirst()) {
             countHit(request, action, detail);
         }
-        if (!request.isCopy()) {
+        if (!request.isCopyingAhead()) {
             object.recordHit();
         }
 

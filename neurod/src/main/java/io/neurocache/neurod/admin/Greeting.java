@@ -154,7 +154,7 @@ public record Greeting(Edge edge, OperatorHandler handler, Origins origins, Prin
      */
     private static String describeStatus(UrlReport report, OriginResponse response) {
         Route route = report.route();
-        if (response.status() == 404 && route != null && route.notFound().isOn()) {
+        if (response.status() == 404 && route != null && route.staticSite().isOn()) {
             return "Not found. Check that the folder contains index.html, and that the node is"
                     + " allowed to read it.";
         }

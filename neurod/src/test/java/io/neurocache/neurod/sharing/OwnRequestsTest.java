@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.neurocache.edge.client.OwnRequest;
 import io.neurocache.edge.client.Purpose;
 import io.neurocache.edge.http.glob.Glob;
-import io.neurocache.edge.model.config.NotFoundPage;
 import io.neurocache.edge.model.config.RouteKey;
 import io.neurocache.edge.model.config.Routes;
 import io.neurocache.edge.model.config.Rule;
 import io.neurocache.edge.model.config.S3Access;
+import io.neurocache.edge.model.config.StaticSite;
 import io.neurocache.edge.testing.Call;
 import io.neurocache.edge.testing.EdgeRig;
 import io.neurocache.edge.testing.FakeOrigin;
@@ -184,7 +184,7 @@ class OwnRequestsTest {
     private void serveBucket() {
         Rule rule =
                 Rules.of(Glob.of("**"), List.of(origin.address()))
-                        .with(RouteKey.NOT_FOUND, NotFoundPage.OFF)
+                        .with(RouteKey.NOT_FOUND, StaticSite.OFF)
                         .with(RouteKey.ERROR_TTL, Duration.ZERO)
                         .with(RouteKey.S3, new S3Access("eu-central-1", "id", "secret", ""));
         rig.edge().activate(new Routes(List.of(rule)));

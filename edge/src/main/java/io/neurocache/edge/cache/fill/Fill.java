@@ -131,8 +131,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Client requests join a read-ahead, which they often catch up with, and send their own request
  * if it fails. They never join another prefetch, but are deferred until the prefetch ends or one
  * second has passed, after which the prefetch continues only for peers. No request waits for a
- * {@linkplain FillRequest#isCopy copy}, whose source may be farther away than the origin. The
- * request starts its own fill, which supersedes the copy.
+ * {@linkplain FillRequest#isCopyingAhead copy}, whose source may be farther away than the origin.
+ * The request starts its own fill, which supersedes the copy.
  *
  * <p>The fill owns the upstream call, its {@link FillBudget} account, a reference to the response
  * being validated, the space for the new response, and the waiting requests. Every fill ends
@@ -314,7 +314,7 @@ final class Fill implements OriginListener {
 
         boolean usesPeers = isShared && mayUsePeers();
         this.path =
-                usesPeers && request.isCopy() && request.firstHop() != Hop.ORIGIN
+                usesPeers && request.isCopyingAhead() && request.firstHop() != Hop.ORIGIN
                         ? upstreams.pathTo(request.key(), request.holders())
                         : upstreams.path(
                                 request.client(),
@@ -351,7 +351,7 @@ final class Fill implements OriginListener {
      */
     boolean isJoinable(boolean needsVisitor, Hop firstHop) {
         return purgeGuard.isCurrent()
-                && !request.isCopy()
+                && !request.isCopyingAhead()
                 && path.hasReached(firstHop)
                 && !(needsVisitor && request.isPrefetch());
     }
@@ -1334,7 +1334,7 @@ final class Fill implements OriginListener {
                 isAwaitingUpload()
                         ? new OriginFailure(Kind.ABSENT, cause.origin(), cause.detail())
                         : cause;
-        if (!request.isCopy()) {
+        if (!request.isCopyingAhead()) {
             reports.failed(request.key(), failure, state instanceof Storing);
         }
         switch (state) {

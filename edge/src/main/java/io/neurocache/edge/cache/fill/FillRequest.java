@@ -81,7 +81,7 @@ public record FillRequest(
     }
 
     /** Returns whether the request was created by {@link #asCopyFrom}. */
-    boolean isCopy() {
+    boolean isCopyingAhead() {
         return !holders.isEmpty();
     }
 

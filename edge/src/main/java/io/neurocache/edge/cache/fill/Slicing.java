@@ -45,7 +45,7 @@ final class Slicing {
                         || response.head().fields().contains(ReprDigest.NAME))) {
             return false;
         }
-        return !mayHaveToken(request, response)
+        return !mayBeSingleUse(request, response)
                 && !hints.has(request.key(), Hint.UNSLICED)
                 && Slices.areSupported(response.head(), clock.millis());
     }
@@ -59,14 +59,14 @@ final class Slicing {
         if (length > store.maxBodyBytes(limits)) {
             return Storability.Reason.TOO_LARGE;
         }
-        return mayHaveToken(request, response) ? Storability.Reason.FIRST_VISIT : null;
+        return mayBeSingleUse(request, response) ? Storability.Reason.FIRST_VISIT : null;
     }
 
     /**
-     * Returns whether the URL may contain a single-use token, with which a second request would
-     * fail.
+     * Returns whether a second request for the URL might fail. Any query counts, even one that does
+     * not look like a token, because a mistake would break the download.
      */
-    private static boolean mayHaveToken(FillRequest request, Storability.Store response) {
+    private static boolean mayBeSingleUse(FillRequest request, Storability.Store response) {
         return request.key().contains("?") && !Storability.hasStatedLifetime(response.freshness());
     }
 

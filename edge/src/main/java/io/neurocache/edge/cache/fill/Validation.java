@@ -6,7 +6,6 @@ import io.neurocache.edge.http.ChangeRecord;
 import io.neurocache.edge.http.CopyVersion;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.PeerResponseInfo;
-import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.ResponseHead;
 import io.neurocache.edge.http.rules.CacheKey;
 import io.neurocache.edge.http.rules.CacheTag;
@@ -108,20 +107,13 @@ final class Validation implements AutoCloseable {
      * out, because the write may not have changed them.
      */
     FetchRequest withValidators(FetchRequest fetch) {
-        RequestHead toPeers = fetch.toPeers();
-        return new FetchRequest(
-                fetch.key(),
-                fetch.routeHash(),
-                fetch.path(),
-                toPeers == null
-                        ? null
-                        : CopyVersion.of(stored(), stale.bodyLength(), stale.checksum())
+        return fetch.withRequests(
+                toPeers ->
+                        CopyVersion.of(stored(), stale.bodyLength(), stale.checksum())
                                 .addTo(toPeers),
                 isInvalidated
                         ? fetch.toOrigin()
-                        : Conditional.validationRequest(fetch.toOrigin(), stored()),
-                fetch.origins(),
-                fetch.caller());
+                        : Conditional.validationRequest(fetch.toOrigin(), stored()));
     }
 
     /**

@@ -24,8 +24,8 @@ import java.util.function.Supplier;
 
 /**
  * Fetches the next URLs of a numbered sequence that a client is reading, on routes with {@code
- * prefetch: read-ahead}. {@link Walk} says which URLs come next, and {@link Guesses} says how many
- * may be fetched. The rule is described for operators in docs/reference/prefetching.md.
+ * prefetch: read-ahead}. {@link Walk} says which URLs come next, and {@link UrlGuesses} says how
+ * many may be fetched. The rule is described for operators in docs/reference/prefetching.md.
  *
  * <p>A guess is an ordinary fill with the node's own request, so purges, peers and the sharing
  * rules apply to it. The origin does not see the client, but the fill counts toward that client's
@@ -42,7 +42,7 @@ public final class ReadAhead {
     private final OriginAllowance allowance;
     private final OriginClient origins;
     private final Supplier<Routes> routes;
-    private final Guesses guesses;
+    private final UrlGuesses guesses;
 
     private volatile boolean isEnabled = true;
 
@@ -62,7 +62,7 @@ public final class ReadAhead {
         this.origins = origins;
         this.routes = routes;
         this.guesses =
-                new Guesses(
+                new UrlGuesses(
                         context.clock()::millis,
                         Math.min(CacheRefresher.MAX_BODY_BYTES, store.admissionWindowBytes() / 2));
     }
@@ -88,11 +88,11 @@ public final class ReadAhead {
             return;
         }
         var reader =
-                new Guesses.Reader(
+                new UrlGuesses.Reader(
                         exchange.visitor().client().toString(),
                         request.head().authority() + url.shape(),
                         route.origins());
-        Guesses.Window window = guesses.requested(reader, key, point);
+        UrlGuesses.Window window = guesses.requested(reader, key, point);
         List<long[]> next = window.size() == 0 ? List.of() : window.walk().next(window.size());
         if (next.isEmpty() || !mayFetch(exchange, request)) {
             return;
@@ -158,18 +158,18 @@ public final class ReadAhead {
     }
 
     private void fetch(
-            Exchange exchange, Guesses.Reader reader, List<CacheRequest> next, Outlook outlook) {
+            Exchange exchange, UrlGuesses.Reader reader, List<CacheRequest> next, Outlook outlook) {
         for (CacheRequest each : next) {
             String key = each.key();
-            Guesses.State state = guesses.state(key);
-            if (state == Guesses.State.FAILED) {
+            UrlGuesses.State state = guesses.state(key);
+            if (state == UrlGuesses.State.FAILED) {
                 return;
             }
             CacheRequest own = each.asOwn(outlook.request(Purpose.READ_AHEAD));
             // If responses vary by the client's credentials, no anonymous request can stand in.
             boolean isUseful =
-                    state == Guesses.State.NONE && !own.isSignedIn() && !refresher.isFresh(own);
-            Guesses.Guess guess = isUseful ? guesses.tryStart(reader, key) : null;
+                    state == UrlGuesses.State.NONE && !own.isSignedIn() && !refresher.isFresh(own);
+            UrlGuesses.Guess guess = isUseful ? guesses.tryStart(reader, key) : null;
             if (guess != null) {
                 refresher.readAhead(
                         own,

@@ -471,7 +471,7 @@ public record CacheRequest(
     /**
      * Returns whether a peer sent this request to copy an object that no visitor has asked it for.
      */
-    public boolean isCopy() {
+    public boolean isCopyingAhead() {
         return peer != null && purpose().isPrefetch() && isOnlyIfCached();
     }
 }

@@ -3,6 +3,7 @@ package io.neurocache.edge.cache.upstream;
 import io.neurocache.edge.client.Caller;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.model.config.OriginGroup;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,4 +25,11 @@ public record FetchRequest(
         @Nullable RequestHead toPeers,
         RequestHead toOrigin,
         @Nullable OriginGroup origins,
-        Caller caller) {}
+        Caller caller) {
+    /** Returns the same fetch with changed requests. Peers remain unused if they were before. */
+    public FetchRequest withRequests(
+            UnaryOperator<RequestHead> changeForPeers, RequestHead newToOrigin) {
+        RequestHead newToPeers = toPeers == null ? null : changeForPeers.apply(toPeers);
+        return new FetchRequest(key, routeHash, path, newToPeers, newToOrigin, origins, caller);
+    }
+}

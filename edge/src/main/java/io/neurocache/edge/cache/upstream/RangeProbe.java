@@ -82,20 +82,13 @@ public record RangeProbe(String range) {
      * sends what it has stored.
      */
     public FetchRequest addTo(FetchRequest fetch) {
-        RequestHead toPeers = fetch.toPeers();
-        return new FetchRequest(
-                fetch.key(),
-                fetch.routeHash(),
-                fetch.path(),
-                toPeers == null
-                        ? null
-                        : toPeers.withFields(
+        return fetch.withRequests(
+                toPeers ->
+                        toPeers.withFields(
                                 toPeers.fields().toBuilder()
                                         .add(PeerRequestInfo.NAME, "range=\"" + range + '"')
                                         .build()),
-                fetch.toOrigin().with("Range", range),
-                fetch.origins(),
-                fetch.caller());
+                fetch.toOrigin().with("Range", range));
     }
 
     /**

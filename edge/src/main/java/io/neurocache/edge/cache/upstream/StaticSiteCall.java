@@ -14,8 +14,8 @@ import io.neurocache.edge.http.Tokens;
 import io.neurocache.edge.http.UrlPath;
 import io.neurocache.edge.http.rules.CacheGroups;
 import io.neurocache.edge.http.rules.StaleIfError;
-import io.neurocache.edge.model.config.NotFoundPage;
 import io.neurocache.edge.model.config.OriginGroup;
+import io.neurocache.edge.model.config.StaticSite;
 import io.neurocache.edge.model.config.UrlMap;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -57,7 +57,7 @@ final class StaticSiteCall extends ForwardingCall {
         HTML,
         /** The index page of a folder with the requested name, which causes a redirect. */
         FOLDER,
-        /** The route's {@link NotFoundPage}. */
+        /** The site's page for missing files. */
         SUBSTITUTE
     }
 
@@ -67,7 +67,7 @@ final class StaticSiteCall extends ForwardingCall {
     private final RequestHead request;
     private final Caller caller;
     private final OriginListener listener;
-    private final NotFoundPage page;
+    private final StaticSite site;
     private final boolean isBucket;
     private final String path;
     private boolean isCanceled;
@@ -85,13 +85,13 @@ final class StaticSiteCall extends ForwardingCall {
         this.request = request;
         this.caller = caller;
         this.listener = listener;
-        this.page = group.rules().notFound();
+        this.site = group.rules().staticSite();
         this.isBucket = group.rules().s3() != null;
         this.path = request.target().split("\\?", 2)[0];
     }
 
     OriginCall start() {
-        String file = page.isOn() ? NotFoundPage.withIndex(request.target()) : request.target();
+        String file = site.isOn() ? StaticSite.withIndex(request.target()) : request.target();
         if (!request.isRead() && !request.method().equals("OPTIONS")) {
             loop.execute(() -> respond(405, Fields.of("Allow", "GET, HEAD, OPTIONS")));
         } else if (file.startsWith("/") && UrlPath.of(file).isFile()) {
@@ -115,22 +115,22 @@ final class StaticSiteCall extends ForwardingCall {
     /** Takes the next step after a file was not found. */
     private void tryNext(Step failed, Fields ofError) {
         if (failed == Step.FILE && mayOmitExtension()) {
-            send(Step.HTML, undated().withTarget(NotFoundPage.htmlFile(request.target())));
+            send(Step.HTML, undated().withTarget(StaticSite.htmlFile(request.target())));
         } else if (failed.compareTo(Step.FOLDER) < 0 && folderUrl() != null) {
             send(
                     Step.FOLDER,
-                    unconditional().withMethod("GET").withTarget(path + "/" + NotFoundPage.INDEX));
+                    unconditional().withMethod("GET").withTarget(path + "/" + StaticSite.INDEX));
         } else if (failed == Step.SUBSTITUTE || !hasSubstitute()) {
             respond(404, ofError.toBuilder().addAll(GROUP).build());
         } else {
-            RequestHead head = page.status() == 200 ? undated() : unconditional();
-            send(Step.SUBSTITUTE, head.withTarget(page.path()));
+            RequestHead head = site.notFoundStatus() == 200 ? undated() : unconditional();
+            send(Step.SUBSTITUTE, head.withTarget(site.notFoundPath()));
         }
     }
 
     /** Returns the public URL with a slash added to its path, or null if it cannot be a folder. */
     private @Nullable String folderUrl() {
-        if (!page.isOn() || path.endsWith("/") || path.endsWith(".html")) {
+        if (!site.isOn() || path.endsWith("/") || path.endsWith(".html")) {
             return null;
         }
         String target = path + "/" + request.target().substring(path.length());
@@ -139,12 +139,12 @@ final class StaticSiteCall extends ForwardingCall {
     }
 
     private boolean mayOmitExtension() {
-        return page.isOn() && NotFoundPage.htmlFile(path).equals(path + ".html");
+        return site.isOn() && StaticSite.htmlFile(path).equals(path + ".html");
     }
 
     /** An application's page must not pass for a missing script, image or other file. */
     private boolean hasSubstitute() {
-        return page.isOn() && (NotFoundPage.mayBePage(path) || page.status() == 404);
+        return site.isOn() && (StaticSite.mayBePage(path) || site.notFoundStatus() == 404);
     }
 
     /** A date could match by accident, because the client may have it from another file. */
@@ -214,7 +214,7 @@ final class StaticSiteCall extends ForwardingCall {
          * Returns the URL to redirect the visitor to after this response, or null if there is none.
          */
         private @Nullable String location(ResponseHead head) {
-            if (!page.isOn() || head.status() / 100 != 2 || isMissing(head)) {
+            if (!site.isOn() || head.status() / 100 != 2 || isMissing(head)) {
                 return null;
             }
             return step == Step.FOLDER ? folderUrl() : BucketResponses.redirect(head);
@@ -230,7 +230,7 @@ final class StaticSiteCall extends ForwardingCall {
         private ResponseHead adapted(ResponseHead head) {
             Fields fields =
                     BucketResponses.withoutInternals(
-                            page.isOn()
+                            site.isOn()
                                     ? BucketResponses.ofSiteFile(
                                             head, step == Step.HTML ? file : request.target(), file)
                                     : head.fields());
@@ -238,7 +238,7 @@ final class StaticSiteCall extends ForwardingCall {
                 return head.withFields(fields);
             }
             fields = fields.toBuilder().remove("Last-Modified").addAll(GROUP).build();
-            return step == Step.HTML || page.status() == 200
+            return step == Step.HTML || site.notFoundStatus() == 200
                     ? head.withFields(fields)
                     : new ResponseHead(404, without(fields, OF_PAGE_ITSELF));
         }

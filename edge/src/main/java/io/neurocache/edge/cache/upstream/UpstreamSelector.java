@@ -460,7 +460,7 @@ public final class UpstreamSelector {
             Caller caller,
             OriginListener listener) {
         boolean isStatic =
-                group.rules().notFound().isOn()
+                group.rules().staticSite().isOn()
                         && head.isRead()
                         && bodyLength == 0
                         && !head.fields().contains("Upgrade");

@@ -14,8 +14,8 @@ import io.neurocache.edge.model.coherence.Cluster.Outcome.Committed;
 import io.neurocache.edge.model.coherence.Purge;
 import io.neurocache.edge.model.coherence.Purge.Target;
 import io.neurocache.edge.model.config.NameParser;
-import io.neurocache.edge.model.config.NotFoundPage;
 import io.neurocache.edge.model.config.Routes;
+import io.neurocache.edge.model.config.StaticSite;
 import io.neurocache.edge.model.environment.EdgeContext;
 import io.neurocache.edge.model.exchange.BodyAggregator;
 import io.neurocache.edge.model.exchange.Exchange;
@@ -361,8 +361,7 @@ public final class ObjectApi {
     /** Returns both URLs of a static site's index page, or else only the given name. */
     private static Stream<String> urlsOfFile(String name, Routes routes) {
         return routes.isOnStaticSite(name)
-                ? Stream.of(NotFoundPage.withIndex(name), NotFoundPage.withoutIndex(name))
-                        .distinct()
+                ? Stream.of(StaticSite.withIndex(name), StaticSite.withoutIndex(name)).distinct()
                 : Stream.of(name);
     }
 

@@ -333,7 +333,7 @@ final class Combination {
                     case ANY -> true;
                     case OWN_ORIGIN ->
                             !isForOtherOrigin(each.rule) || each.rule.find(key) == SetCookie.REFUSE;
-                    case SAME_ORIGIN -> !namesOtherOrigin(each.rule);
+                    case OWN_ORIGIN_EVEN_FOR_SITE -> !namesOtherOrigin(each.rule);
                     case BESIDE_ORIGIN -> each.rule.equals(ofOrigin);
                 };
     }

@@ -54,7 +54,7 @@ public record OriginGroup(
                         0,
                         responseTimeout,
                         null,
-                        NotFoundPage.OFF,
+                        StaticSite.OFF,
                         OriginRules.Http2.AUTO,
                         FetchCost.DEFAULT);
         var site = new OriginSite("", List.of(), "", Fields.EMPTY, tls);

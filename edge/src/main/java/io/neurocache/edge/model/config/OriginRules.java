@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param headTimeout how long to wait for response headers when there is no other origin or stale
  *     response to fall back on. It must be at least as long as the response timeout.
  * @param s3 the credentials for an S3-compatible bucket, or null for ordinary origins
- * @param notFound the page for missing files, which also makes the origin a static site
+ * @param staticSite whether the origin is a static site, and its page for missing files
  */
 public record OriginRules(
         Balance balance,
@@ -24,7 +24,7 @@ public record OriginRules(
         int maxRequests,
         Duration headTimeout,
         @Nullable S3Access s3,
-        NotFoundPage notFound,
+        StaticSite staticSite,
         Http2 http2,
         FetchCost cost) {
     public static final int MAX_WEIGHT = 1000;

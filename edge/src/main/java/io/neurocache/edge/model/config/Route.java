@@ -187,7 +187,7 @@ public final class Route {
                 get(RouteKey.MAX_REQUESTS),
                 get(RouteKey.RESPONSE_TIMEOUT, OriginRules.DEFAULT_HEAD_TIMEOUT),
                 find(RouteKey.S3),
-                notFound(),
+                staticSite(),
                 get(RouteKey.HTTP2),
                 get(RouteKey.PRICE));
     }
@@ -286,7 +286,7 @@ public final class Route {
     /** A node that lacks a private bucket's keys finds no files, and must not tell its peers so. */
     private String fileSettings() {
         S3Access access = find(RouteKey.S3);
-        return (notFound().isOn() ? " " + notFound() : "")
+        return (staticSite().isOn() ? " " + staticSite() : "")
                 + (access != null && access.isPublic() ? " unsigned" : "");
     }
 
@@ -296,8 +296,8 @@ public final class Route {
     }
 
     /** Returns the page for missing files, which by default only a bucket has. */
-    public NotFoundPage notFound() {
-        return get(RouteKey.NOT_FOUND, isBucket() ? NotFoundPage.OF_BUCKET : NotFoundPage.OFF);
+    public StaticSite staticSite() {
+        return get(RouteKey.NOT_FOUND, isBucket() ? StaticSite.OF_BUCKET : StaticSite.OFF);
     }
 
     /**

@@ -155,9 +155,9 @@ public final class RouteKey<T> {
                     .shownAs(access -> access.region() + (access.isPublic() ? " (no keys)" : ""))
                     .scope(Scope.BESIDE_ORIGIN);
 
-    /** The page for missing files. {@link Route#notFound} supplies the default. */
-    public static final RouteKey<NotFoundPage> NOT_FOUND =
-            string("not-found", NotFoundPage::parse).scope(Scope.SAME_ORIGIN);
+    /** The page for missing files. {@link Route#staticSite} supplies the default. */
+    public static final RouteKey<StaticSite> NOT_FOUND =
+            string("not-found", StaticSite::parse).scope(Scope.OWN_ORIGIN_EVEN_FOR_SITE);
 
     public static final RouteKey<FetchCost> PRICE =
             of("price", PriceSetting::read)
@@ -426,7 +426,7 @@ public final class RouteKey<T> {
          */
         OWN_ORIGIN,
         /** Like {@link #OWN_ORIGIN}, but a site's value applies only to the site's own origin. */
-        SAME_ORIGIN,
+        OWN_ORIGIN_EVEN_FOR_SITE,
         /** The value must be set in the same rule as an origin, and applies only to that origin. */
         BESIDE_ORIGIN
     }

@@ -519,7 +519,7 @@ public final class Routes {
                 .toList();
     }
 
-    /** Returns whether a URL or URL prefix belongs to a route that has a {@link NotFoundPage}. */
+    /** Returns whether a URL or URL prefix belongs to a {@link StaticSite}. */
     public boolean isOnStaticSite(String name) {
         if (!CacheKey.isPage(name)) {
             return false;
@@ -528,6 +528,6 @@ public final class Routes {
                 new RequestHead(
                         "GET", "", CacheKey.authority(name), CacheKey.target(name), Fields.EMPTY);
         Route route = match(request.authority(), UrlPath.of(request.target()), request);
-        return route != null && route.notFound().isOn();
+        return route != null && route.staticSite().isOn();
     }
 }

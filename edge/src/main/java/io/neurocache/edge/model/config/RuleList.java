@@ -121,10 +121,10 @@ final class RuleList {
     @Nullable Route match(String requested, UrlPath path, RequestHead request) {
         String authority = namesHosts ? HostMap.normalized(requested) : requested;
         Route route = matchWithRewrite(authority, path, request);
-        if (route == null || !route.notFound().isOn()) {
+        if (route == null || !route.staticSite().isOn()) {
             return route;
         }
-        String alias = NotFoundPage.alias(path);
+        String alias = StaticSite.alias(path);
         if (alias.equals(path.target())) {
             return route;
         }

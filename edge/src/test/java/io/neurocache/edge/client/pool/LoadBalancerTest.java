@@ -7,11 +7,11 @@ import io.neurocache.edge.client.Caller;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.address.OriginAddress;
-import io.neurocache.edge.model.config.NotFoundPage;
 import io.neurocache.edge.model.config.OriginGroup;
 import io.neurocache.edge.model.config.OriginRules;
 import io.neurocache.edge.model.config.OriginRules.Balance;
 import io.neurocache.edge.model.config.OriginSite;
+import io.neurocache.edge.model.config.StaticSite;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -36,7 +36,7 @@ class LoadBalancerTest {
                         0,
                         second,
                         null,
-                        NotFoundPage.OFF,
+                        StaticSite.OFF,
                         OriginRules.Http2.AUTO,
                         FetchCost.DEFAULT);
         return new OriginGroup(List.of(addresses), second, second, "", rules, OriginSite.NONE);

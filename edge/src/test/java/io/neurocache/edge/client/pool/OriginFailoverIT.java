@@ -18,11 +18,11 @@ import io.neurocache.edge.client.PoolCounters;
 import io.neurocache.edge.client.transport.OriginTls;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.address.OriginAddress;
-import io.neurocache.edge.model.config.NotFoundPage;
 import io.neurocache.edge.model.config.OriginGroup;
 import io.neurocache.edge.model.config.OriginRules;
 import io.neurocache.edge.model.config.OriginSite;
 import io.neurocache.edge.model.config.S3Access;
+import io.neurocache.edge.model.config.StaticSite;
 import io.neurocache.edge.model.config.TlsSettings;
 import io.neurocache.edge.testing.ClientOptions;
 import io.neurocache.edge.testing.Conversation;
@@ -330,7 +330,7 @@ class OriginFailoverIT {
                         1,
                         Duration.ofMinutes(1),
                         null,
-                        NotFoundPage.OFF,
+                        StaticSite.OFF,
                         OriginRules.Http2.AUTO,
                         FetchCost.DEFAULT);
         try (FakeOrigin first = FakeOrigin.start(this::silent);
@@ -369,7 +369,7 @@ class OriginFailoverIT {
                         0,
                         Duration.ofMinutes(1),
                         access,
-                        NotFoundPage.OFF,
+                        StaticSite.OFF,
                         OriginRules.Http2.AUTO,
                         FetchCost.DEFAULT);
         try (FakeOrigin origin = FakeOrigin.start(FakeOrigin.ok("x"))) {

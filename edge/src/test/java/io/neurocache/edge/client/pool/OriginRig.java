@@ -14,10 +14,10 @@ import io.neurocache.edge.client.PoolCounters;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.address.OriginAddress;
-import io.neurocache.edge.model.config.NotFoundPage;
 import io.neurocache.edge.model.config.OriginGroup;
 import io.neurocache.edge.model.config.OriginRules;
 import io.neurocache.edge.model.config.OriginSite;
+import io.neurocache.edge.model.config.StaticSite;
 import io.neurocache.edge.model.config.TlsSettings;
 import io.neurocache.edge.server.IoThreads;
 import io.neurocache.edge.server.IoThreads.Transport;
@@ -93,7 +93,7 @@ final class OriginRig implements AutoCloseable {
                 0,
                 OriginRules.DEFAULT_HEAD_TIMEOUT,
                 null,
-                NotFoundPage.OFF,
+                StaticSite.OFF,
                 http2,
                 FetchCost.DEFAULT);
     }

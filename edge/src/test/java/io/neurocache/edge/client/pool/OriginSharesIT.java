@@ -7,10 +7,10 @@ import io.neurocache.base.FetchCost;
 import io.neurocache.edge.client.OriginCall;
 import io.neurocache.edge.client.OriginOptions;
 import io.neurocache.edge.client.OriginStats;
-import io.neurocache.edge.model.config.NotFoundPage;
 import io.neurocache.edge.model.config.OriginGroup;
 import io.neurocache.edge.model.config.OriginRules;
 import io.neurocache.edge.model.config.OriginSite;
+import io.neurocache.edge.model.config.StaticSite;
 import io.neurocache.edge.testing.ClientOptions;
 import io.neurocache.edge.testing.FakeOrigin;
 import java.time.Duration;
@@ -135,7 +135,7 @@ class OriginSharesIT {
                             0,
                             minute,
                             null,
-                            NotFoundPage.OFF,
+                            StaticSite.OFF,
                             OriginRules.Http2.OFF,
                             FetchCost.DEFAULT);
             Duration timeout = Duration.ofMillis(300);
@@ -180,7 +180,7 @@ class OriginSharesIT {
                         8,
                         minute,
                         null,
-                        NotFoundPage.OFF,
+                        StaticSite.OFF,
                         OriginRules.Http2.OFF,
                         FetchCost.DEFAULT);
         group = new OriginGroup(group.addresses(), minute, minute, "", rules, OriginSite.NONE);

@@ -10,7 +10,7 @@ import io.neurocache.edge.client.PeerTransport;
 import io.neurocache.edge.http.address.HostPort;
 import io.neurocache.edge.model.config.Limit;
 import io.neurocache.edge.model.config.Limits;
-import io.neurocache.edge.model.config.NotFoundPage;
+import io.neurocache.edge.model.config.StaticSite;
 import io.neurocache.edge.model.config.Units;
 import io.neurocache.edge.model.config.Zones;
 import io.neurocache.edge.model.tls.CertificateSource;
@@ -207,7 +207,7 @@ final class SettingsReader {
         if (ttl != null) {
             siteSettings.add("default-ttl: " + ttl);
         }
-        NotFoundPage page = value(Flag.NOT_FOUND, NotFoundPage::parse);
+        StaticSite page = value(Flag.NOT_FOUND, StaticSite::parse);
         if (page != null) {
             siteSettings.add("not-found: " + page);
         }

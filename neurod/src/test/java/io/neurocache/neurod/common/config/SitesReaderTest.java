@@ -13,7 +13,6 @@ import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.UrlPath;
 import io.neurocache.edge.http.address.OriginAddress;
 import io.neurocache.edge.http.rules.StorePolicy.Caching;
-import io.neurocache.edge.model.config.NotFoundPage;
 import io.neurocache.edge.model.config.OriginRules;
 import io.neurocache.edge.model.config.OriginRules.Balance;
 import io.neurocache.edge.model.config.OriginRules.Http2;
@@ -25,6 +24,7 @@ import io.neurocache.edge.model.config.Routes;
 import io.neurocache.edge.model.config.Rule;
 import io.neurocache.edge.model.config.S3Access;
 import io.neurocache.edge.model.config.Site;
+import io.neurocache.edge.model.config.StaticSite;
 import io.neurocache.edge.model.config.TlsSettings;
 import io.neurocache.edge.model.config.UrlChange;
 import io.neurocache.edge.testing.TestCertificates;
@@ -630,7 +630,7 @@ final class SitesReaderTest {
                         100,
                         five,
                         null,
-                        NotFoundPage.OFF,
+                        StaticSite.OFF,
                         Http2.AUTO,
                         price),
                 match(routes, "a.example", "p").originGroup().rules());
@@ -641,7 +641,7 @@ final class SitesReaderTest {
                         100,
                         five,
                         null,
-                        NotFoundPage.OFF,
+                        StaticSite.OFF,
                         Http2.ON,
                         price),
                 match(routes, "a.example", "api").originGroup().rules());
@@ -652,7 +652,7 @@ final class SitesReaderTest {
                         100,
                         five,
                         new S3Access("eu-central-1", "id", "secret", ""),
-                        NotFoundPage.parse("/404.html"),
+                        StaticSite.parse("/404.html"),
                         Http2.OFF,
                         FetchCost.DEFAULT),
                 match(routes, "a.example", "files/x").originGroup().rules());

@@ -9,20 +9,20 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The file that a static site serves in place of a missing one. A route that has such a page also
- * serves index pages and redirects folders.
+ * The rules of a route that has the {@code not-found} setting. Such a route serves index pages,
+ * redirects folders, and serves a fixed page in place of a missing file.
  *
- * @param path the file's path on the origin, without the origin's base path
- * @param status 404 for an error page, or 200 for a single-page application
+ * @param notFoundPath the path of that page on the origin, without the origin's base path
+ * @param notFoundStatus 404 for an error page, or 200 for a single-page application
  */
-public record NotFoundPage(String path, int status) {
+public record StaticSite(String notFoundPath, int notFoundStatus) {
     /** The setting of a route that is not a static site. */
-    public static final NotFoundPage OFF = new NotFoundPage("", 404);
+    public static final StaticSite OFF = new StaticSite("", 404);
 
     /** The name of the file that is served for a path that ends in a slash. */
     public static final String INDEX = "index.html";
 
-    static final NotFoundPage OF_BUCKET = new NotFoundPage("/404.html", 404);
+    static final StaticSite OF_BUCKET = new StaticSite("/404.html", 404);
 
     private static final Pattern SYNTAX =
             Pattern.compile("((?:/(?!\\.)[\\w.~-]++)++)(?: +(200|404))?");
@@ -32,7 +32,7 @@ public record NotFoundPage(String path, int status) {
      *
      * @throws IllegalArgumentException if the value is invalid
      */
-    public static NotFoundPage parse(String text) {
+    public static StaticSite parse(String text) {
         if (Units.asOnOrOff(text).equals("off")) {
             return OFF;
         }
@@ -41,11 +41,11 @@ public record NotFoundPage(String path, int status) {
                 parts.matches(),
                 "must be an error page such as /404.html, an application's page such as"
                         + " \"/index.html 200\", or off");
-        return new NotFoundPage(parts.group(1), "200".equals(parts.group(2)) ? 200 : 404);
+        return new StaticSite(parts.group(1), "200".equals(parts.group(2)) ? 200 : 404);
     }
 
     public boolean isOn() {
-        return !path.isEmpty();
+        return !notFoundPath.isEmpty();
     }
 
     /** Appends the name of the index page to a URL or target whose path ends in a slash. */
@@ -100,6 +100,6 @@ public record NotFoundPage(String path, int status) {
 
     @Override
     public String toString() {
-        return isOn() ? path + " " + status : "off";
+        return isOn() ? notFoundPath + " " + notFoundStatus : "off";
     }
 }

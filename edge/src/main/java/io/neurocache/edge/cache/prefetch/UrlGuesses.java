@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>This class is thread-safe. Its lock is held only for a few table lookups.
  */
-final class Guesses {
+final class UrlGuesses {
     private static final int MIN_WINDOW = 4;
     private static final int MAX_WINDOW = 16;
 
@@ -123,7 +123,7 @@ final class Guesses {
     /**
      * Creates an empty table that lets a sequence be read ahead by about {@code maxWindowBytes}.
      */
-    Guesses(LongSupplier millis, long maxWindowBytes) {
+    UrlGuesses(LongSupplier millis, long maxWindowBytes) {
         this.millis = millis;
         this.maxWindowBytes = maxWindowBytes;
     }
