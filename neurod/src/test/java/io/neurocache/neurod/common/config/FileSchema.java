@@ -15,6 +15,7 @@ import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * Derives the JSON Schema of a configuration file from its parser, so that the two cannot differ.
@@ -58,7 +59,13 @@ final class FileSchema {
         this.errorsOf = errorsOf;
         String part =
                 Files.readString(REFERENCE).split("\n## " + file + "\n", 2)[1].split("\n## ", 2)[0];
-        for (String row : part.lines().filter(line -> line.startsWith("| `")).toList()) {
+        List<String> rows =
+                Stream.of(part.split("\n\n"))
+                        .filter(table -> table.startsWith("| key |"))
+                        .flatMap(String::lines)
+                        .filter(line -> line.startsWith("| `"))
+                        .toList();
+        for (String row : rows) {
             String[] cells = row.replaceFirst(" \\|$", "").split(" \\| ", -1);
             String meaning = cells[cells.length - 1].replaceAll("\\[([^]]+)]\\([^)]+\\)", "$1");
             Pattern.compile("`([\\w-]+)`")
