@@ -113,7 +113,7 @@ test("all screens work with the keyboard only", async ({ page }) => {
     await expect(page, "shortcuts are off while typing").toHaveURL("/ui/events?q=gc");
     await page.keyboard.press("Tab");
     await pressChord(page, "go");
-    await page.getByRole("link", { name: "Edge n3" }).press("Enter");
+    await page.getByRole("link", { name: "Node n3" }).press("Enter");
     await expect(page.locator('[data-node="3"]')).toHaveAttribute("aria-pressed", "true");
     await page.locator('[data-node="1"]').press("ArrowRight");
     await page.keyboard.press("Enter");

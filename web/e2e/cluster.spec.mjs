@@ -9,7 +9,7 @@ test("leadership is transferred, and a member is removed after typing its name",
     node,
 }) => {
     const dialog = page.getByRole("dialog");
-    const rowOf = (id) => page.getByLabel("Members table").getByRole("row", { name: `n${id}` });
+    const rowOf = (id) => page.getByLabel("Nodes table").getByRole("row", { name: `n${id}` });
     await page.goto("/ui/cluster");
     await expect(page.getByTestId("health")).toContainText("Healthy");
     const next = (await node.leader()) === 2 ? 1 : 2;

@@ -105,7 +105,7 @@ test("the time range is in the URL, and the chart reaches back", ALTERED, async 
 test("the cluster of the past has a term, but no log indexes", ALTERED, async ({ page }) => {
     await servePast(page);
     await page.goto(`/ui/cluster?t=${OUTAGE.since}`);
-    const row = page.getByLabel("Members table").getByRole("row", { name: "n1" });
+    const row = page.getByLabel("Nodes table").getByRole("row", { name: "n1" });
     await expect(row.locator("td:nth-of-type(-n+5)")).toHaveText(["leader", "4", "—", "—", "—"]);
     await expect(page.locator('[data-node="1"]')).not.toContainText("· 0");
 });

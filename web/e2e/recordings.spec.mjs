@@ -22,7 +22,7 @@ test("a recording shows its name, and has no actions and no stream", RECORDED, a
     await serveRecording(page, "short");
     await page.goto("/ui/cluster?rec=short.ndjson");
     await expect(page.getByTestId("past")).toContainText("short.ndjson");
-    await expect(page.getByLabel("Members table")).toBeVisible();
+    await expect(page.getByLabel("Nodes table")).toBeVisible();
     await expectAccessible(page);
     await expect(button(page, /Take snapshot|Remove/)).toHaveCount(0);
     expect(paths).not.toContain("/wire");

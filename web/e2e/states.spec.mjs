@@ -127,7 +127,7 @@ relayedTest(
         const nodes = relay.snapshot.nodes.map((node) => ({ ...node, slab }));
         relay.send("snapshot", relay.lastId, { ...relay.snapshot, nodes });
         await expect(page.getByText("Cannot display this panel.")).toBeVisible();
-        await expect(page.getByLabel("Members table")).toBeVisible();
+        await expect(page.getByLabel("Nodes table")).toBeVisible();
         await expectAccessible(page);
     },
 );

@@ -289,7 +289,7 @@ export interface HitLine {
     p99_ms: number | null;
 }
 /**
- * Requests that needed an origin or another edge, aggregated.
+ * Requests that needed an origin or another node, aggregated.
  */
 export interface MissLine {
     /**
@@ -374,7 +374,7 @@ export interface EvictLine {
     sample: number;
 }
 /**
- * An edge applied a purge.
+ * A node applied a purge.
  */
 export interface PurgeLine {
     /**

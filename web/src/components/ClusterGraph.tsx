@@ -25,7 +25,7 @@ export function ClusterGraph() {
         <>
             <div className="graph" data-testid="graph">
                 <svg viewBox={`0 0 ${layout.width} ${layout.height}`} role="group">
-                    <title>Cluster members and messages</title>
+                    <title>Nodes and messages</title>
                     <Zones layout={layout} />
                     <GraphEdges state={state} layout={layout} showsRates={reducesMotion} />
                     <Origins layout={layout} />
@@ -115,7 +115,7 @@ function GraphTable({ state }: { state: ClusterState }) {
     return (
         <div className="visually-hidden">
             <table>
-                <caption>Cluster members</caption>
+                <caption>Cluster nodes</caption>
                 <thead>
                     <tr>
                         <th scope="col">Node</th>

@@ -127,7 +127,7 @@ function useSummary(scene: Scene, traffic: Traffic): string {
                 ? `${origin.name} failing`
                 : `${origin.name} ${perSecond(origin.ok + origin.errors)}`,
         );
-        return `Requests per second. ${rates.join(", ")}. Edges: ${edges.join("; ")}. Origins: ${origins.join("; ")}.`;
+        return `Requests per second. ${rates.join(", ")}. Nodes: ${edges.join("; ")}. Origins: ${origins.join("; ")}.`;
     }, [period, scene.edges.length, scene.origins.length, traffic.isKnown]);
 }
 
@@ -147,7 +147,7 @@ function Areas({ shown, onFocus }: AreasProps) {
         ...scene.edges.map((edge, i) => ({
             mark: edgeMark(edge.id),
             href: linkTo("/cluster", { node: edge.name }),
-            label: `Edge ${edge.name}`,
+            label: `Node ${edge.name}`,
             box: edgeBox(layout, i),
         })),
         ...scene.origins.map((origin, i) => ({

@@ -36,10 +36,10 @@ export function ClusterScreen() {
                     ) : null}
                 </div>
             </div>
-            <Panel title="Members and messages" className="graph-large">
+            <Panel title="Nodes and messages" className="graph-large">
                 <ClusterGraph />
             </Panel>
-            <Panel title="Members" note="click a name to select a node">
+            <Panel title="Nodes" note="click a name to select a node">
                 <MemberTable onAction={setAction} />
             </Panel>
             <SlabPanel />
@@ -67,12 +67,12 @@ function MemberTable({ onAction }: { onAction: (action: Action) => void }) {
     if (state.nodes.length === 0) {
         return (
             <Empty command="neuroctl status">
-                No information about the cluster's members has arrived yet.
+                No information about the cluster's nodes has arrived yet.
             </Empty>
         );
     }
     return (
-        <TableScroll label="Members table">
+        <TableScroll label="Nodes table">
             <table>
                 <thead>
                     <tr>

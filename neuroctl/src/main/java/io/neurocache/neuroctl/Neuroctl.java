@@ -158,15 +158,15 @@ public final class Neuroctl {
         return switch (e.reason()) {
             case UNREACHABLE ->
                     "start a node, or select different nodes with neuroctl login or --endpoints";
-            case TIMEOUT -> "try again, with a longer --timeout if the servers are far away";
+            case TIMEOUT -> "try again, with a longer --timeout if the nodes are far away";
             case NO_LEADER ->
-                    "try again in a moment; run neuroctl status to see which members are missing";
+                    "try again in a moment; run neuroctl status to see which nodes are missing";
             case OVERLOADED -> "try again in a moment";
             case UNAUTHORIZED ->
                     CommandException.CREDENTIAL_HINT
                             + "; the Raft port requires --secret-file, or --tls-cert, --tls-key and"
                             + " --tls-ca";
-            case NOT_FOUND -> "run neuroctl cluster members to list the members";
+            case NOT_FOUND -> "run neuroctl cluster members to list the nodes";
             case REJECTED -> "check the cluster with neuroctl status and the arguments with --help";
             case PROTOCOL_ERROR -> "use the Raft port (7000), not the HTTP port";
         };

@@ -72,7 +72,7 @@ class DnsIT {
                 "--at a=1,1 --at b=2,2|specify --geoip",
                 "--geoip f --at a=1,1|for each zone",
                 "--geoip f --at a=1,1 --at b=91,2|--at b requires a latitude",
-                "--address 3=192.0.2.3|there is no member with ID [3]",
+                "--address 3=192.0.2.3|there is no node with ID [3]",
                 "--address 2=|empty host"
             })
     void incompleteOptionsAreRejected(String options, String message) throws IOException {

@@ -131,7 +131,7 @@ public class EdgeClientIT {
         try (ServerSocket silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             String edge = "127.0.0.1:" + silent.getLocalPort();
             assertEquals(4, run("cache", "get", "a", "--timeout", "100ms", "--edge", edge));
-            assertThat(err.toString(UTF_8)).as(err::toString).contains("no response from the edge");
+            assertThat(err.toString(UTF_8)).as(err::toString).contains("no response from the node");
         }
     }
 

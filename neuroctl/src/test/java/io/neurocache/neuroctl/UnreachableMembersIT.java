@@ -147,7 +147,7 @@ class UnreachableMembersIT {
     @Test
     void finalizeDoesNotGuessTheVersion() {
         addMember(CLOSED, "", 1);
-        assertThat(run(4, "cluster finalize")).contains("no member is reachable");
+        assertThat(run(4, "cluster finalize")).contains("no node is reachable");
         assertThat(leader.requests()).noneMatch(ServerRequest.Finalize.class::isInstance);
     }
 }

@@ -220,7 +220,7 @@ final class RequestBodyReader {
         if (enqueue(data, passesThrough)) {
             deliver();
         } else {
-            fail("the server is low on memory");
+            fail("the node is low on memory");
         }
     }
 
@@ -259,7 +259,7 @@ final class RequestBodyReader {
 
     void end(Fields fields) {
         if (fields.count() > 0 && !source.hold(MemoryBudget.bytesOf(fields))) {
-            fail("the server is low on memory");
+            fail("the node is low on memory");
         } else if (!inputEnded) {
             inputEnded = true;
             trailers = fields;

@@ -359,7 +359,7 @@ abstract class RequestStream extends DeadlineCheck {
 
     private void evict() {
         if (!isClosed()) {
-            end(End.CANCELLED, 503, "the server is low on memory");
+            end(End.CANCELLED, 503, "the node is low on memory");
         }
         closed();
     }

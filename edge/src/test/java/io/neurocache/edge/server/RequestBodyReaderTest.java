@@ -119,7 +119,7 @@ final class RequestBodyReaderTest {
         body.data(bytes("x".repeat(600_000)));
         body.data(bytes("x".repeat(600_000)));
         body.receive(recorder);
-        assertEquals(List.of("failed: the server is low on memory"), calls);
+        assertEquals(List.of("failed: the node is low on memory"), calls);
     }
 
     @Test

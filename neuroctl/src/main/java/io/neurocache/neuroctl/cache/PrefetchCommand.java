@@ -50,7 +50,7 @@ public sealed interface PrefetchCommand extends Action {
         @Option(
                 names = "--member",
                 paramLabel = "ID",
-                description = "Prefetch only on this member. Can be repeated.")
+                description = "Prefetch only on this node. Can be repeated.")
         List<Integer> members = List.of();
 
         @Override

@@ -71,7 +71,7 @@ public final class DnsCommand implements Action {
         }
         if (!unknown.isEmpty()) {
             throw CommandException.usage(
-                    "--address: there is no member with ID " + unknown,
+                    "--address: there is no node with ID " + unknown,
                     "see neuroctl cluster members");
         }
         StringBuilder checks = new StringBuilder();

@@ -131,7 +131,7 @@ public sealed interface JoinCommand extends Action.OnEdge {
         @Option(
                 names = "--address",
                 paramLabel = "HOST",
-                description = "Address that the other members can use to reach this node.")
+                description = "Address that the other nodes can use to reach this node.")
         String address = "";
 
         @Option(

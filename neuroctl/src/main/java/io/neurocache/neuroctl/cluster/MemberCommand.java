@@ -23,7 +23,7 @@ public sealed interface MemberCommand extends Action {
     @Command(
             name = "cluster members",
             aliases = "member list",
-            header = "List the members of the cluster.",
+            header = "List the nodes of the cluster.",
             footer = {"neuroctl cluster members", "neuroctl cluster members --json"})
     final class Ls implements MemberCommand {
         /** One member in the command's output. */
@@ -48,7 +48,7 @@ public sealed interface MemberCommand extends Action {
     /** The {@code cluster add} command, which adds a node as a voter or as a non-voting learner. */
     @Command(
             name = "cluster add",
-            header = "Add a member to the cluster.",
+            header = "Add a node to the cluster.",
             footer = {
                 "neuroctl cluster add 4 10.0.0.4:7000 --learner",
                 "neuroctl cluster add 4 10.0.0.4:7000 --edge 10.0.0.4:8080"
@@ -113,12 +113,12 @@ public sealed interface MemberCommand extends Action {
      */
     @Command(
             name = "cluster drain",
-            header = "Drain a member so that peers stop using it and its /health returns 503.",
+            header = "Drain a node so that peers stop using it and its /health returns 503.",
             footer = {"neuroctl cluster drain 3", "neuroctl cluster drain 3 --undo"})
     final class Drain implements MemberCommand {
         @Mixin final MemberId member = new MemberId();
 
-        @Option(names = "--undo", description = "Return the member to service.")
+        @Option(names = "--undo", description = "Return the node to service.")
         boolean isUndo;
 
         @Override
@@ -213,7 +213,7 @@ public sealed interface MemberCommand extends Action {
     /** The {@code cluster remove} command, which removes a member after asking for confirmation. */
     @Command(
             name = "cluster remove",
-            header = "Remove a member from the cluster. Asks for confirmation.",
+            header = "Remove a node from the cluster. Asks for confirmation.",
             footer = {"neuroctl cluster remove 4", "neuroctl cluster remove 4 --yes"})
     final class Remove implements MemberCommand {
         @Mixin final MemberId member = new MemberId();
@@ -221,7 +221,7 @@ public sealed interface MemberCommand extends Action {
         @Override
         public void run(Io io) throws IOException {
             int id = member.get();
-            io.confirm("member n" + id + " would be removed from the cluster");
+            io.confirm("node n" + id + " would be removed from the cluster");
             io.client().removeMember(id);
             io.info(
                     "removed n"
@@ -237,10 +237,10 @@ public sealed interface MemberCommand extends Action {
     /** The {@code cluster transfer-leader} command, which makes another member the Raft leader. */
     @Command(
             name = "cluster transfer-leader",
-            header = "Transfer leadership to a member (by default, the most up-to-date one).",
+            header = "Transfer leadership to a node (by default, the most up-to-date one).",
             footer = {"neuroctl cluster transfer-leader", "neuroctl cluster transfer-leader 2"})
     final class TransferLeader implements MemberCommand {
-        @Parameters(arity = "0..1", paramLabel = "ID", description = "Member ID, from 1 to 65535.")
+        @Parameters(arity = "0..1", paramLabel = "ID", description = "Node ID, from 1 to 65535.")
         @Nullable Integer id;
 
         @Override
@@ -257,7 +257,7 @@ public sealed interface MemberCommand extends Action {
     final class MemberId {
         static final int MAX = 65_535;
 
-        @Parameters(index = "0", paramLabel = "ID", description = "Member ID, from 1 to 65535.")
+        @Parameters(index = "0", paramLabel = "ID", description = "Node ID, from 1 to 65535.")
         int id;
 
         int get() throws CommandException {

@@ -61,7 +61,7 @@ public sealed interface SnapshotCommand extends Action {
         public void run(Io io) throws IOException {
             if (io.client().status().leader() == HardState.NONE) {
                 io.info(
-                        "waiting for a leader; run neuroctl status to see which members are"
+                        "waiting for a leader; run neuroctl status to see which nodes are"
                                 + " missing");
             }
             Saved saved =
@@ -105,7 +105,7 @@ public sealed interface SnapshotCommand extends Action {
                     piece = io.client().readSnapshot(index, bytes);
                     if (piece.data().length() == 0 && !piece.done()) {
                         throw CommandException.failed(
-                                "the server sent an incomplete snapshot", "try again");
+                                "the node sent an incomplete snapshot", "try again");
                     }
                     out.write(piece.data().array());
                     bytes += piece.data().length();
@@ -119,7 +119,7 @@ public sealed interface SnapshotCommand extends Action {
                 case REJECTED, NOT_FOUND ->
                         CommandException.failed(
                                 e.getMessage() + " (" + e.endpoint() + ")",
-                                "try again; if it fails again, check the server's log and disk");
+                                "try again; if it fails again, check the node's log and disk");
                 case UNREACHABLE, TIMEOUT, NO_LEADER, OVERLOADED, UNAUTHORIZED, PROTOCOL_ERROR -> e;
             };
         }

@@ -490,21 +490,21 @@ public final class EdgeClient {
     private static CommandException cannotConnect(List<String> errors) {
         return CommandException.tryLater(
                 errors.isEmpty()
-                        ? "no member has a known HTTP address"
-                        : "cannot connect to an edge (" + String.join("; ", errors) + ")",
+                        ? "no node has a known HTTP address"
+                        : "cannot connect to a node (" + String.join("; ", errors) + ")",
                 "check that neurod is running at that address, or select another node with neuroctl"
                         + " login or --edge");
     }
 
     private CommandException notHttp() {
         return CommandException.failed(
-                "the response is not from an edge (" + edge + ")",
+                "the response is not from a node (" + edge + ")",
                 "use the HTTP port (8080 by default), not the Raft port (7000)");
     }
 
     private CommandException noResponse(IOException e) {
         return CommandException.tryLater(
-                "no response from the edge (" + edge + ": " + e.getMessage() + ")",
+                "no response from the node (" + edge + ": " + e.getMessage() + ")",
                 "the request may have been applied; check before retrying");
     }
 
@@ -574,7 +574,7 @@ public final class EdgeClient {
                 return this;
             }
             String reason = Objects.requireNonNullElse(connection.getResponseMessage(), "");
-            String text = ("the edge responded with " + status + " " + reason).strip();
+            String text = ("the node responded with " + status + " " + reason).strip();
             try (InputStream in = body()) {
                 String message = new String(in.readNBytes(MAX_ERROR_BYTES), UTF_8).strip();
                 if (field("Content-Type", "").startsWith("text/plain") && !message.isEmpty()) {

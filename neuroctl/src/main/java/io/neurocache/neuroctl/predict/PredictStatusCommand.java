@@ -199,7 +199,7 @@ public final class PredictStatusCommand implements Action {
         if (nodes.isEmpty()) {
             throw CommandException.tryLater(
                     "cannot read the metrics of any node",
-                    "run neuroctl status to see the state of each member");
+                    "run neuroctl status to see the state of each node");
         }
         if (io.format().isObject()) {
             io.object(new Status(total, origins, nodes));

@@ -25,8 +25,8 @@ public final class ClusterFinalizeCommand implements Action {
         Health health = Health.query(io);
         if (health.reachable() == 0) {
             throw CommandException.tryLater(
-                    "cannot determine the new cluster version because no member is reachable",
-                    "run neuroctl status to see the state of each member");
+                    "cannot determine the new cluster version because no node is reachable",
+                    "run neuroctl status to see the state of each node");
         }
         int version = health.highest(NodeStatus::maxClusterVersion);
         io.client().finalizeUpgrade(version);

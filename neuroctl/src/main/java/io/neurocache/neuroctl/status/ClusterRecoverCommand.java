@@ -34,7 +34,7 @@ import picocli.CommandLine.Option;
         description =
                 "Run this command once, on any surviving node. It shows its plan and asks for"
                     + " confirmation.\n"
-                    + "The missing members must be stopped and can only rejoin as new nodes.\n"
+                    + "The missing nodes must be stopped and can only rejoin as new nodes.\n"
                     + "Use --keep-caches only if nothing was purged or uploaded since the failure"
                     + " began.\n",
         footer = {"neuroctl cluster recover", "neuroctl cluster recover --keep-caches --yes"})
@@ -54,9 +54,7 @@ public final class ClusterRecoverCommand implements Action {
                             + " purges.")
     boolean keepsCaches;
 
-    @Option(
-            names = "--force",
-            description = "Continue even if a missing member is still responding.")
+    @Option(names = "--force", description = "Continue even if a missing node is still responding.")
     boolean isForced;
 
     /** The recovery plan that the operator is asked to confirm. */
@@ -136,7 +134,7 @@ public final class ClusterRecoverCommand implements Action {
             throw CommandException.tryLater(
                     "the recovery has not finished, but it may still take effect: "
                             + e.getMessage(),
-                    "keep the missing members stopped, stop any survivor that neuroctl status shows"
+                    "keep the missing nodes stopped, stop any survivor that neuroctl status shows"
                             + " as stalled, and run the command again");
         }
     }
@@ -156,9 +154,9 @@ public final class ClusterRecoverCommand implements Action {
                 probe(elsewhere, io).stream().filter(Probe::responds).map(Probe::id).toList();
         if (!running.isEmpty() && !isForced) {
             throw CommandException.failed(
-                    "these members are cut off from the survivors but are still running: "
+                    "these nodes are cut off from the survivors but are still running: "
                             + Configuration.names(running),
-                    "repair the network or stop those members; if you use --force instead, they may"
+                    "repair the network or stop those nodes; if you use --force instead, they may"
                             + " serve purged content");
         }
         return new Plan(
@@ -208,7 +206,7 @@ public final class ClusterRecoverCommand implements Action {
                         ? "The remaining nodes may have missed recent purges, so all cached pages"
                                 + " and uploads would be deleted (see --keep-caches)"
                         : "The caches would be kept";
-        return "The cluster would continue with %s and lose any writes that only the missing members have. %s. Make sure these members are stopped: %s"
+        return "The cluster would continue with %s and lose any writes that only the missing nodes have. %s. Make sure these nodes are stopped: %s"
                 .formatted(
                         Configuration.names(plan.members),
                         caches,

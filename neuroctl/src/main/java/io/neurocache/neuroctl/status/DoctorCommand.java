@@ -75,7 +75,7 @@ public final class DoctorCommand implements Action {
 
     /** The kinds of checks, each with the hint to show if the check fails. */
     private enum Topic {
-        MEMBERS("run neuroctl status to see the state of each member"),
+        MEMBERS("run neuroctl status to see the state of each node"),
         VERSIONS("upgrade the nodes that are running the older version"),
         FORMATS(
                 "the cluster version is raised one day after the last node is upgraded; to raise it"

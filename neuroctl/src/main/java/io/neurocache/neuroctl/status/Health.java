@@ -222,7 +222,7 @@ record Health(List<Node> nodes, List<String> behind, List<Reply.Member> members)
         List<T> nodes = new ArrayList<>();
         for (Future<T> one : queries) {
             if (one.state() != Future.State.SUCCESS) {
-                throw new IOException("cannot query the members", one.exceptionNow());
+                throw new IOException("cannot query the nodes", one.exceptionNow());
             }
             nodes.add(one.resultNow());
         }

@@ -100,7 +100,7 @@ public final class StatusCommand implements Action {
         long commit = node.status().orElseThrow(() -> failure).commit();
         io.out().table("NODE," + HEADER, List.of(node), each -> each.row(commit, EdgeMetrics.NONE));
         io.info(
-                "a token is required to show the other members and the cluster's health: "
+                "a token is required to show the other nodes and the cluster's health: "
                         + CommandException.CREDENTIAL_HINT);
     }
 

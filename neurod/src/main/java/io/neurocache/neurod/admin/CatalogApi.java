@@ -238,7 +238,7 @@ final class CatalogApi {
         List<Integer> missing = listing.missingNodes();
         if (listing.objects().isEmpty()) {
             throw missing.isEmpty()
-                    ? new RequestException(404, "This object is not cached on any edge.")
+                    ? new RequestException(404, "This object is not cached on any node.")
                     : new RequestException(
                             504,
                             "The object was not found, but nodes " + missing + " did not reply.");

@@ -405,7 +405,7 @@ final class RelayApi {
                             throws CertificateException {
                         if (!edges.hasKey(KeyFingerprint.of(chain[0]))) {
                             throw new CertificateException(
-                                    "the server's key does not belong to any cluster member");
+                                    "the server's key does not belong to any node of the cluster");
                         }
                     }
                 };
@@ -419,7 +419,7 @@ final class RelayApi {
                 .findFirst()
                 .orElseThrow(() ->
                         new RequestException(
-                                424, "the requested cluster member is not known to this node"));
+                                424, "the requested node is not known to be in the cluster"));
     }
 
     /**

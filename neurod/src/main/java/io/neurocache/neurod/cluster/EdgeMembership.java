@@ -206,7 +206,7 @@ public final class EdgeMembership {
                         isAnnouncing.set(false);
                         if (!(reply instanceof Reply.Written)) {
                             LOG.debug(
-                                    "cannot announce this edge to the cluster, retrying: {}",
+                                    "cannot announce this node to the cluster, retrying: {}",
                                     reply);
                         }
                     });
@@ -260,7 +260,7 @@ public final class EdgeMembership {
             return new PeerAddress(where.host(), where.port(), keys);
         } catch (IllegalArgumentException e) {
             LOG.warn(
-                    "ignored edge {} because its address {} is not valid: {}",
+                    "ignored node {} because its address {} is not valid: {}",
                     edge.member(),
                     edge.address(),
                     e.getMessage());

@@ -96,7 +96,7 @@ class JoinSlowIT {
         assertFalse(b.log().matches("(?s).* WARN [^\\n]*rejected a peer.*"), b::log);
         assertThat(neuroctl(a, 0, "status")).as("with one voter").contains("Healthy: 2 of 2 nodes");
         assertEquals("{\"node\":2}", text(join(b, invitation, "")), "a repeated command");
-        assertRejected(a, invite(c, "1h"), "", "has other members");
+        assertRejected(a, invite(c, "1h"), "", "has other nodes");
 
         assertEquals(201, send(c, "PUT", "/cache/upload", "x").statusCode());
         c.await(
@@ -320,7 +320,7 @@ class JoinSlowIT {
                         .statusCode());
 
         // Simulate the state after a recovery, in which a different cluster has the same secret.
-        assertRejected(b, invite(c, "1h"), "", "has other members");
+        assertRejected(b, invite(c, "1h"), "", "has other nodes");
     }
 
     @Test

@@ -234,7 +234,7 @@ final class RaftLog {
         if (entries.isEmpty()) {
             Check.invariant(
                     from <= lastApplied,
-                    "the log is corrupt; restart the server to repair it. Cannot apply entry",
+                    "the log is corrupt; restart the node to repair it. Cannot apply entry",
                     from);
             corruptIndex = Math.max(corruptIndex, from);
             return entries;

@@ -38,7 +38,7 @@ public final class CacheErrors {
     public void partitioned(Exchange exchange) {
         responses.unavailable(
                 exchange,
-                "This edge is partitioned from its cluster and cannot tell whether the object was"
+                "This node is partitioned from its cluster and cannot tell whether the object was"
                         + " purged.");
     }
 
@@ -66,7 +66,7 @@ public final class CacheErrors {
     public void absent(Exchange exchange) {
         responses.unavailable(
                 exchange,
-                "None of the edges that hold this object could serve it. Try again later.");
+                "None of the nodes that hold this object could serve it. Try again later.");
     }
 
     /**
@@ -128,7 +128,7 @@ public final class CacheErrors {
      * Sends 503 to a peer because this edge has not yet applied a purge that the peer has applied.
      */
     public void behindPeer(Exchange exchange) {
-        responses.unavailable(exchange, "This edge has not applied the latest purge yet.");
+        responses.unavailable(exchange, "This node has not applied the latest purge yet.");
     }
 
     /**
@@ -142,7 +142,7 @@ public final class CacheErrors {
 
     /** Sends 503 to a peer because this edge cannot provide the requested slice. */
     public void sliceNotStored(Exchange exchange) {
-        responses.unavailable(exchange, "This edge cannot store the requested part of the object.");
+        responses.unavailable(exchange, "This node cannot store the requested part of the object.");
     }
 
     /**

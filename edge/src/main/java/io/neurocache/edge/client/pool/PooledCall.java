@@ -201,7 +201,7 @@ abstract class PooledCall implements OriginCall, Transfer.Owner {
     public void onRevoked() {
         interrupt(
                 Kind.OVERLOADED,
-                "the request was dropped because the server is busy and this client has the"
+                "the request was dropped because the node is busy and this client has the"
                         + " most requests in progress");
     }
 

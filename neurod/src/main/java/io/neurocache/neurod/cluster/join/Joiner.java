@@ -321,7 +321,7 @@ public final class Joiner implements AutoCloseable {
             return;
         }
         if (!isEmpty()) {
-            throw new IOException("no cluster member responded at " + addresses);
+            throw new IOException("no node responded at " + addresses);
         }
         int expect = settings.join().expect();
         switch (Founding.next(voter(), expect, voters, silent, random::nextLong)) {
@@ -353,7 +353,7 @@ public final class Joiner implements AutoCloseable {
         }
         update(old -> old.joined(joined.member(), host, peers(joined, self), reset, zone));
         LOG.info(
-                "joined a cluster as n{}; connections from its members will be rejected until this"
+                "joined a cluster as n{}; connections from its nodes will be rejected until this"
                         + " node has restarted",
                 joined.member());
         return joined.member();
@@ -448,7 +448,7 @@ public final class Joiner implements AutoCloseable {
     String loss(boolean isMember) throws IOException {
         try (RaftClient own = client(List.of())) {
             if (isMember && own.members().size() > 1) {
-                return "other members";
+                return "other nodes";
             } else if (Files.exists(settings.clusterOrigins())) {
                 return "sites";
             }

@@ -116,7 +116,7 @@ enum Flag {
                     Map.entry(ACME, "Sites"),
                     Map.entry(ID, "Node"),
                     Map.entry(SLAB_SIZE, "Cache"),
-                    Map.entry(EDGE_LISTEN, "Edge"),
+                    Map.entry(EDGE_LISTEN, "HTTP"),
                     Map.entry(LOG_LEVEL, "Log"));
 
     /** The name of the value in the help, or an empty string for a switch that takes no value. */

@@ -70,7 +70,7 @@ final class ClusterCheck {
         if (status.role().equals(NodeStatus.LOST_DISK)) {
             findings.add(
                     Kind.LOST_DISK.of(
-                            "This node lost its data, so the other members reject it.",
+                            "This node lost its data, so the other nodes reject it.",
                             "Run neuroctl cluster remove %1$d, then neuroctl cluster add %1$d HOST:PORT"
                                             .formatted(status.node())
                                     + ". If a majority of the nodes lost their data, stop them and"
@@ -180,7 +180,7 @@ final class ClusterCheck {
     private String unreachableEdgeHint(PeerWatch.View other) {
         boolean usesUdp = transport == PeerTransport.HTTP3;
         if (other.state() == PeerWatch.State.EDGE_SILENT) {
-            return "Check that %s is the right address for its edge and that firewalls allow %s traffic to it."
+            return "Check that %s is the right address for its HTTP port and that firewalls allow %s traffic to it."
                     .formatted(other.address(), usesUdp ? "TCP and UDP" : "TCP");
         }
         return other.address()

@@ -153,12 +153,12 @@ final class Metrics {
                 s -> s.raft.last());
         raft.gauge(
                 "peer_match{peer}",
-                "Index of the last log entry replicated to each member. Only the leader reports"
+                "Index of the last log entry replicated to each node. Only the leader reports"
                         + " this metric.",
                 s -> s.byPeer(peer -> peer.match()));
         raft.gauge(
                 "peer_rtt_seconds{peer}",
-                "Round-trip time to each member. Only the leader reports this metric.",
+                "Round-trip time to each node. Only the leader reports this metric.",
                 s -> s.byPeer(peer -> peer.rttMicros() < 0 ? null : peer.rttMicros() / 1e6));
         raft.counters(new RaftCounters(), s -> s.parts.raft().counters());
 

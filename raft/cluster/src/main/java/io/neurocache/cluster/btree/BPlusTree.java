@@ -196,7 +196,7 @@ public final class BPlusTree implements AutoCloseable {
                 int order = previous.compareTo(key);
                 Check.invariant(
                         order < 0 || (order == 0 && isPreviousSeparator),
-                        "the key table is corrupt; restart the server to repair it. Keys are out of"
+                        "the key table is corrupt; restart the node to repair it. Keys are out of"
                                 + " order in page",
                         page.number());
                 previous = key;

@@ -138,7 +138,7 @@ final class Connection implements AutoCloseable {
         ReplyFrame frame = ReplyFrame.read(payload, 0, payload.length);
         if (frame.id() != request.id() && frame.id() != WireException.NO_ID) {
             throw WireException.framingLost(
-                    ErrorCode.INTERNAL, "the server replied with the ID of a different request");
+                    ErrorCode.INTERNAL, "the node replied with the ID of a different request");
         }
         return frame.reply();
     }
@@ -156,7 +156,7 @@ final class Connection implements AutoCloseable {
     private byte[] read(int length) throws IOException {
         byte[] bytes = socket.getInputStream().readNBytes(length);
         if (bytes.length < length) {
-            throw new EOFException("the server closed the connection");
+            throw new EOFException("the node closed the connection");
         }
         return bytes;
     }

@@ -121,7 +121,7 @@ final class RequestExecutor implements AutoCloseable {
             default ->
                     new RaftClientException(
                             Reason.PROTOCOL_ERROR,
-                            "the server sent an unexpected reply type",
+                            "the node sent an unexpected reply type",
                             current.toString(),
                             true);
         };

@@ -143,7 +143,7 @@ public final class ClusterRecovery {
                 throw new IOException(
                         directory
                                 + " is missing log entries because of disk corruption; restore"
-                                + " another server's directory or a snapshot, such as "
+                                + " another node's directory or a snapshot, such as "
                                 + storage.snapshots().path());
             }
             if (storage.snapshots().current().lastIncludedIndex() > 0) {

@@ -26,7 +26,7 @@ final class CacheCoordinator {
     private static final Reply BEHIND =
             new Reply.Failed(
                     ErrorCode.NOT_FOUND,
-                    "the member must catch up with the log before it can be granted a lease");
+                    "the node must catch up with the log before it can be granted a lease");
 
     private static final Reply STILL_LEASED =
             new Reply.Failed(
@@ -246,7 +246,7 @@ final class CacheCoordinator {
         if (request.applied() > node.lastIndex()) {
             String problem = request.applied() + ", but the log ends at " + node.lastIndex();
             return new Reply.Failed(
-                    ErrorCode.INVALID_REQUEST, "the member reported applied index " + problem);
+                    ErrorCode.INVALID_REQUEST, "the node reported applied index " + problem);
         }
         boolean isAccepted = leases.renew(request, node.commitIndex(), nowNanos);
         pendingPurges.found(request.found());

@@ -120,7 +120,7 @@ final class RecoveryRequests {
         if (!named.equals(survivors.missing())) {
             return new Reply.Failed(
                     ErrorCode.INVALID_REQUEST,
-                    "nothing was changed because the missing members are now "
+                    "nothing was changed because the missing nodes are now "
                             + Configuration.names(survivors.missing()));
         }
         List<ByteString> commands = new ArrayList<>();

@@ -186,13 +186,12 @@ final class RequestHandler implements RaftListener {
         switch (pendingRequest.request) {
             case Request.ServerWrite _ ->
                     pendingRequest.reject(
-                            ErrorCode.UNAUTHORIZED, "only servers may use this operation");
+                            ErrorCode.UNAUTHORIZED, "only nodes may use this operation");
             case LeaseRequest.Fence fence -> fences.serve(fence, pendingRequest);
             case EdgeRequest.Purge purge -> purges.proposeForClient(purge, command, pendingRequest);
             case Request.Write _ -> driver.propose(command, pendingRequest);
             case LeaseRequest.Renew _ ->
-                    pendingRequest.reject(
-                            ErrorCode.UNAUTHORIZED, "only servers may request a lease");
+                    pendingRequest.reject(ErrorCode.UNAUTHORIZED, "only nodes may request a lease");
             default -> serve(pendingRequest);
         }
     }
@@ -312,7 +311,7 @@ final class RequestHandler implements RaftListener {
             case Request.ServerWrite write when write.member() != from ->
                     pendingRequest.reject(
                             ErrorCode.UNAUTHORIZED,
-                            "a server may send this request only on its own behalf");
+                            "a node may send this request only on its own behalf");
             case LeaseRequest.Register register when !caches.mayRegister(register) ->
                     pendingRequest.reply(CacheCoordinator.NO_MEMBER);
             case LeaseRequest.Fence fence -> fences.serve(fence, pendingRequest);

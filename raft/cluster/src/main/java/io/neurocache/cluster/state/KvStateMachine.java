@@ -250,7 +250,7 @@ public final class KvStateMachine {
                             ? new Reply.Written(index)
                             : new Reply.Failed(
                                     ErrorCode.NOT_FOUND,
-                                    "the edge on n" + drain.member() + " has not announced itself");
+                                    "n" + drain.member() + " has not announced its HTTP address");
             case EdgeRequest.Place place -> {
                 catalog.place(index, place);
                 yield new Reply.Written(index);

@@ -155,7 +155,7 @@ class AnonymousClientsIT {
             anonymous.sendFrame(
                     "{\"rpc\":\"Hello\",\"protocol\":1,\"cluster\":\"test\",\"from\":3,\"to\":%d,\"directory\":3}"
                             .formatted(servers.leader()));
-            assertThat(anonymous.receiveText()).contains("a server must use TLS");
+            assertThat(anonymous.receiveText()).contains("a node must use TLS");
             assertTrue(anonymous.isAtEnd());
         }
     }

@@ -190,7 +190,7 @@ class CorruptDiskIT {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    @MayLogError("is corrupt; restart the server")
+    @MayLogError("is corrupt; restart the node")
     void runtimeCorruptionReachesNoClientOrSnapshot(boolean isSnapshot) throws IOException {
         try (Servers servers = Servers.started(directory, 1)) {
             servers.put("only", "acknowledged");

@@ -592,7 +592,7 @@ public final class SimHost implements ClusterListener {
 
     @Override
     public void failed(String message) {
-        if (isDamagedInUse && message.contains("restart the server to repair it")) {
+        if (isDamagedInUse && message.contains("restart the node to repair it")) {
             // Restart the server, as systemd would.
             world.after(0, this::restart);
         } else if (process != null && process.isAlive()) {

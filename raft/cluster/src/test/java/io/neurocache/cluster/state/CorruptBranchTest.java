@@ -44,7 +44,7 @@ class CorruptBranchTest {
             SnapshotMeta meta = new SnapshotMeta(1, 1, Configuration.of(List.of(1)));
             try (StateMachine.Frozen frozen = machine.freeze()) {
                 assertThatThrownBy(() -> frozen.write(meta, OutputStream.nullOutputStream()))
-                        .hasMessageContaining("restart the server to repair it");
+                        .hasMessageContaining("restart the node to repair it");
             }
         }
     }

@@ -75,7 +75,7 @@ final class Applier {
             List<Entry> next = stored.read(machine.appliedIndex() + 1, committed, maxBatchBytes);
             Check.invariant(
                     !next.isEmpty(),
-                    "the log is corrupt; restart the server to repair it. Cannot apply entry",
+                    "the log is corrupt; restart the node to repair it. Cannot apply entry",
                     machine.appliedIndex() + 1);
             if (applyEach(next, nowNanos) && machine.appliedIndex() == committed) {
                 isBehind = false;

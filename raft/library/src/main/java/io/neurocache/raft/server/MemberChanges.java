@@ -67,7 +67,7 @@ public final class MemberChanges {
     private static final ErrorReply NOT_CAUGHT_UP =
             new ErrorReply(
                     ErrorCode.TIMEOUT,
-                    "the new member is still catching up; it is a learner and can be promoted"
+                    "the new node is still catching up; it is a learner and can be promoted"
                             + " later");
 
     private final RaftNode node;
@@ -307,7 +307,7 @@ public final class MemberChanges {
         if (addressBytes > MAX_ADDRESS_BYTES) {
             reject(
                     request,
-                    "the combined size of the member addresses exceeds 48 KiB; use shorter host"
+                    "the combined size of the node addresses exceeds 48 KiB; use shorter host"
                             + " names");
             return;
         }

@@ -199,14 +199,14 @@ public final class Peers {
     String rejectionOf(PeerFrame.Hello hello) {
         int from = hello.from();
         if (!hello.cluster().equals(config.cluster())) {
-            return "this server belongs to cluster " + config.cluster();
+            return "this node belongs to cluster " + config.cluster();
         }
         String mismatch = versionMismatch(hello);
         if (!mismatch.isEmpty()) {
             return mismatch;
         }
         if (from == config.id()) {
-            return "both servers have the ID n" + config.id() + "; each server needs a unique ID";
+            return "both nodes have the ID n" + config.id() + "; each node needs a unique ID";
         }
         if (hello.to() != config.id()) {
             return "this is n" + config.id() + ", not n" + hello.to();
@@ -274,7 +274,7 @@ public final class Peers {
     String rejectionOfIncoming(PeerFrame.Hello hello) {
         PeerFrame.Hello member = accepted(hello.from());
         if (member != null && member.directoryId() != hello.directoryId()) {
-            return "another server with this ID is already running at " + raftAddress(hello.from());
+            return "another node with this ID is already running at " + raftAddress(hello.from());
         }
         return rejectionOf(hello);
     }

@@ -129,7 +129,7 @@ public final class PortConnection extends FrameConnection {
             return driver.peers().rejectionOfIncoming(hello);
         }
         return isAnonymous()
-                ? "a server must use TLS, with a certificate issued by the cluster's authority"
+                ? "a node must use TLS, with a certificate issued by the cluster's authority"
                 : "the peer's certificate is for clients only (no serverAuth)";
     }
 

@@ -11,7 +11,7 @@ public final class RaftCounters extends Counters {
             counter(
                     "raft",
                     "ignored_messages",
-                    "Raft messages from other members that were ignored because they were"
+                    "Raft messages from other nodes that were ignored because they were"
                             + " invalid.");
     public final LongAdder internalErrors =
             counter(

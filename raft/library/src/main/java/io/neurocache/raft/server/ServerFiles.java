@@ -51,9 +51,9 @@ record ServerFiles(RaftServerConfig config, Environment environment, StateMachin
         String corruption = opened.corruption();
         if (!corruption.isEmpty()) {
             log.warn(
-                    "n{} {}. The other members will replace the entries after index {}. If no"
-                        + " leader can be elected because most members have corrupt data, restore a"
-                        + " snapshot",
+                    "n{} {}. The other nodes will replace the entries after index {}. If no leader"
+                            + " can be elected because most nodes have corrupt data, restore a"
+                            + " snapshot",
                     config.id(),
                     corruption,
                     opened.log().lastIndex());

@@ -143,8 +143,7 @@ public final class Survivors {
                             + " survivor");
         }
         if (tickNanos - leaderSeenNanos < SETTLE_NANOS || snapshots.isRestoring()) {
-            return ErrorReply.overloaded(
-                    "n" + node.id() + " is still looking for the other members");
+            return ErrorReply.overloaded("n" + node.id() + " is still looking for the other nodes");
         }
         if (isMajority(members.voters(), this::isReachable)
                 && (!members.isJoint() || isMajority(members.outgoing(), this::isReachable))) {
@@ -226,7 +225,7 @@ public final class Survivors {
      * @throws IllegalStateException if {@link #obstacle} reports a reason not to recover
      */
     public void recover(List<ByteString> commands) {
-        Check.state(obstacle() == null, "this server cannot start a cluster recovery now");
+        Check.state(obstacle() == null, "this node cannot start a cluster recovery now");
         Configuration old = node.configuration();
         List<Integer> survivors = reachable();
         List<Integer> voters =

@@ -15,6 +15,6 @@ public final class CorruptStateException extends RuntimeException {
      * @param cause the error that revealed the corruption, or null for a checksum mismatch
      */
     public CorruptStateException(Path file, @Nullable Throwable cause) {
-        super(file + " is corrupt; restart the server to repair it", cause);
+        super(file + " is corrupt; restart the node to repair it", cause);
     }
 }

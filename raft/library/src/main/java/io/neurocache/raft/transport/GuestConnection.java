@@ -59,8 +59,7 @@ final class GuestConnection extends FrameConnection {
             internalError(failure);
             reject(
                     new ErrorReply(
-                            ErrorCode.INTERNAL,
-                            "internal error; see the server's log for details"));
+                            ErrorCode.INTERNAL, "internal error; see the node's log for details"));
         }
     }
 
