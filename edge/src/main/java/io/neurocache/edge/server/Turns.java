@@ -23,8 +23,9 @@ import java.util.function.LongSupplier;
  * promptly.
  *
  * <p>Work is never interrupted. An address that exceeds its quantum and still has queued work skips
- * rounds until it has paid back the excess. An empty round costs only one system call, so the loop
- * never idles while work is waiting, and a lone client can use all of the loop's time.
+ * rounds until it has paid back the excess or the debt has expired. An empty round costs only one
+ * system call, so the loop never idles while work is waiting, and a lone client can use all of the
+ * loop's time.
  *
  * <p>Clients are identified by the same keys as in {@link io.neurocache.base.Budget}. State is kept
  * only for addresses that are active or have queued work. This class is confined to its event loop.
@@ -37,6 +38,12 @@ final class Turns {
      * than CPU time, so this limit keeps a JVM pause from penalizing a client for long.
      */
     static final long MAX_DEBT_NANOS = 20 * QUANTUM_NANOS;
+
+    /**
+     * The time after a client's last turn at which its debt is forgiven. Rounds are slow on an
+     * overloaded node, and skipping twenty of them would make the node look dead to its peers.
+     */
+    private static final long DEBT_LIFETIME_NANOS = 50 * QUANTUM_NANOS;
 
     private final Executor tasks;
     private final Executor afterIteration;
@@ -61,6 +68,7 @@ final class Turns {
         private final Object client;
         private final SequencedSet<Runnable> waiting = new LinkedHashSet<>();
         private long creditNanos = QUANTUM_NANOS;
+        private long lastTurnNanos;
 
         private Account(Object client) {
             this.client = client;
@@ -175,6 +183,9 @@ final class Turns {
     private void switchTo(Account next) {
         if (!next.equals(current)) {
             long now = nanoTime.getAsLong();
+            if (current.creditNanos >= 0) {
+                current.lastTurnNanos = now;
+            }
             current.creditNanos =
                     Math.max(-MAX_DEBT_NANOS, current.creditNanos - (now - currentSinceNanos));
             current = next;
@@ -195,6 +206,7 @@ final class Turns {
      */
     private void endRound() {
         isRoundOpen = false;
+        long now = nanoTime.getAsLong();
         boolean isAnyWaiting = false;
         int kept = 0;
         for (int index = 0; index < accounts.size(); index++) {
@@ -203,7 +215,8 @@ final class Turns {
             if (!isWaiting && account.creditNanos == QUANTUM_NANOS) {
                 byClient.remove(account.client);
             } else {
-                long debtNanos = isWaiting ? Math.max(0, -account.creditNanos) : 0;
+                boolean keepsDebt = isWaiting && now - account.lastTurnNanos < DEBT_LIFETIME_NANOS;
+                long debtNanos = keepsDebt ? Math.max(0, -account.creditNanos) : 0;
                 account.creditNanos = QUANTUM_NANOS - debtNanos;
                 isAnyWaiting |= isWaiting;
                 accounts.set(kept++, account);

@@ -102,6 +102,21 @@ final class TurnsTest {
     }
 
     @Test
+    void slowRoundsDoNotMultiplyTheWaitOfAClientInDebt() {
+        work("peer", MAX_DEBT_NANOS);
+        await("peer", 1);
+        int rounds = 0;
+        while (done.isEmpty()) {
+            work("visitor " + rounds++, 30 * QUANTUM_NANOS);
+            // A UDP socket charges its last sender after every read, which is not a turn.
+            work("peer", 1);
+            iterate();
+        }
+
+        assertEquals(3, rounds);
+    }
+
+    @Test
     void idleAddressCarriesNoDebt() {
         work("a", 10 * QUANTUM_NANOS);
         iterate();
