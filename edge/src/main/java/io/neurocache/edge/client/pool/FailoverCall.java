@@ -345,8 +345,10 @@ final class FailoverCall extends PooledCall {
 
     @Override
     boolean mayRetry(FailedAttempt failedAttempt) {
-        return failedAttempt.wasStale()
-                || (failedAttempt.mayHaveBeenStale() && transfer.mayRepeatNow());
+        // A stalled HTTP/1.1 server may close a connection as idle long after a request arrived.
+        // Over HTTP/2, a late failure is more likely an unanswered PING, which calls for failover.
+        boolean mayRepeat = isHttp2 ? transfer.mayRepeatNow() : transfer.isRepeatable();
+        return failedAttempt.wasStale() || (failedAttempt.mayHaveBeenStale() && mayRepeat);
     }
 
     @Override

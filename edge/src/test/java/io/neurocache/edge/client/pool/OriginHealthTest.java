@@ -333,6 +333,30 @@ class OriginHealthTest {
         }
     }
 
+    /**
+     * After a stall, Node.js runs its idle timers before it reads the requests that are waiting.
+     */
+    @Test
+    void retriesAGetOnceIfAStalledServerClosesItsConnection() throws Exception {
+        FakeOrigin.Script stalling =
+                with -> {
+                    if (!with.next().target().equals("/crash")) {
+                        with.send("HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\nok");
+                        with.next();
+                    }
+                    with.pause(Duration.ofSeconds(7));
+                };
+        try (FakeOrigin origin = FakeOrigin.inMemory(stalling);
+                VirtualEdge rig = VirtualEdge.start(folder, origin)) {
+            assertEquals("ok", rig.get("/a").body());
+            assertEquals(200, rig.get("/b").statusCode());
+            assertEquals(3, count(origin, "GET"));
+
+            assertEquals(502, rig.get("/crash").statusCode());
+            assertEquals(5, count(origin, "GET"));
+        }
+    }
+
     @Test
     void postAvoidsClosingConnectionsAndIsNeverRetried() throws Exception {
         try (FakeOrigin origin = closing("");
