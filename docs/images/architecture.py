@@ -31,7 +31,7 @@ PALETTES = {
 TITLE = "How NeuroCache is built"
 DESC = (
     "Clients connect to any of three nodes over HTTP/1.1, HTTP/2 or HTTP/3. In each node an edge serves hits from a slab, "
-    "a memory-mapped file. Misses are served by a peer over HTTP/3 or by an origin, which gets one request for all edges. "
+    "a memory-mapped file. Misses are served by a peer over HTTP/3 or by an origin, which gets one request for all nodes. "
     "Purges, the catalog and manual prefetches are entries of one Raft log. A predictor learns from the traffic: a PPO agent "
     "decides what to keep, and a warmer what to prefetch."
 )
@@ -93,7 +93,7 @@ def draw(picture):
         x = 126 + number * 232
         box(x, 524, 222, 30, "box", "log", 4)
         text(x + 111, 544, words, 13)
-    text(422, 584, "A purge is confirmed when every edge has applied it or may not serve.", 13.5, "soft")
+    text(422, 584, "A purge is confirmed when every node has applied it or may not serve.", 13.5, "soft")
 
     # The first node, with everything in it
     box(32, 144, 452, 52, "hit_box", "hit")
@@ -151,7 +151,7 @@ def draw(picture):
     text(902, 175, "Origins", 15, bold=True)
     arrow([(818, 170), (858, 170)], "miss")
     text(902, 218, "one request", 13, "miss")
-    text(902, 236, "for all edges", 13, "miss")
+    text(902, 236, "for all nodes", 13, "miss")
 
     # What the nodes agree on
     for x in (118, 626, 770):
