@@ -48,7 +48,7 @@ class EvictionSlowIT {
             assertTrue(node.metric("objects") > 60, "the objects are recovered");
             fill(node, OBJECTS, OBJECTS / 2);
             assertTrue(node.metric("evictions") > OBJECTS / 8, "the recovered objects are evicted");
-            assertOnlyLostUploadsAreLogged(node);
+            assertThat(node.complaints()).isEmpty();
         }
     }
 
@@ -138,7 +138,7 @@ class EvictionSlowIT {
             long there = node.metric("objects");
             assertTrue(there > 60, there + " objects");
             node.stop();
-            assertOnlyLostUploadsAreLogged(node);
+            assertThat(node.complaints()).isEmpty();
         }
     }
 
@@ -155,12 +155,5 @@ class EvictionSlowIT {
                 assertArrayEquals(body, node.get("/cache/" + i).body());
             }
         }
-    }
-
-    /**
-     * The objects of these tests are uploads, and a node warns when it evicts the last copy of one.
-     */
-    private static void assertOnlyLostUploadsAreLogged(NeurodProcess node) {
-        assertThat(node.complaints()).allMatch(line -> line.contains("lost the last copy of"));
     }
 }
