@@ -14,10 +14,10 @@ import java.util.function.ToLongFunction;
  *
  * <p>The serial collector grows the old generation as objects are promoted, but shrinks it only
  * during a full collection. Normally, no full collection runs until the heap is exhausted. An
- * explicit full collection on an idle node takes 20 to 60 ms and releases the memory. This class
- * triggers such a collection when the committed size far exceeds the live data measured in the
- * previous idle period. Measurements taken under load are not used as the baseline, because most of
- * the live data then belongs to in-flight requests.
+ * explicit full collection on an idle node releases the memory, at the cost of one pause. This
+ * class triggers such a collection when the committed size far exceeds the live data measured in
+ * the previous idle period. Measurements taken under load are not used as the baseline, because
+ * most of the live data then belongs to in-flight requests.
  *
  * <p>A busy node is left to the JVM, because a full collection would stop all of its requests for
  * hundreds of milliseconds. A node with light traffic counts as idle, because crawlers and monitors

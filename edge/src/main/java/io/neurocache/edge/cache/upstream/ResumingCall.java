@@ -35,8 +35,8 @@ import org.jspecify.annotations.Nullable;
  *       already delivered.
  *   <li>A {@linkplain StaticFiles static file} that has neither a strong entity tag nor a digest is
  *       requested again in full, and verified in the same way. Its weak tag and its date must be
- *       unchanged, or one version could be stored under the validators of another. Pages are not,
- *       because a personal page may begin like the shared one.
+ *       unchanged, or one version could be stored under the validators of another. Such pages are
+ *       never resumed, because a personal page may begin like the shared one.
  *   <li>An upstream that sends more or fewer bytes than it declared is treated as having failed.
  *   <li>If an upstream fails after sending every byte of a body of known length, the response is
  *       treated as complete.
