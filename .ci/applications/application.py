@@ -91,6 +91,8 @@ class CheckedApplication(Application):
     planted_page = None
     # The time that an edit may take to appear. With 0, the very next request must get the new page.
     edit_seconds = 0
+    # Whether any form, even a failed login, may be an edit and therefore makes the cached pages expire.
+    forms_expire_pages = False
 
     @abstractmethod
     def send_form(self, visitor, message):

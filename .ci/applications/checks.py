@@ -109,12 +109,18 @@ class Checks:
     def strangers_cannot_purge(self):
         page = self.application.edited_pages[0]
         [before] = self._refill_cache([page])
-        self.application.sign_in(self._impostor(), "wrong password")
+
+        def expect_copy(may_expire):
+            after = anonymous_visitor().get(page).expect()
+            is_same_copy = after.is_hit and after.headers["Date"] == before.headers["Date"]
+            has_expired = "fwd=stale" in after.headers["Cache-Status"]
+            expect(is_same_copy or (may_expire and has_expired), f"a stranger removed {after} from the cache")
+
         for stranger in (anonymous_visitor(), self._impostor()):
             self.application.forge_edit(stranger)
-        after = anonymous_visitor().get(page).expect()
-        is_same_copy = after.is_hit and after.headers["Date"] == before.headers["Date"]
-        expect(is_same_copy, f"a stranger removed {after} from the cache")
+        expect_copy(may_expire=False)
+        self.application.sign_in(self._impostor(), "wrong password")
+        expect_copy(may_expire=self.application.forms_expire_pages)
 
     def edit_appears(self):
         """Measures the time from the end of an edit or a deployment until a visitor has received the new page."""

@@ -9,6 +9,8 @@ class NextJs(NpmApplication):
     public_pages = edited_pages = ["/about", "/"]
     # /members is a static page, so Next.js gives it a lifetime of a year even though it requires a login.
     personal_pages = ["/members", "/account"]
+    # Without JavaScript, the response to a server action does not say whether it has changed a page.
+    forms_expire_pages = True
 
     def server_arguments(self, release):
         return ["node_modules/next/dist/bin/next", "start", "--hostname", "localhost"]
