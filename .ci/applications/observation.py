@@ -36,6 +36,9 @@ class Observation:
         self.uncached_bytes = sum(self._response_sizes()[before:])
 
     def raises_no_alarm(self, node):
+        # The caching node starts with its preset and the home page, so this one needs both for a fair comparison.
+        Browser(SITE).get("/").expect()
+        eventually(lambda: node.expect_output(f"Application  {self.application.name}"))
         responses = self._browse()
         expect(not any(response.is_hit for response in responses), "a visitor got a cached response")
         self.predicted = _report(node)["saved"]
