@@ -1,14 +1,17 @@
 package io.neurocache.neurod.monitoring.health;
 
+import io.neurocache.base.x509.ClusterTrust;
 import io.neurocache.cluster.protocol.NodeStatus;
 import io.neurocache.edge.client.PeerTransport;
 import io.neurocache.edge.model.coherence.Cluster;
 import io.neurocache.neurod.monitoring.health.Finding.Kind;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
 
 /**
  * A health check for this node's participation in the cluster. It reports a missing leader, an
@@ -26,10 +29,14 @@ final class ClusterCheck {
                         + " cluster add. To run this node alone, remove the others from nodes.yaml"
                         + " and restart it.");
 
+    /** The time that a new member has to restart with the cluster's secret. */
+    private static final long JOIN_NANOS = TimeUnit.SECONDS.toNanos(30);
+
     private final Cluster cluster;
     private final boolean expectsPeers;
     private final PeerTransport transport;
     private final ReplicaLag replicaLag = new ReplicaLag();
+    private final Map<Integer, Long> firstSeenNanos = new HashMap<>();
 
     ClusterCheck(Cluster cluster, boolean expectsPeers, PeerTransport transport) {
         this.transport = transport;
@@ -117,18 +124,22 @@ final class ClusterCheck {
             List<PeerWatch.View> others,
             Map<Integer, String> rejections,
             long nowNanos) {
+        firstSeenNanos.keySet().retainAll(others.stream().map(PeerWatch.View::member).toList());
         Set<Integer> lagging = new TreeSet<>(replicaLag.lagging(status, nowNanos));
         boolean isRejected =
                 Set.of(NodeStatus.LOST_DISK, NodeStatus.REMOVED).contains(status.role());
         for (PeerWatch.View other : isRejected ? List.<PeerWatch.View>of() : others) {
             String rejection = rejections.get(other.member());
+            long knownNanos =
+                    nowNanos - firstSeenNanos.computeIfAbsent(other.member(), _ -> nowNanos);
             if (other.isRaftSilent() || !other.stall().isEmpty()) {
                 lagging.remove(other.member());
             }
-            if (other.isRaftSilent() && rejection != null) {
-                findings.add(rejected(other.member(), rejection));
-            } else {
+            if (!other.isRaftSilent() || rejection == null) {
                 diagnose(other, status).ifPresent(findings::add);
+            } else if (knownNanos >= JOIN_NANOS
+                    || !rejection.contains(ClusterTrust.OTHER_AUTHORITY)) {
+                findings.add(rejected(other.member(), rejection));
             }
         }
         for (int id : lagging) {
@@ -185,9 +196,10 @@ final class ClusterCheck {
         }
         return other.address()
                 + (usesUdp
-                        ? " responds over TCP but not over QUIC. A firewall is probably dropping"
-                                + " UDP traffic to or from that port; the log has the exact error."
-                                + " Allow that traffic, or restart the nodes one at a time with"
+                        ? " responds over TCP but not over QUIC. Unless one of the nodes is"
+                                + " overloaded, a firewall is probably dropping UDP traffic to or"
+                                + " from that port; the log has the exact error. Allow that"
+                                + " traffic, or restart the nodes one at a time with"
                                 + " --peer-transport tcp."
                         : " accepts connections, but this node's requests to it fail. The log has"
                                 + " the exact error.");

@@ -3,6 +3,7 @@ package io.neurocache.neurod.monitoring.health;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.neurocache.base.x509.ClusterTrust;
 import io.neurocache.cluster.protocol.NodeStatus;
 import io.neurocache.edge.client.PeerTransport;
 import io.neurocache.edge.testing.StandaloneCluster;
@@ -11,6 +12,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.OptionalLong;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -119,6 +121,25 @@ class ClusterCheckTest {
                 found.getLast().message());
     }
 
+    @Test
+    void aNewMemberHasTimeToRestartWithTheSecret() {
+        var check =
+                new ClusterCheck(new StandaloneCluster((_, _) -> 0, 0), false, PeerTransport.HTTP3);
+        var joining =
+                List.of(
+                        new PeerWatch.View(
+                                3, PeerWatch.State.DOWN, "", "", OptionalLong.empty(), false));
+        var rejections = Map.of(3, ClusterTrust.OTHER_AUTHORITY);
+        List<Finding> found = new ArrayList<>();
+
+        check.run(found, leaderOf(), joining, rejections, TimeUnit.SECONDS.toNanos(100));
+        check.run(found, leaderOf(), joining, rejections, TimeUnit.SECONDS.toNanos(129));
+        assertThat(found).isEmpty();
+
+        check.run(found, leaderOf(), joining, rejections, TimeUnit.SECONDS.toNanos(130));
+        assertThat(found).extracting(Finding::id).containsExactly("node-rejected:n3");
+    }
+
     private static List<String> down(String role, int leader) {
         return findings(role, leader, 9, List.of(3)).stream()
                 .map(found -> found.kind().name().toLowerCase(Locale.ROOT).replace('_', '-'))
@@ -128,6 +149,7 @@ class ClusterCheckTest {
     @ParameterizedTest
     @CsvSource({
         "HTTP3, POOL_SILENT, --peer-transport tcp",
+        "HTTP3, POOL_SILENT, overloaded",
         "HTTP3, EDGE_SILENT, allow TCP and UDP traffic",
         "TCP, POOL_SILENT, accepts connections",
         "TCP, EDGE_SILENT, allow TCP traffic"
