@@ -146,11 +146,11 @@ public sealed interface TokenCommand extends Action {
             io.info(instructions(scopeName, urls));
         }
 
-        private static String instructions(String scopeName, String urls) {
+        static String instructions(String scopeName, String urls) {
             if (scopeName.contains(TokenList.OBJECTS)) {
                 return "to use the token, send it as a password or bearer token to " + urls;
             }
-            return urls.contains("://127.")
+            return urls.matches(".*://(localhost|127\\.[\\d.]+|\\[::1])([:/,].*)?")
                     ? "other machines need a non-loopback address (see --edge-listen); to use the"
                             + " token on this machine: neuroctl login "
                             + urls

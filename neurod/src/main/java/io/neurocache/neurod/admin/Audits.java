@@ -75,7 +75,7 @@ record Audits(
                                 .count();
         List<String> summary = new ArrayList<>(isObserving ? savings(sum) : List.of());
         summary.add(checks(counts, isObserving));
-        if (isObserving || unjudged > 0) {
+        if (unjudged > 0) {
             summary.add(unjudged(unjudged, sum));
         }
         if (!isComplete) {

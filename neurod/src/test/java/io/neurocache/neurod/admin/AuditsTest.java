@@ -56,6 +56,15 @@ class AuditsTest {
     }
 
     @Test
+    void aTrialThatJudgedEveryPageDoesNotMentionUnjudgedPages() {
+        var log = new AuditLog();
+        log.checked("*", "https://example.com/", AuditLog.Result.SAME, 5);
+        var node = new Audits(log.reports(), List.of(), Set.of("*"));
+        assertThat(Audits.report("*", List.of(node)).summary())
+                .noneMatch(line -> line.contains("could not be judged"));
+    }
+
+    @Test
     void aCleanSampleIsNotPresentedAsProof() {
         var log = new AuditLog();
         log.checked("*", "https://example.com/", AuditLog.Result.SAME, 500);
