@@ -125,8 +125,8 @@ import org.jspecify.annotations.Nullable;
  * sharing the response. Such a purge also prevents the response from being published (see {@link
  * PurgeGuard}).
  *
- * <p>A fill sends either a visitor's request or the node's {@linkplain OwnRequest own request}.
- * This {@linkplain FillRequest#purpose purpose} never changes.
+ * <p>A fill sends either a visitor's request or the node's own request. This {@linkplain
+ * FillRequest#purpose purpose} never changes.
  *
  * <p>Client requests join a read-ahead, which they often catch up with, and send their own request
  * if it fails. They never join another prefetch, but are deferred until the prefetch ends or one
