@@ -1,5 +1,6 @@
 package io.neurocache.edge.client.pool;
 
+import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
@@ -340,7 +341,7 @@ class OriginHealthTest {
     void retriesAGetOnceIfAStalledServerClosesItsConnection() throws Exception {
         FakeOrigin.Script stalling =
                 with -> {
-                    if (!with.next().target().equals("/crash")) {
+                    if (!requireNonNull(with.next()).target().equals("/crash")) {
                         with.send("HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\nok");
                         with.next();
                     }
