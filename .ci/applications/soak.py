@@ -340,11 +340,11 @@ class Soak(ExitStack):
 
     def _kill_nodes(self, tasks):
         """Kills leaders and followers in turn, until a task ends. Node 1 is spared, so that a leak can show up."""
-        for is_leader in itertools.cycle([True, False]):
+        turns = itertools.product(itertools.permutations(self.servers[1:]), [True, False])
+        for (victim, other), is_leader in itertools.cycle(turns):
             if ended := wait(tasks, min(300, self.seconds / 4), FIRST_COMPLETED).done:
                 ended.pop().result()
                 return
-            victim, other = random.sample(self.servers[1:], 2)
             eventually(lambda: self._make_leader(victim if is_leader else other), seconds=60)
             self.count("kills", f"n{victim.id}, {'the leader' if is_leader else 'a follower'}")
             victim.expect_running()
