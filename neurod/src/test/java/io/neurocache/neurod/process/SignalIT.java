@@ -84,7 +84,7 @@ class SignalIT {
                 reader.readHead();
                 node.await(() -> answered.get() > 50, "there is load");
                 node.signal("TERM");
-                awaitDraining(node);
+                node.await(() -> quick.stream().allMatch(Future::isDone), "the port is closed");
                 signalled.countDown();
                 assertArrayEquals(BODY, reader.read(BODY.length), "a slow reader");
             }
@@ -101,6 +101,17 @@ class SignalIT {
                     SLOW, answered.get(), failures);
             assertTrue(failures.stream().allMatch(SignalIT::isRefusal), failures.toString());
             assertEquals(List.of(), node.complaints());
+        }
+    }
+
+    @Test
+    void sigtermFailsTheHealthCheckWhileTheNodeStillServes() throws Exception {
+        try (FakeOrigin origin = FakeOrigin.start(FakeOrigin.each(this::respond));
+                NeurodProcess node = start(origin, List.of(), "--drain-delay", "10m")) {
+            node.upload("/cache/hit", BODY, 201);
+            node.signal("TERM");
+            awaitDraining(node);
+            assertArrayEquals(BODY, node.get("/cache/hit").body());
         }
     }
 
