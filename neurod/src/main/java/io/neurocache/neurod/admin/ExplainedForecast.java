@@ -31,7 +31,7 @@ record ExplainedForecast(
 
     private static String text(Forecast forecast) {
         if (forecast.lifetimeSeconds() == 0) {
-            return "There is no forecast because the object has no freshness lifetime.";
+            return "There is no forecast because the object is not eligible for prefetching.";
         }
         double seconds = forecast.lifetimeSeconds();
         long millis = seconds < 1 ? Math.round(seconds * 1_000) : Math.round(seconds) * 1_000;

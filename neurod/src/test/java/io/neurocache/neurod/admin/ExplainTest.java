@@ -656,6 +656,14 @@ class ExplainTest {
     }
 
     @Test
+    void doesNotDenyTheLifetimeOfAnObjectThatIsNotPrefetched() {
+        Forecast forecast = new Forecast(0, 0, Forecast.Decision.LEFT_TO_AUTO, List.of());
+        assertThat(ExplainedForecast.of(forecast).text())
+                .contains("not eligible for prefetching")
+                .doesNotContain("lifetime");
+    }
+
+    @Test
     void redactsSecretsInTheFilesThatVisitorsRequestedAfterAPage() {
         List<String> files = List.of("https://a.example/scan.jpg?w=80&signature=abc");
         Forecast forecast = new Forecast(600, .25, Forecast.Decision.UNLIKELY, files);
