@@ -21,7 +21,7 @@ enum ServerBug implements SimulatedBug {
                     "hasBeen(id, State.AWAY, [maxAbsence])",
                     "Duration.ZERO")),
     OWN_REQUEST_SERVED_DURING_A_STEP(
-            4,
+            70,
             _ -> true,
             new Place(
                     "cluster/server/RequestHandler.java",
@@ -35,7 +35,7 @@ enum ServerBug implements SimulatedBug {
                     "if ([unansweredHellos == MAX_UNANSWERED_HELLOS]) {",
                     "false")),
     SNAPSHOT_TRANSFER_THAT_CANNOT_RESUME(
-            5436,
+            5527,
             ServerBug::interruptsSnapshots,
             new Place(
                     "raft/SnapshotReceiver.java",
@@ -43,7 +43,7 @@ enum ServerBug implements SimulatedBug {
                     "if (!isWriting || transfer == null || event.nextOffset() != writingTo) {"
                             + " return; } isWriting = false;")),
     ENTRIES_ON_DISK_BEFORE_THEIR_TERM(
-            338,
+            512,
             plan -> plan.hidesElections() && plan.isMostlyUp(),
             new Place(
                     "raft/store/LogWriter.java",
@@ -59,14 +59,14 @@ enum ServerBug implements SimulatedBug {
                     "[adoptTerm(state, view.term(view.lastIndex()));]",
                     "")),
     TRUNCATED_WRITE_REPORTED_AS_REJECTED(
-            245,
+            316,
             ServerPlan::hasFigureEight,
             new Place(
                     "raft/server/PendingWrites.java",
                     "waiting.removeLast().proposal().failed([NOT_CONFIRMED]);",
                     "REPLACED")),
     KEPT_KEYS_WITHOUT_A_CHECKSUM(
-            56,
+            532,
             ServerBug::restoresOneOfThree,
             new Place("cluster/btree/Pages.java", "int number = 1; number < [pageCount];", "1")),
     VOTER_WITHOUT_ITS_DISK(
@@ -92,7 +92,7 @@ enum ServerBug implements SimulatedBug {
                     "[isCopy] ? state.rolledBack() : state,",
                     "false")),
     FIRST_ELECTION_BY_MAJORITY(
-            409,
+            463,
             plan -> plan.losesDisk() && plan.voters() == 3 && !plan.isGrown(),
             new Place(
                     "raft/RoleTransitions.java",
@@ -111,18 +111,18 @@ enum ServerBug implements SimulatedBug {
             plan -> plan.fillsDisk() && plan.voters() > 2 && !plan.hasProductionLimits(),
             new Place("raft/server/Driver.java", "[changes.passLeadership(now);]", "")),
     CATALOG_KEEPS_REMOVED_MEMBERS(
-            9465,
+            14577,
             plan -> plan.storesObjects() && hasBusyOperator(plan),
             new Place("cluster/state/Catalog.java", "|| [members.contains(edge)]", "true")),
     FOLLOWER_WITH_A_SHORTER_LOG_IGNORED(
-            443,
+            594,
             plan -> plan.damagesDisk() && plan.isCheap(),
             new Place(
                     "raft/Replication.java",
                     "if ([member.hasLostEntries(prev, reply.round())]) {",
                     "false")),
     DAMAGED_COPY_OF_THE_KEYS(
-            88,
+            254,
             ServerBug::restoresOneOfThree,
             new Place(
                     "cluster/server/ReplicatedState.java",
