@@ -167,7 +167,12 @@ public final class JoinedGzip implements BodyReader {
         Check.argument(
                 position == available - chunk.readableBytes(),
                 "a joined stream must be read in order");
-        return chunk.readRetainedSlice(Math.min(maxBytes, chunk.readableBytes()));
+        ByteBuf bytes = chunk.readRetainedSlice(Math.min(maxBytes, chunk.readableBytes()));
+        if (!chunk.isReadable()) {
+            // Release the chunk now, because the next one may have to wait for the origin.
+            offer(Unpooled.EMPTY_BUFFER);
+        }
+        return bytes;
     }
 
     @Override
