@@ -98,7 +98,7 @@ class HostileTrafficSlowIT {
         for (Traffic traffic : all) {
             System.out.println(traffic);
             traffic.close();
-            assertEquals(List.of(), traffic.failures());
+            assertEquals(List.of(), traffic.failures(), cluster::logs);
         }
     }
 
