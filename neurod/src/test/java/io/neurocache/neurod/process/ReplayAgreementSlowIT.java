@@ -83,7 +83,8 @@ class ReplayAgreementSlowIT {
             node.stop();
         }
         ModelFile saved = ModelFile.read(folder.resolve("data/eviction.model"));
-        assertThat(AgentWeights.of(saved).updates()).isGreaterThan(10);
+        assertThat(AgentWeights.of(saved).updates())
+                .isGreaterThan(AgentWeights.shipped().updates());
     }
 
     private NeurodProcess start(FakeOrigin origin, String policy) throws Exception {
