@@ -39,7 +39,7 @@ export class Playback {
         } else if (pathname === "/admin/traffic") {
             const now = this.journal.at(-1).t;
             const isLatest = ({ t, by }) => t <= now && by === searchParams.get("by");
-            response.end(JSON.stringify({ ...this.#lists.findLast(isLatest).body, sites: [] }));
+            response.end(JSON.stringify(this.#lists.findLast(isLatest).body));
         } else if (pathname === "/admin/audit") {
             response.end(JSON.stringify({ sites: [], missing_nodes: [] }));
         } else if (pathname === "/admin/findings") {
