@@ -40,6 +40,8 @@ class UnusedMethodsTest {
                     // The simulations run the log writer without its thread.
                     "Writer.idleNanos",
                     "LogWriter.idleNanos",
+                    // The trainer's tests compare the handwritten gradient with PyTorch's.
+                    "Ppo.lossGradient",
                     // Audits walk the internal structures.
                     "BPlusTree.root",
                     "Pages.inUse",

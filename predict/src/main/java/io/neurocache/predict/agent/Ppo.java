@@ -87,7 +87,7 @@ public final class Ppo {
      * Returns the gradient of the loss at {@code weights}, during an update that began at {@code
      * old}. The loss is the penalty minus the clipped objective, summed over the episodes.
      */
-    public float[] gradient(AgentWeights old, AgentWeights weights, Batch batch) {
+    public float[] lossGradient(AgentWeights old, AgentWeights weights, Batch batch) {
         prepare(old, batch);
         return backpropagate(weights, evaluate(weights, batch, policy), batch);
     }

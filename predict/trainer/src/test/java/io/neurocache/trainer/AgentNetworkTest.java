@@ -56,7 +56,7 @@ class AgentNetworkTest {
         }
         var moved = new AgentWeights(values, 0);
 
-        float[] gradient = new Ppo(start).gradient(start, moved, batch);
+        float[] gradient = new Ppo(start).lossGradient(start, moved, batch);
 
         try (NDManager manager = Torch.start().newBaseManager()) {
             // Plain gradient descent with a rate of 1 subtracts exactly the gradient.
