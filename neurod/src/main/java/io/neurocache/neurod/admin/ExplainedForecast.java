@@ -61,7 +61,7 @@ record ExplainedForecast(
             case NOT_CACHEABLE ->
                     forecast.lifetimeSeconds() > 0
                             ? "Not refreshed: the object's lifetime is too short."
-                            : "Not refreshed: the object is not cacheable, or its last refresh"
+                            : "Not refreshed: the object cannot be prefetched, or its last refresh"
                                     + " failed.";
             case FORBIDDEN ->
                     "Not refreshed: the route does not allow prefetching, the origin is failing, or"

@@ -656,8 +656,9 @@ class ExplainTest {
     }
 
     @Test
-    void doesNotDenyTheLifetimeOfAnObjectThatIsNotPrefetched() {
-        Forecast forecast = new Forecast(0, 0, Forecast.Decision.LEFT_TO_AUTO, List.of());
+    void doesNotCallAnObjectUncacheableBecauseItIsNotPrefetched() {
+        Forecast forecast = new Forecast(0, 0, Forecast.Decision.NOT_CACHEABLE, List.of());
+        assertThat(ExplainedForecast.of(forecast).decisionText()).doesNotContain("cacheable");
         assertThat(ExplainedForecast.of(forecast).text())
                 .contains("not eligible for prefetching")
                 .doesNotContain("lifetime");
