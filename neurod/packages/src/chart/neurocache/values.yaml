@@ -1,5 +1,5 @@
-# The sites to serve, in the same format as in origins.yaml. Use either a map from hosts to origins, such as {
-# example.com: "http://shop.default:3000" }, or a list of sites with routes.
+# The sites to serve, in the same format as in origins.yaml. Use either a list of sites, or a map from each
+# host to its settings or origin, such as { example.com: "http://shop.default:3000" }.
 sites:
 # Any other origins.yaml settings, such as acme and trusted-proxies. Pods pick up changes without a restart.
 config: {}

@@ -84,7 +84,7 @@ class SignalIT {
                 reader.readHead();
                 node.await(() -> answered.get() > 50, "there is load");
                 node.signal("TERM");
-                node.await(() -> quick.stream().allMatch(Future::isDone), "the port is closed");
+                node.await(() -> quick.stream().allMatch(Future::isDone), "clients are refused");
                 signalled.countDown();
                 assertArrayEquals(BODY, reader.read(BODY.length), "a slow reader");
             }
