@@ -57,10 +57,10 @@ record ConfigApi(
     private static final Duration SOURCES_TIMEOUT = Duration.ofSeconds(3);
 
     /**
-     * How long to wait for all nodes to activate a new version. This is ample for any node that is
-     * running.
+     * How long to wait for all nodes to activate a new version. A busy node can take several
+     * seconds, and neuroctl gives up after 30.
      */
-    private static final Duration NODES_TIMEOUT = Duration.ofSeconds(4);
+    private static final Duration NODES_TIMEOUT = Duration.ofSeconds(15);
 
     /**
      * The error message for an attempt to read version 0 (the local file) from a node that has no
