@@ -366,13 +366,21 @@ final class Http3LimitsIT {
         byte[] cancellations = HexFormat.of().parseHex("03" + "7f00".repeat(20_000));
         List<Integer> reads = new CopyOnWriteArrayList<>();
         var recorder = Handlers.onRead(bytes -> reads.add(((ByteBuf) bytes).readableBytes()));
-        var streams = Handlers.onRead(stream -> ((Channel) stream).pipeline().addFirst(recorder));
         try (TestServer server = server();
                 Http3RawClient client = Http3RawClient.connect(server.secure("/"), GROUP)) {
             client.get("/first");
             var connections = HttpServer.class.getDeclaredField("quicConnections");
             connections.setAccessible(true);
             Channel connection = ((ChannelGroup) connections.get(server.server)).iterator().next();
+            // QUIC does not order streams, so the control stream may arrive after the request.
+            long control = Http3.getLocalControlStream(client.connection).streamId();
+            var streams =
+                    Handlers.onRead(read -> {
+                        if (read instanceof QuicStreamChannel stream
+                                && stream.streamId() > control) {
+                            stream.pipeline().addFirst(recorder);
+                        }
+                    });
             connection.eventLoop().submit(() -> connection.pipeline().addLast(streams)).sync();
 
             client.sendOnNewStream(QuicStreamType.UNIDIRECTIONAL, cancellations);
