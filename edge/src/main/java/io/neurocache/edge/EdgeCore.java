@@ -58,6 +58,7 @@ import io.neurocache.edge.model.insight.EdgeCounters;
 import io.neurocache.edge.model.insight.ErrorBarrier;
 import io.neurocache.edge.model.insight.EvictionPolicy;
 import io.neurocache.edge.model.insight.ObjectWords;
+import io.neurocache.edge.model.insight.OriginRefusals;
 import io.neurocache.edge.model.insight.OriginSample;
 import io.neurocache.edge.model.insight.PersonalizedPage;
 import io.neurocache.edge.model.insight.RefusedPurges;
@@ -121,6 +122,7 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
     private final BuildWatcher builds;
     private final ObjectApi objectApi;
     private final RefusedPurges refusedPurges;
+    private final OriginRefusals originRefusals;
     private final Invalidator invalidator;
     private final UploadRepair repair;
     private final KeyRuleFile keyRules;
@@ -207,7 +209,8 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
         resolver = new StagedPutResolver(objects.stagedPuts(), cluster, objectCatalog, environment);
         Uploads uploads =
                 new UploadLocator(context, objects.stagedPuts(), resolver, upstreams::peerSet);
-        var hints = new KeyHints(objects.clock(), store);
+        originRefusals = new OriginRefusals(objects.clock()::nanoTime);
+        var hints = new KeyHints(objects.clock(), store, originRefusals);
         var allowance = new OriginAllowance(clock);
         inspections = environment.worker("edge-catalog");
         upstreams.exchangeSitePorts(
@@ -375,6 +378,7 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
         cache.routesReplaced();
         counters.audit.routesReplaced(routes.get());
         refusedPurges.clear();
+        originRefusals.clear();
         upstreams.origins().configure(next.originGroups());
         builds.watch(next);
     }
@@ -510,6 +514,11 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
 
     public EdgeCounters counters() {
         return counters;
+    }
+
+    /** Returns the sites whose origin has recently refused the node, but served its visitors. */
+    public List<OriginRefusals.Refusal> originRefusals() {
+        return originRefusals.recent();
     }
 
     /** Returns the purge requests that were recently refused under the current routes. */

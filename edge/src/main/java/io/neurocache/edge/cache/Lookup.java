@@ -17,6 +17,7 @@ import io.neurocache.edge.cache.fill.StaleResponse.Fallback;
 import io.neurocache.edge.cache.prefetch.Refresher;
 import io.neurocache.edge.cache.purging.Invalidator;
 import io.neurocache.edge.cache.request.CacheRequest;
+import io.neurocache.edge.cache.request.FetchPlanner;
 import io.neurocache.edge.cache.request.StoredResponses;
 import io.neurocache.edge.cache.response.CacheErrors;
 import io.neurocache.edge.cache.response.Responder;
@@ -82,6 +83,7 @@ final class Lookup {
     private final Compressor compressor;
     private final ActiveFills fills;
     private final KeyHints hints;
+    private final FetchPlanner planner;
     private final Invalidator invalidator;
     private final OriginClient origins;
     private final StalePolicy stalePolicy;
@@ -117,6 +119,7 @@ final class Lookup {
         this.compressor = compressor;
         this.fills = fills;
         this.hints = hints;
+        this.planner = new FetchPlanner(hints, fills);
         this.invalidator = invalidator;
         this.origins = origins;
         this.stalePolicy = stalePolicy;
@@ -443,16 +446,12 @@ final class Lookup {
             String detail) {
         StoredHead head = object.head();
         if (action == Action.SERVE_AND_REVALIDATE || action == Action.SERVE_AUTO_STALE) {
-            CacheRequest own =
-                    request.asOwn(
-                            action == Action.SERVE_AUTO_STALE
-                                    ? Purpose.AUTO_REVALIDATION
-                                    : Purpose.REVALIDATION,
-                            head);
-            // With "sharing: as-stated", a copy may vary by credentials, which the node never sends
-            // in its own name.
+            Purpose purpose =
+                    action == Action.SERVE_AUTO_STALE
+                            ? Purpose.AUTO_REVALIDATION
+                            : Purpose.REVALIDATION;
             fills.refresh(
-                    (own.isSignedIn() ? request : own)
+                    planner.revalidation(request, purpose, head)
                             .toFetch(exchange.visitor(), invalidator::isUnsettled),
                     exchange.eventLoop(),
                     new StaleResponse(object, Fallback.ALLOWED),

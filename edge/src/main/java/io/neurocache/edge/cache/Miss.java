@@ -21,6 +21,7 @@ import io.neurocache.edge.cache.request.Throttle;
 import io.neurocache.edge.cache.response.CacheErrors;
 import io.neurocache.edge.cache.response.Responder;
 import io.neurocache.edge.cache.slices.SlicedBody;
+import io.neurocache.edge.cache.upstream.ClientRequest;
 import io.neurocache.edge.client.OriginCall;
 import io.neurocache.edge.client.OriginFailure;
 import io.neurocache.edge.client.OriginListener;
@@ -43,7 +44,6 @@ import io.neurocache.edge.model.exchange.SelectedVariant;
 import io.neurocache.edge.store.ObjectRef;
 import io.neurocache.edge.store.SelectedResponse;
 import io.neurocache.edge.store.StoredHead;
-import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -65,7 +65,7 @@ import org.jspecify.annotations.Nullable;
  * a fill       the response arrives                      serve it or pass it through
  *              the response is purged or not shareable   repeat the lookup
  *              the response is a different variant       wait for another fill
- *              the node's own request is refused         send the visitor's request
+ *              the replacement's answer is not storable  send the visitor's request
  *              the upstream fails                        serve the stale response or an error
  * </pre>
  *
@@ -102,6 +102,9 @@ final class Miss implements WaitingRequest, SlicedBody.Owner {
     private final Exchange exchange;
     private final CacheRequest request;
 
+    /** The visitor's request if it has cookies or parts of a URL that the cache ignores. */
+    private final @Nullable ClientRequest unfiltered;
+
     /** The number of times that the request has waited for a fill or a backoff delay. */
     private int attempts;
 
@@ -109,7 +112,7 @@ final class Miss implements WaitingRequest, SlicedBody.Owner {
 
     private @Nullable StaleResponse stale;
 
-    /** The node's own request if it is sent in place of the visitor's, or else null. */
+    /** The request that is sent in place of the visitor's, or null; see {@link FetchPlanner}. */
     private @Nullable CacheRequest replacement;
 
     /**
@@ -150,7 +153,7 @@ final class Miss implements WaitingRequest, SlicedBody.Owner {
         this.stored = stored;
         this.fills = fills;
         this.hints = hints;
-        this.planner = new FetchPlanner(hints);
+        this.planner = new FetchPlanner(hints, fills);
         this.invalidator = invalidator;
         this.uploads = uploads;
         this.backoff = backoff;
@@ -164,13 +167,14 @@ final class Miss implements WaitingRequest, SlicedBody.Owner {
         this.lookup = lookup;
         this.exchange = exchange;
         this.request = request;
+        this.unfiltered = request.unfiltered(exchange.request(), exchange.visitor());
         this.attempts = attempt.earlier();
         this.hasWaitedForPrefetch = attempt.hasWaitedForPrefetch();
     }
 
     /** Starts obtaining a response after the lookup found nothing in the cache. */
     void start() {
-        replacement = planner.replacement(request, null);
+        replacement = planner.replacement(request, unfiltered != null, null);
         startUnreplaced();
     }
 
@@ -247,6 +251,7 @@ final class Miss implements WaitingRequest, SlicedBody.Owner {
     private boolean mayFillForHead() {
         if (!Storability.mayCollapse(head())
                 || request.isSignedIn()
+                || (unfiltered != null && replacement == null)
                 || !UrlText.of(key()).equals(key())
                 || hints.has(key(), Hint.NOT_STORED)
                 || hints.has(key(), Hint.UNREAD)) {
@@ -285,7 +290,7 @@ final class Miss implements WaitingRequest, SlicedBody.Owner {
     /** Starts validating or replacing a stored response, and takes ownership of it. */
     void fetch(StaleResponse found) {
         stale = found;
-        replacement = planner.replacement(request, found.head());
+        replacement = planner.replacement(request, unfiltered != null, found.head());
         fetch();
     }
 
@@ -386,12 +391,11 @@ final class Miss implements WaitingRequest, SlicedBody.Owner {
 
     @Override
     public FillRequest toFetch() {
-        return toSend().toFetch(exchange.visitor(), invalidator::isUnsettled);
-    }
-
-    @Override
-    public boolean isSignedIn() {
-        return request.isSignedIn();
+        FillRequest fetch = toSend().toFetch(exchange.visitor(), invalidator::isUnsettled);
+        if (unfiltered == null || fetch.own() != null) {
+            return fetch;
+        }
+        return isReplaced() ? fetch.filtered() : fetch.sending(unfiltered);
     }
 
     @Override
@@ -548,8 +552,8 @@ final class Miss implements WaitingRequest, SlicedBody.Owner {
     public void retry(VaryKey vary) {
         exchange.onLoop(() -> {
             attempts++;
-            if (replacement != null) {
-                boolean isForApi = Objects.requireNonNull(replacement.own()).isForApi();
+            if (replacement != null && replacement.own() != null) {
+                boolean isForApi = replacement.own().isForApi();
                 replacement =
                         request.asOwn(new OwnRequest(Purpose.REPLACEMENT, vary.names(), isForApi));
                 if (replacement.isSignedIn()) {

@@ -82,6 +82,7 @@ class FieldRulesTest {
                         "$request_method $scheme://$http_host$request_uri $host $server_port $uri"
                                 + " $args $arg_utm|$arg_b $$host"));
 
+        assertThat(body("GET", "/%0d%0a?utm=first&b=$uri")).contains(" first|");
         assertEquals(
                 "GET http://a:81/%0d%0a?b=$uri a 81 /%0d%0a b=$uri |$uri $host",
                 body("GET", "/%0d%0a?utm=x&b=$uri"));
@@ -95,9 +96,10 @@ class FieldRulesTest {
         assertEquals("eve", body("GET", "/p", "X-User: eve"));
         assertEquals("null", body("GET", "/p", "X_User: eve"));
         assertEquals("null", body("GET", "/p", "Cookie: _ga=1"));
+        assertEquals("null", body("GET", "/p", "Cookie: _ga=2"));
         assertEquals("7", body("GET", "/p", "Cookie: uid=1; id=7"));
         assertEquals("null", body("GET", "/p"));
-        assertEquals(4, origin.requests().size());
+        assertEquals(5, origin.requests().size());
         assertNull(origin.requests().getFirst().field("X-User"));
         assertEquals("null", body("GET", "/cache/p", "X-User: eve"));
     }

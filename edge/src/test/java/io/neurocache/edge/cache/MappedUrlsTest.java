@@ -51,7 +51,7 @@ class MappedUrlsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"max-age=60, true, 2", "max-age=60, false, 2", "no-store, true, 5"})
+    @CsvSource({"max-age=60, true, 3", "max-age=60, false, 3", "no-store, true, 5"})
     void eachVisitorKeepsTheirOwnHostAndParameters(
             String cacheControl, boolean preservesHost, int fetches) throws Exception {
         try (FakeOrigin origin = redirecting(cacheControl)) {

@@ -65,8 +65,7 @@ class PurposesTest {
                                         List.of(
                                                 Rules.of(Glob.of("**"), List.of(origin.address()))
                                                         .with(RouteKey.HEALTH, "/up"))))) {
-            rig.send("POST", "/form", "a=1");
-            rig.get("/a.css");
+            rig.visitTwice("/a.css", "Cookie", "session=1");
             rig.pass(Duration.ofSeconds(60));
             rig.get("/a.css");
             var sample = rig.edge().probe("http://shop.example/", List.of(origin.address()));

@@ -78,10 +78,11 @@ class RouteOptionsTest {
                         VirtualEdge.start(
                                 folder,
                                 new Routes(List.of(route(origin, Conditions.NONE, IGNORING))))) {
+            assertEquals("a/p?y=2&utm_id=1&x=1", body(rig.ask("GET", "a", "/p?y=2&utm_id=1&x=1")));
             assertEquals(
                     "a/p?x=1&y=2", body(rig.ask("GET", "a", "/p?y=2&utm_source=<script>&x=1")));
             assertEquals("a/p?x=1&y=2", body(rig.ask("GET", "a", "/p?x=1&utm_source=mail&y=2")));
-            assertEquals(1, origin.requests().size());
+            assertEquals(2, origin.requests().size());
             assertEquals("a/p?utm_id=1&b&a", body(rig.ask("POST", "a", "/p?utm_id=1&b&a")));
         }
     }
@@ -120,16 +121,17 @@ class RouteOptionsTest {
                             List.of(),
                             List.of());
             try (VirtualEdge rig = VirtualEdge.start(folder, routes)) {
+                assertEquals("www.a.example/p", body(rig.ask("GET", "www.a.example", "/p")));
                 assertEquals("a.example/p", body(rig.ask("GET", "www.a.example", "/p")));
                 assertEquals("a.example/p", body(rig.ask("GET", "a.example", "/p")));
-                assertEquals(1, origin.requests().size());
+                assertEquals(2, origin.requests().size());
                 assertEquals("www.a.example/p", body(rig.ask("POST", "www.a.example", "/p")));
                 rig.ask("GET", "a.example", "/p");
-                assertEquals(3, origin.requests().size());
+                assertEquals(4, origin.requests().size());
                 String purge = "{\"prefix\":\"https://www.a.example/\"}";
                 assertEquals(200, rig.send("POST", "/purge", purge).statusCode());
                 rig.ask("GET", "a.example", "/p");
-                assertEquals(4, origin.requests().size());
+                assertEquals(5, origin.requests().size());
             }
         }
     }

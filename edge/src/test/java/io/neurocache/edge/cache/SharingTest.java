@@ -83,9 +83,10 @@ class SharingTest {
                                                 OLD + "\r\nContent-Type: text/css",
                                                 "a")));
                 VirtualEdge rig = VirtualEdge.start(folder, origin)) {
-            rig.get("/a.css", "Cookie", "_ga=GA1.1.1; _fbp=fb.1.1", "Sec-Fetch-Dest", "style");
+            rig.visitTwice(
+                    "/a.css", "Cookie", "_ga=GA1.1.1; _fbp=fb.1.1", "Sec-Fetch-Dest", "style");
             assertEquals("a", rig.get("/a.css", "Cookie", "_ga=GA1.1.2").body());
-            assertEquals(1, origin.requests().size());
+            assertEquals(2, origin.requests().size());
         }
     }
 

@@ -292,10 +292,11 @@ class SitesTest {
             String passed = rig.ask("GET", "shop.example", "/p", cookie);
             assertThat(passed).contains("Cache-Status: NeuroCache; fwd=bypass");
             rig.ask("GET", "shop.example", "/p", "Cookie: _ga=1");
+            rig.ask("GET", "shop.example", "/p", "Cookie: _ga=2");
             assertThat(rig.ask("GET", "shop.example", "/p")).contains("NeuroCache; hit");
             rig.ask("GET", "shop.example", "/p", cookie);
-            // The origin gets three requests with a session and one without.
-            assertEquals(4, origin.requests().size());
+            // The origin gets three requests with a session and two without.
+            assertEquals(5, origin.requests().size());
             assertEquals(404, status(rig.ask("GET", "other.example", "/p")));
         }
     }

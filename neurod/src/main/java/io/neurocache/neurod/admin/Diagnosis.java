@@ -437,8 +437,9 @@ public record Diagnosis(
                                     + " The origin does not specify a lifetime, so it is estimated"
                                     + " at "
                                     + (freshness.isSoftPurged() ? "" : lifetime + ", ")
-                                    + "a tenth of the page's age but at most a day. Such a guess is"
-                                    + " stored only from the node's own request.",
+                                    + "a tenth of its age, but at most two minutes for HTML and a"
+                                    + " day otherwise. Such a guess is stored only from the node's"
+                                    + " own request.",
                             lifetime(
                                     report,
                                     "To choose the lifetime yourself, have the origin send this"

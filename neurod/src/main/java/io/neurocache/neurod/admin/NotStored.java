@@ -180,8 +180,8 @@ final class NotStored {
                             + ", so the visitor counts as signed in, and their response is never"
                             + " stored.";
             case FIRST_VISIT ->
-                    "The node has to guess whether the response may be shared, so it stores it only"
-                            + " from its own anonymous request.";
+                    "The response looks cacheable, but the visitor's address or cookies may have"
+                            + " shaped it, so the node stores it only from a request without them.";
             case NODE_REFUSED ->
                     "The node may store this response only from its own anonymous request, which"
                             + " failed or got an answer that cannot be stored.";

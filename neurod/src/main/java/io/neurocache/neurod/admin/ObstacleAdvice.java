@@ -119,10 +119,9 @@ record ObstacleAdvice(String title, String remedy) {
             case FIRST_VISIT ->
                     new ObstacleAdvice(
                             "Pages are not stored yet on their first visits",
-                            "This improves as the cache fills. A page without a lifetime from the"
-                                + " origin or from your own settings takes two visits. If a query"
-                                + " parameter makes every URL new without changing the page, add it"
-                                + " to ignore-query.");
+                            "This improves as the cache fills. Most pages take two visits. If a"
+                                + " query parameter makes every URL new without changing the page,"
+                                + " add it to ignore-query.");
         };
     }
 

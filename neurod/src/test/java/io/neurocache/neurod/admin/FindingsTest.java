@@ -293,7 +293,7 @@ class FindingsTest {
 
         apply(obstacle().fixes().getFirst());
         assertThat(text).endsWith("ignore-query: [ref, fbclid, utm_*]");
-        get(VISITOR, "/?fbclid=a");
+        repeat(2, VISITOR, "/?fbclid=#");
         assertHit(get(VISITOR, "/?utm_source=b&ref=c"));
         assertThat(obstacle().fixes()).isEmpty();
     }
@@ -482,9 +482,9 @@ class FindingsTest {
         repeat(3, VISITOR, "/", "Cookie: banner=1; session=alice");
         repeat(2, VISITOR, "/", "Cookie: banner=#");
         assertThat(get(VISITOR, "/", "Cookie: banner=3")).endsWith("for null");
-        assertThat(pages().share()).isEqualTo("33 % (2 of 6)");
+        assertThat(pages().share()).isEqualTo("16 % (1 of 6)");
         assertThat(obstacle().title()).endsWith("the cookie session");
-        assertThat(obstacle().text()).endsWith("first visits (1 of 6).");
+        assertThat(obstacle().text()).endsWith("first visits (2 of 6).");
     }
 
     @Test

@@ -124,7 +124,7 @@ class CloudflareGuideTest {
     @Test
     void theTranslatedRulesApply() throws Exception {
         try (EchoSite site = site(example("acme:"))) {
-            site.get("/?utm_source=a");
+            site.store("/?utm_source=a");
             assertThat(site.get("/?gclid=b").field("Cache-Status")).contains("hit");
             assertThat(site.get("/account/orders").field("Cache-Status")).contains("bypass");
 

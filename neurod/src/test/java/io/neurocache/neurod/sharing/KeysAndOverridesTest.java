@@ -60,6 +60,7 @@ class KeysAndOverridesTest {
     void originGetsExactlyTheCacheKeyValues(String lifetime) throws Exception {
         try (VirtualEdge rig =
                 VirtualEdge.start(folder, site(KEYS + ", pass-cookies: none, " + lifetime))) {
+            assertEquals("session=1 null", get(rig, "Cookie: session=1"));
             assertEquals("cur=eur; lang=de null", get(rig, "Cookie: lang=de; session=1; cur=eur"));
             assertEquals("cur=eur; lang=de null", get(rig, "Cookie: cur=eur", "Cookie: lang=de"));
             assertEquals("null null", get(rig, "Cookie: Lang=de", "X_Device: tv"));
@@ -68,13 +69,13 @@ class KeysAndOverridesTest {
                 assertEquals("null tv", get(rig, "x-device: tv", "RSC: 1"));
                 assertEquals("lang=en; lang=de null", get(rig, "Cookie: lang=en; lang=de"));
             }
-            assertEquals(4, origin.requests().size());
+            assertEquals(5, origin.requests().size());
             assertThat(rig.ask("HEAD", "a", "/p")).contains("Vary: Cookie, X-Device, RSC\r\n");
 
             rig.send("POST", "/purge", "{\"keys\":[\"https://a/p\"]}");
             get(rig);
             get(rig, "X-Device: tv", "RSC: 1");
-            assertEquals(6, origin.requests().size());
+            assertEquals(7, origin.requests().size());
         }
     }
 

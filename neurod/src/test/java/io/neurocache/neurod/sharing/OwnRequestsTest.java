@@ -246,11 +246,11 @@ class OwnRequestsTest {
     }
 
     @Test
-    void aStaticFileIsReplacedAtOnceAndServedToEveryone() throws IOException {
+    void aStaticFileIsReplacedOnItsSecondVisitAndServedToEveryone() throws IOException {
         answer(200, STYLE);
-        visit(2, "/a.css");
+        assertThat(visit(2, "/a.css")).isEqualTo("visitor node");
         assertThat(visit(1, "/a.css", SIGNED_IN)).isEqualTo("node");
-        assertThat(senders).containsExactly("node");
+        assertThat(senders).containsExactly("visitor", "node");
     }
 
     @ParameterizedTest
@@ -270,9 +270,9 @@ class OwnRequestsTest {
     @Test
     void aFileThatVariesByCookieIsNotSharedWithSignedInVisitors() throws IOException {
         answer(200, STYLE + "\r\nVary: Cookie");
-        visit(1, "/a.css");
+        visit(2, "/a.css");
         assertThat(visit(2, "/a.css", SIGNED_IN)).isEqualTo("visitor visitor");
-        assertThat(senders).containsExactly("node", "visitor", "visitor");
+        assertThat(senders).containsExactly("visitor", "node", "visitor", "visitor");
     }
 
     @ParameterizedTest
@@ -303,20 +303,105 @@ class OwnRequestsTest {
         assertThat(visit(2, "/p")).isEqualTo("visitor visitor");
     }
 
-    @Test
-    void aMissingFileIsRequestedTwiceOnlyOnce() throws IOException {
-        answer(404, PAGE);
-        visit(1, "/a.css");
+    @ParameterizedTest
+    @CsvSource({"404, " + OLD, "200, Cache-Control: no-store"})
+    void theNodeNeverRequestsAFileThatWasNotCacheable(int status, String header)
+            throws IOException {
+        answer(status, header);
+        visit(2, "/a.zip");
         rig.pass(Duration.ofHours(1));
-        visit(1, "/a.css");
-        assertThat(senders).containsExactly("node", "visitor", "visitor");
+        visit(1, "/a.zip");
+        assertThat(senders).containsExactly("visitor", "visitor", "visitor");
     }
 
     @Test
-    void anAnonymousVisitorGetsASuccessThatCannotBeStored() throws IOException {
-        toNode = response(200, "Cache-Control: no-store", "node");
-        assertThat(visit(3, "/p")).isEqualTo("visitor node visitor");
-        assertThat(senders).hasSize(3);
+    void theVisitorsRequestFollowsASuccessThatCannotBeStored() throws IOException {
+        toNode = response(200, "Cache-Control: no-store", "captcha");
+        assertThat(visit(3, "/p")).isEqualTo("visitor visitor visitor");
+        assertThat(senders).containsExactly("visitor", "node", "visitor", "visitor");
+    }
+
+    @Test
+    void theVisitorsRequestFollowsA304ThatCannotBeStored() throws IOException {
+        visit(2, "/p");
+        rig.pass(PAST_THE_GUESS);
+        toNode = response(304, "Set-Cookie: session=node", "");
+        assertThat(rig.get("/p").headers().allValues("Set-Cookie")).isEmpty();
+        assertThat(senders).containsExactly("visitor", "node", "node", "visitor");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {429, 500, 503, 509})
+    void anErrorForTheNodeIsNoOutageAndKeepsTheCopy(int status) throws IOException {
+        visit(2, "/p");
+        rig.pass(Duration.ofMinutes(3));
+        toNode = response(status, PAGE, "banned");
+        assertThat(visit(2, "/p")).isEqualTo("visitor visitor");
+
+        toVisitor = response(503, PAGE, "down");
+        assertThat(visit(1, "/p")).isEqualTo("node");
+    }
+
+    @Test
+    void concurrentVisitsInAnOutageCostTwoRequests() throws IOException {
+        visit(2, "/p");
+        rig.pass(Duration.ofMinutes(3));
+        answer(503, "Content-Type: text/plain");
+        senders.clear();
+        List<Call> calls = Stream.generate(() -> rig.begin("/p")).limit(10).toList();
+        for (Call call : calls) {
+            assertThat(call.get().statusCode()).isEqualTo(200);
+        }
+        assertThat(senders).containsExactly("node", "visitor");
+    }
+
+    @Test
+    void aVisitorsRequestRefreshesAPageInTheBackgroundIfTheNodeIsRefused() throws Exception {
+        rig.edge().activate(routes("check-hits: off"));
+        String headers = STATED + ", stale-while-revalidate=86400";
+        toVisitor = response(200, headers, "old");
+        visit(1, "/p");
+        toNode = response(503, PAGE, "banned");
+        toVisitor = response(200, headers, "new");
+        for (int i = 0; i < 2; i++) {
+            rig.pass(Duration.ofMinutes(10));
+            assertThat(visit(1, "/p")).isEqualTo("old");
+        }
+        rig.pass(Duration.ofSeconds(1));
+        assertThat(visit(1, "/p")).isEqualTo("new");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"403, status 403", "503, status 503", "200, a response that cannot be cached"})
+    void anOriginThatServesOnlyVisitorsIsReportedUntilItServesTheNode(int status, String answer)
+            throws IOException {
+        toNode = response(status, "Cache-Control: no-store", "banned");
+        visit(2, "/p");
+        assertThat(rig.edge().originRefusals())
+                .singleElement()
+                .satisfies(refusal -> {
+                    assertThat(refusal.url()).endsWith("/p");
+                    assertThat(refusal.answer()).isEqualTo(answer);
+                });
+
+        answer(200, PAGE);
+        rig.pass(Duration.ofMinutes(3));
+        visit(2, "/p");
+        assertThat(rig.edge().originRefusals()).isEmpty();
+    }
+
+    @Test
+    void neitherAnOutageNorALoginIsReportedAsARefusal() throws IOException {
+        visit(1, "/p");
+        answer(503, PAGE);
+        visit(1, "/p");
+        answer(200, PAGE);
+        visit(1, "/p");
+        answer(200, STYLE);
+        toNode = response(401, PAGE, "sign in");
+        visit(2, "/a.css", SIGNED_IN);
+        assertThat(senders).filteredOn("node"::equals).hasSize(2);
+        assertThat(rig.edge().originRefusals()).isEmpty();
     }
 
     @Test
@@ -326,7 +411,8 @@ class OwnRequestsTest {
         assertThat(lastSent("X-Theme")).isEqualTo("dark");
 
         toNode = response(200, PAGE, "evil");
-        visit(1, "/p", "X-Theme", "evil");
+        toVisitor = response(200, PAGE, "visitor");
+        assertThat(visit(1, "/p", "X-Theme", "evil")).isEqualTo("visitor");
         answer(200, PAGE);
         assertThat(visit(1, "/p", "X-Theme", "light")).isEqualTo("node");
         assertThat(lastSent("X-Theme")).isNull();
@@ -353,7 +439,7 @@ class OwnRequestsTest {
     void aCrossOriginRequestForAFileKeepsItsOrigin() throws IOException {
         answer(200, STYLE + "\r\nAccess-Control-Allow-Origin: *");
         visit(2, "/a.css", "Origin", "https://example.com");
-        assertThat(senders).containsExactly("node");
+        assertThat(senders).containsExactly("visitor", "node");
         assertThat(lastSent("Origin")).isEqualTo("https://example.com");
     }
 
@@ -445,22 +531,20 @@ class OwnRequestsTest {
         assertThat(visit(2, "/settings.js", SIGNED_IN)).isEqualTo("visitor visitor");
     }
 
-    @Test
-    void aPageThatIsRenderedForEachRequestKeepsItsLanguage() throws IOException {
-        answer(200, "Content-Type: text/html\r\nETag: W/\"1\"");
-        assertThat(visit(3, "/p", "Accept-Language", "de")).isEqualTo("visitor node node");
-        assertThat(origin.requests())
-                .hasSize(3)
-                .allMatch(request -> "de".equals(request.field("Accept-Language")));
+    @ParameterizedTest
+    @ValueSource(strings = {"ETag: W/\"1\"", "Cache-Control: public, max-age=0\r\n" + OLD})
+    void aPageThatIsRenderedForEachRequestIsLeftToVisitors(String headers) throws IOException {
+        answer(200, "Content-Type: text/html\r\n" + headers);
+        assertThat(visit(3, "/p")).isEqualTo("visitor visitor visitor");
+        assertThat(senders).containsOnly("visitor");
     }
 
-    @Test
-    void aTrackingPixelIsReplacedOnlyOnce() throws IOException {
-        answer(200, "Cache-Control: no-store\r\nVary: User-Agent");
-        for (int number = 0; number < 3; number++) {
-            visit(1, "/pixel.gif?n=" + number, "User-Agent", "browser");
-        }
-        assertThat(senders).containsExactly("node", "visitor", "visitor");
+    @ParameterizedTest
+    @CsvSource({"text/html, 119", "application/xhtml+xml, 119", "text/css, 86399"})
+    void anEstimateForAPageLastsTwoMinutes(String type, int seconds) throws IOException {
+        answer(200, "Content-Type: " + type + "\r\n" + OLD);
+        visit(2, "/p");
+        assertThat(EdgeRig.status(rig.get("/p"))).endsWith("hit; ttl=" + seconds);
     }
 
     @Test
@@ -483,22 +567,6 @@ class OwnRequestsTest {
         visit(1, "/p", "Origin", "https://example.com");
         answer(503, PAGE);
         assertThat(rig.get("/p").statusCode()).isEqualTo(200);
-    }
-
-    @ParameterizedTest
-    @CsvSource({
-        "/a.min.css?ver=1.2, node",
-        "/caf%C3%A9@2x.png, node",
-        "/libx2_1.2-1~deb12u1_amd64.deb, node",
-        "/a.css?id=1+union+select, visitor",
-        "/a%27b.css, visitor",
-        "/1+union+select.css, visitor",
-        "/podcast-s01e05-part2.mp4, node",
-        "/index.php/a.css, visitor",
-        "/1a2b3c4d5e6f7a8b.zip, visitor"
-    })
-    void onlyAPlainUrlIsReplacedAtOnce(String path, String sender) throws IOException {
-        assertThat(visit(1, path)).isEqualTo(sender);
     }
 
     @Test

@@ -329,6 +329,7 @@ class PrivatePagesTest {
     void hidesHarmlessCookiesFromConditionsVaryAndOrigin(String keys) throws Exception {
         echo("Cookie", SHARED + "\r\nVary: Cookie");
         start(keys);
+        assertEquals("_ga=0", get("Cookie", "_ga=0"));
         assertEquals(NOBODY, get("Cookie", "_ga=1; CookieConsent=all"));
         assertTrue(isHit("Cookie", "_ga=2"));
         assertTrue(isHit());

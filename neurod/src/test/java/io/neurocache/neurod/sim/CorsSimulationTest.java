@@ -100,7 +100,8 @@ class CorsSimulationTest {
                                     send(4, "/some/data", "https://" + HOST);
                                     send(4, "/some/data", SHOP);
                                     await();
-                                    assertThat(fetches).isEqualTo(2);
+                                    // The host is an alias, so its first visit passes through.
+                                    assertThat(fetches).isEqualTo(1 + 2);
                                 }));
     }
 

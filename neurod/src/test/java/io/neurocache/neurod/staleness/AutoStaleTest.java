@@ -341,8 +341,7 @@ class AutoStaleTest {
         "403, X-Reason: protected",
         "302, Location: /login",
         "200, Cache-Control: private",
-        "400, X-Reason: unknown",
-        "501, X-Reason: broken"
+        "400, X-Reason: unknown"
     })
     void aWithdrawnPageIsServedOnlyOnceMore(int newStatus, String header) throws Exception {
         start(AUTO);
@@ -443,8 +442,16 @@ class AutoStaleTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"prefetch: on, true", "max-ttl: 10s, false", "preset: nextjs, false"})
-    void isOnByDefaultForAnEstimatedLifetime(String settings, boolean isOn) throws Exception {
+    @CsvSource({
+        "prefetch: on, text/xml, true",
+        "max-ttl: 10s, text/xml, false",
+        "preset: nextjs, text/xml, false",
+        "prefetch: on, text/html, false",
+        "stale-while-revalidate: auto, text/html, false"
+    })
+    void isOnByDefaultForAnEstimatedLifetimeExceptOfHtml(
+            String settings, String mediaType, boolean isOn) throws Exception {
+        type = mediaType;
         headers =
                 "Date: Thu, 01 Jan 2026 00:01:40 GMT\r\n"
                         + "Last-Modified: Thu, 01 Jan 2026 00:00:00 GMT";

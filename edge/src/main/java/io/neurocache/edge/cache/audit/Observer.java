@@ -4,6 +4,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.neurocache.base.staleness.ContentKind;
 import io.neurocache.edge.cache.fill.ActiveFills;
+import io.neurocache.edge.cache.fill.FillRequest;
 import io.neurocache.edge.cache.fill.KeyHints;
 import io.neurocache.edge.cache.fill.KeyHints.Hint;
 import io.neurocache.edge.cache.fill.Outlook;
@@ -14,6 +15,7 @@ import io.neurocache.edge.cache.purging.Invalidator;
 import io.neurocache.edge.cache.request.CacheRequest;
 import io.neurocache.edge.cache.request.FetchPlanner;
 import io.neurocache.edge.cache.request.StoredResponses;
+import io.neurocache.edge.cache.upstream.ClientRequest;
 import io.neurocache.edge.cache.upstream.RecordedResponse;
 import io.neurocache.edge.client.OriginFailure;
 import io.neurocache.edge.client.OriginListener;
@@ -97,7 +99,7 @@ public final class Observer {
         this.stored = stored;
         this.fills = fills;
         this.hints = hints;
-        this.planner = new FetchPlanner(hints);
+        this.planner = new FetchPlanner(hints, fills);
         this.invalidator = invalidator;
         this.forwarder = forwarder;
         this.auditor = auditor;
@@ -352,14 +354,21 @@ public final class Observer {
 
         /** Runs the fill that this request would have started. */
         private void fill(@Nullable RecordedResponse response, @Nullable StaleResponse stale) {
-            CacheRequest own = planner.replacement(request, stale == null ? null : stale.head());
+            ClientRequest unfiltered = request.unfiltered(exchange.request(), exchange.visitor());
+            CacheRequest replacement =
+                    planner.replacement(
+                            request, unfiltered != null, stale == null ? null : stale.head());
             if (response != null
                     && request.storePolicy().mayStoreFrom(request.sender())
                     && !request.differsFromKey()
                     && context.cluster().lastPurgeIndex() == purgeIndex) {
-                CacheRequest sent = own == null || request.isSignedIn() ? request : own;
+                CacheRequest sent =
+                        replacement == null || request.isSignedIn() ? request : replacement;
+                FillRequest fetch = sent.toFetch(exchange.visitor(), invalidator::isUnsettled);
                 fills.replay(
-                        sent.toFetch(exchange.visitor(), invalidator::isUnsettled),
+                        unfiltered == null || replacement != null
+                                ? fetch
+                                : fetch.sending(unfiltered),
                         response,
                         exchange.eventLoop(),
                         stale);

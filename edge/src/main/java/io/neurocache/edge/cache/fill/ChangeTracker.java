@@ -8,6 +8,7 @@ import io.neurocache.edge.cache.fill.Refetch.Comparison;
 import io.neurocache.edge.http.UrlText;
 import io.neurocache.edge.http.rules.CacheControl;
 import io.neurocache.edge.http.rules.Freshness;
+import io.neurocache.edge.http.rules.MediaTypes;
 import io.neurocache.edge.http.rules.Sender;
 import io.neurocache.edge.http.rules.Slice;
 import io.neurocache.edge.model.coherence.ActivePurges.Verdict;
@@ -146,6 +147,7 @@ public final class ChangeTracker {
      * Returns whether a response is eligible for {@code auto}, whether or not its route enables
      * that setting. Sliced responses are excluded because a download would fail if its missing
      * slices had changed. URLs that contain a secret are excluded because such links often expire.
+     * A page whose lifetime is an estimate is excluded so that a deployment appears on time.
      */
     private boolean isEligible(String key, StoredHead head) {
         return head.status() == 200
@@ -153,9 +155,15 @@ public final class ChangeTracker {
                 && head.verdict(cluster.activePurges(), key) == Verdict.CURRENT
                 && !head.isUpload()
                 && !head.isSliced()
+                && !hasEstimateForPage(head)
                 && !Slice.isKey(key)
                 && !limitsStaleUse(CacheControl.ofResponse(head.fields()))
                 && UrlText.of(key).equals(key);
+    }
+
+    private static boolean hasEstimateForPage(StoredHead head) {
+        return head.freshness().source() == Freshness.Source.HEURISTIC
+                && MediaTypes.isHtml(head.fields());
     }
 
     /**

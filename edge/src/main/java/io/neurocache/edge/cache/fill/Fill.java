@@ -43,7 +43,6 @@ import io.neurocache.edge.http.rules.CacheStatus;
 import io.neurocache.edge.http.rules.Conditional;
 import io.neurocache.edge.http.rules.Freshness;
 import io.neurocache.edge.http.rules.ResponseTimes;
-import io.neurocache.edge.http.rules.Sender;
 import io.neurocache.edge.http.rules.SharingRules;
 import io.neurocache.edge.http.rules.SharingTerms;
 import io.neurocache.edge.http.rules.Slice;
@@ -112,7 +111,7 @@ import org.jspecify.annotations.Nullable;
  * Flushing      a complete body is written             Closed: the response is published
  *               an incomplete body is written          Closed: client responses are aborted
  * Passing       there is no initiator                  Closed: the response is dropped
- *               it cannot stand in for a visitor's     Closed: the visitor's request follows
+ *               the visitor's request was replaced     Closed: the visitor's request follows
  *               200 to a conditional or range request  continues with an {@link Excerpt}
  *               the body ends, or the upstream fails   Closed: the response ends or is aborted
  *               the client disconnects or is done      Closed: the upstream call is canceled
@@ -768,12 +767,6 @@ final class Fill implements OriginListener {
                     store(head, response, Provenance.UPLOAD, SharingTerms.UNRESTRICTED, bodyLength);
             case Freshen() -> freshen(received);
             case ServeStale() -> {
-                if (head.status() == 429
-                        && request.sender() == Sender.NODE
-                        && !request.isPrefetch()) {
-                    // The origin may be limiting only the node's address.
-                    hints.refused(request, head.status());
-                }
                 if (waiting.initiator() != null) {
                     reports.replacedError(request.key(), call().upstream(), head.status());
                 }
@@ -821,7 +814,10 @@ final class Fill implements OriginListener {
         if (updated != null) {
             learn(updated.head(), updated.decision());
         }
-        if (!stale.isRenewed() && received.sender(request) == Sender.ANONYMOUS) {
+        if (!stale.isRenewed() && updated != null) {
+            fallBack();
+        }
+        if (!stale.isRenewed() && received.sender(request).isGuest()) {
             hints.expect(request.key(), stale.inDoubt());
             if (updated == null) {
                 // The copy is still there, so another lookup could get the same 304.
@@ -847,15 +843,15 @@ final class Fill implements OriginListener {
             return;
         }
         hints.responded(request.client(), request.sender(), head, decision);
-        if (request.sender() == Sender.NODE && decision.terms() == null) {
+        if (request.isSubstitute() && decision.terms() == null) {
             hints.refused(request, head.status());
         }
-        if (validation == null || isStored || StaleIfError.isOutage(head.status())) {
+        if (validation == null || isStored || StaleIfError.isServerTrouble(head.status())) {
             return;
         }
         if (decision.removesCopy()) {
             validation.withdraw();
-        } else if (request.sender() == Sender.ANONYMOUS) {
+        } else if (request.sender().isGuest()) {
             hints.expect(request.key(), validation.inDoubt());
         }
     }
@@ -958,6 +954,7 @@ final class Fill implements OriginListener {
         }
         Reason obstacle = fillStore.makeRoom(client, placement.key(), meta, bodyLength);
         if (obstacle != null) {
+            hints.suspendReplacing(request);
             passOn(received, bodyLength, obstacle);
             return;
         }
@@ -1023,7 +1020,7 @@ final class Fill implements OriginListener {
      */
     private boolean trySkipWriting(
             ResponseHead received, StoredHead head, Variants.Placement placement, long bodyLength) {
-        if (bodyLength > BufferedBody.MAX_TOTAL_BYTES && mayPassOn(received)) {
+        if (bodyLength > BufferedBody.MAX_TOTAL_BYTES && mayPassOn(head, placement)) {
             counters.notAdmitted.increment();
             passOn(received, bodyLength, Reason.NOT_ADMITTED);
             return true;
@@ -1035,13 +1032,18 @@ final class Fill implements OriginListener {
      * Returns whether a cacheable response can be passed through without a second fetch. A transfer
      * between edges never is, because it needs a checksum and must not wait for a slow client.
      */
-    private boolean mayPassOn(ResponseHead received) {
+    private boolean mayPassOn(StoredHead head, Variants.Placement placement) {
         WaitingRequest initiator = waiting.initiator();
         return initiator == null
                 || (!request.isForPeer()
                         && call().peerInfo() == null
                         && Excerpt.isAlwaysPossible(initiator.head().fields())
-                        && !needsFallback(initiator, received));
+                        && (!initiator.isReplaced() || suits(initiator, head, placement)));
+    }
+
+    private static boolean suits(
+            WaitingRequest receiver, StoredHead head, Variants.Placement placement) {
+        return receiver.mayGet(head) && placement.matches(head, receiver.head().fields());
     }
 
     /**
@@ -1057,8 +1059,7 @@ final class Fill implements OriginListener {
         if (initiator == null
                 || initiator.stale() != null
                 || head.isSliced()
-                || !initiator.mayGet(head)
-                || !placement.matches(head, initiator.head().fields())) {
+                || !suits(initiator, head, placement)) {
             return false;
         }
         BufferedBody body = fillStore.tryBuffer(bodyLength, () -> abandonUnstored(bodyLength));
@@ -1233,10 +1234,7 @@ final class Fill implements OriginListener {
      */
     private void passOn(ResponseHead head, long bodyLength, Reason reason) {
         // Later requests should not wait for a response that they probably cannot share.
-        if (Storability.mayCollapse(request.head())
-                && reason != Reason.OVER_ALLOWANCE
-                && reason != Reason.NOT_ADMITTED
-                && reason != Reason.FIRST_VISIT) {
+        if (Storability.mayCollapse(request.head()) && !mayBeSharedNextTime(head, reason)) {
             hints.notStored(request, head.status());
         }
         if (!request.wantsBody()) {
@@ -1246,6 +1244,15 @@ final class Fill implements OriginListener {
         transitionTo(passing);
         detach();
         handOver(passing, head, bodyLength, reason);
+    }
+
+    private boolean mayBeSharedNextTime(ResponseHead head, Reason reason) {
+        return switch (reason) {
+            case OVER_ALLOWANCE, NOT_ADMITTED -> true;
+            case FIRST_VISIT -> !hints.isReplacingSuspended(request.client());
+            // The visitor's request follows, and the others can share its result in an outage.
+            default -> request.isSubstitute() && StaleIfError.isServerTrouble(head.status());
+        };
     }
 
     /**
@@ -1268,7 +1275,7 @@ final class Fill implements OriginListener {
             }
             close(Fill::deliverNothing);
 
-        } else if (needsFallback(initiator, head)) {
+        } else if (reason != Reason.NOT_ADMITTED && needsFallback(initiator)) {
             close(initiator::fallBack);
         } else if (head.fields().contains(Slices.FIELD)) {
             // A peer sent only the metadata of a sliced response, so there is no body to pass
@@ -1306,15 +1313,9 @@ final class Fill implements OriginListener {
         return excerpt == null && isIgnored ? new Excerpt(head, 0, bodyLength) : excerpt;
     }
 
-    /**
-     * Of the answers to the node's own request that are not stored, only a success stands in, and
-     * only for an anonymous visitor.
-     */
-    private boolean needsFallback(WaitingRequest initiator, ResponseHead unstored) {
-        return request.sender() == Sender.NODE
-                && !call().isForUpload()
-                && initiator.isReplaced()
-                && (unstored.status() >= 300 || initiator.isSignedIn());
+    /** Returns whether the initiator's own request must follow a response that cannot be stored. */
+    private boolean needsFallback(WaitingRequest initiator) {
+        return request.isSubstitute() && !call().isForUpload() && initiator.isReplaced();
     }
 
     /** Closes the fill once the client has received the part of the response that it requested. */
@@ -1343,7 +1344,10 @@ final class Fill implements OriginListener {
                     // This particular request may have caused the failure, so stop collapsing
                     // requests for the key, as we do after an error response.
                     hints.notStored(request, failure.kind().status());
-                    fallBackAfter(failure);
+                    // Some origins reject an address by closing the connection.
+                    if (fallBack()) {
+                        hints.dropped(request);
+                    }
                 }
                 close(() -> deliverFailure(failure));
             }
@@ -1378,16 +1382,17 @@ final class Fill implements OriginListener {
     }
 
     /**
-     * Lets the visitor's request follow the node's, because some origins reject an address by
-     * closing the connection.
+     * Arranges for the initiator's own request to be sent once this fill has closed. Returns false
+     * if there is no initiator whose request has been replaced.
      */
-    private void fallBackAfter(OriginFailure failure) {
+    private boolean fallBack() {
         WaitingRequest initiator = waiting.initiator();
-        if (request.sender() == Sender.NODE && initiator != null && initiator.isReplaced()) {
-            hints.refused(request, failure.kind().status());
-            waiting.remove(initiator);
-            whenClosed.add(_ -> initiator.fallBack());
+        if (initiator == null || !request.isSubstitute() || !initiator.isReplaced()) {
+            return false;
         }
+        waiting.remove(initiator);
+        whenClosed.add(_ -> initiator.fallBack());
+        return true;
     }
 
     /** Returns whether the fill is waiting for an object that only other edges can supply. */

@@ -15,6 +15,7 @@ import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.KeyedFields;
 import io.neurocache.edge.http.PeerRequestInfo;
 import io.neurocache.edge.http.RequestHead;
+import io.neurocache.edge.http.StructuredDictionary;
 import io.neurocache.edge.http.rules.CacheGroups;
 import io.neurocache.edge.http.rules.CacheKey;
 import io.neurocache.edge.http.rules.Sender;
@@ -48,6 +49,9 @@ import org.jspecify.annotations.Nullable;
  * @param timeout the maximum time to wait for the response headers, across all attempts
  * @param holders the IDs of the edges to copy the object from, or an empty list to take the usual
  *     path to the origin
+ * @param unfiltered the visitor's request with the cookies and the parts of the URL that the key
+ *     ignores, if it is sent instead of {@code client}
+ * @param isFiltered whether {@code client} lacks something that its visitor has sent
  */
 public record FillRequest(
         ClientRequest client,
@@ -58,7 +62,17 @@ public record FillRequest(
         StorePolicy storePolicy,
         StaleIfError staleIfError,
         Duration timeout,
-        List<Integer> holders) {
+        List<Integer> holders,
+        @Nullable ClientRequest unfiltered,
+        boolean isFiltered) {
+    /** The member of the peer header that marks a filtered request. */
+    private static final String FILTERED = "filtered";
+
+    /** Returns whether the peer that sent these headers has filtered its visitor's request. */
+    public static boolean isFilteredByPeer(Fields request) {
+        return StructuredDictionary.of(request, PeerRequestInfo.NAME).containsKey(FILTERED);
+    }
+
     public String key() {
         return client.key();
     }
@@ -77,7 +91,50 @@ public record FillRequest(
                 storePolicy,
                 staleIfError,
                 timeout,
-                List.copyOf(edges));
+                List.copyOf(edges),
+                unfiltered,
+                isFiltered);
+    }
+
+    /** Returns the same fetch, marked as lacking something that the visitor has sent. */
+    public FillRequest filtered() {
+        return new FillRequest(
+                client,
+                own,
+                origins,
+                routeIdentity,
+                firstHop,
+                storePolicy,
+                staleIfError,
+                timeout,
+                holders,
+                null,
+                true);
+    }
+
+    /** Returns a fetch for the same key that sends the visitor's complete request. */
+    public FillRequest sending(ClientRequest complete) {
+        return new FillRequest(
+                client,
+                own,
+                origins,
+                routeIdentity,
+                firstHop,
+                storePolicy,
+                staleIfError,
+                timeout,
+                holders,
+                complete,
+                false);
+    }
+
+    /**
+     * Returns whether the origin gets a different request from any that a visitor has sent. Its
+     * answer then reaches visitors only if it may be stored.
+     */
+    boolean isSubstitute() {
+        Sender sender = sender();
+        return sender == Sender.NODE || (isFiltered && sender != Sender.IRRELEVANT);
     }
 
     /** Returns whether the request was created by {@link #asCopyFrom}. */
@@ -104,7 +161,22 @@ public record FillRequest(
         if (own != null) {
             return Sender.NODE;
         }
-        return Credentials.find(unkeyedFields()) == null ? Sender.ANONYMOUS : Sender.SIGNED_IN;
+        Sender guest = unfiltered == null ? Sender.ANONYMOUS : Sender.UNFILTERED;
+        return Credentials.find(unkeyedFields()) == null ? guest : Sender.SIGNED_IN;
+    }
+
+    /**
+     * Returns whether a response depends on something that was sent although the key ignores it.
+     * Even {@code sharing: as-stated} must not store such a response under this key.
+     */
+    boolean dependsOnUnkeyed(Fields response) {
+        return unfiltered != null
+                && (!unfiltered.key().equals(key())
+                        || VaryKey.nominated(response).contains("cookie"));
+    }
+
+    private ClientRequest sent() {
+        return unfiltered == null ? client : unfiltered;
     }
 
     /**
@@ -135,7 +207,7 @@ public record FillRequest(
 
     /** Returns the client that is charged for the fill. */
     Caller caller() {
-        UrlMap urls = UrlMap.of(client.route(), key(), keyHost());
+        UrlMap urls = UrlMap.of(client.route(), key(), hostOf(sent().key()));
         return Caller.of(
                 Budget.clientOf(client.visitor().address()), null, purpose(), urls, client.route());
     }
@@ -181,13 +253,13 @@ public record FillRequest(
         return new RequestHead(
                 "GET",
                 head().scheme(),
-                keyHost(),
+                hostOf(key()),
                 CacheKey.isPage(key()) ? CacheKey.target(key()) : client.target(),
                 head().fields());
     }
 
-    private String keyHost() {
-        return CacheKey.isPage(key()) ? CacheKey.authority(key()) : "";
+    private static String hostOf(String key) {
+        return CacheKey.isPage(key) ? CacheKey.authority(key) : "";
     }
 
     /** Returns the request from which the upstream request is built. */
@@ -210,16 +282,20 @@ public record FillRequest(
     FetchRequest toFetch(UpstreamRequestBuilder requests, FetchPath path, boolean mayWait) {
         Caller caller = mayWait ? caller() : caller().withoutWaiting();
         Visitor shown = own == null ? client.visitor() : client.visitor().asStranger();
+        ClientRequest sent = sent();
         RequestHead whole =
                 requests.shared(
-                        new ClientRequest(head(), key(), client.target(), client.route(), shown));
+                        new ClientRequest(
+                                sent.head(), sent.key(), sent.target(), sent.route(), shown));
         // Peers learn who the visitor is, so that they can charge the fetch to that visitor.
-        RequestHead toPeers = path.isDirect() ? null : requests.toPeers(client, whole);
-        if (toPeers != null && own != null) {
+        RequestHead toPeers = path.isDirect() ? null : requests.toPeers(sent, whole);
+        if (toPeers != null && (own != null || isFiltered)) {
             toPeers =
                     toPeers.withFields(
                             toPeers.fields().toBuilder()
-                                    .add(PeerRequestInfo.NAME, own.toPeer())
+                                    .add(
+                                            PeerRequestInfo.NAME,
+                                            own == null ? FILTERED : own.toPeer())
                                     .build());
         }
 

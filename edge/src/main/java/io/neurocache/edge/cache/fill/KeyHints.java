@@ -15,6 +15,8 @@ import io.neurocache.edge.http.rules.Slice;
 import io.neurocache.edge.http.rules.Storability.Reason;
 import io.neurocache.edge.model.config.Route;
 import io.neurocache.edge.model.environment.SteadyClock;
+import io.neurocache.edge.model.exchange.Visitor;
+import io.neurocache.edge.model.insight.OriginRefusals;
 import io.neurocache.edge.store.ResponseStore;
 import java.time.Duration;
 import java.util.EnumSet;
@@ -83,9 +85,8 @@ public final class KeyHints {
          */
         PRIVATE,
         /**
-         * The node's own request for one variant got nothing that could be stored. The hint's value
-         * is the time after which a cacheable response to a visitor lets the node try again. That
-         * response removes the time from the hint.
+         * A request that replaced a visitor's got nothing that could be stored. The hint's value is
+         * the {@link Refusal}, until a cacheable response to a visitor lets the node try again.
          */
         REFUSED,
         /** A body of unknown length turned out to be too large to store. */
@@ -104,16 +105,29 @@ public final class KeyHints {
         UNSLICED
     }
 
+    /**
+     * What became of a request that replaced a visitor's.
+     *
+     * @param retryNanos the time before which the node does not try again
+     * @param isLasting whether the node also waits until a visitor has got a cacheable response
+     * @param visit the {@linkplain Visitor#id ID} of the request that was replaced
+     * @param answer what the origin did, or an empty string if the origin is not to blame
+     */
+    private record Refusal(long retryNanos, boolean isLasting, long visit, String answer) {}
+
     private final SteadyClock clock;
     private final ResponseStore store;
+    private final OriginRefusals refusals;
     private final HintTable table = new HintTable();
 
     /**
      * Creates an empty set of hints.
      *
      * @param store hashes the keys, and tells whether a key's disk has stalled
+     * @param refusals learns of the origins that refuse the node but serve its visitors
      */
-    public KeyHints(SteadyClock clock, ResponseStore store) {
+    public KeyHints(SteadyClock clock, ResponseStore store, OriginRefusals refusals) {
+        this.refusals = refusals;
         this.clock = clock;
         this.store = store;
     }
@@ -155,7 +169,27 @@ public final class KeyHints {
 
     /** Returns whether the node should not send its own request with these headers for now. */
     public boolean isRefused(String key, Fields own) {
-        return get(variant(key, own), Hint.REFUSED) instanceof Long;
+        return isInEffect(variant(key, own));
+    }
+
+    private boolean isInEffect(String refused) {
+        return get(refused, Hint.REFUSED) instanceof Refusal refusal
+                && (refusal.isLasting() || clock.nanoTime() - refusal.retryNanos() < 0);
+    }
+
+    /** Returns whether visitors' requests for a key should keep all their cookies for now. */
+    public boolean isFilteringRefused(String key) {
+        return isInEffect(key);
+    }
+
+    /** Returns whether a request like this one would not be replaced, because of a refusal. */
+    boolean isReplacingSuspended(ClientRequest request) {
+        Route route = request.route();
+        Outlook outlook = outlook(request.key());
+        return isFilteringRefused(request.key())
+                || (route != null
+                        && outlook != null
+                        && isInEffect(variant(request, route, outlook)));
     }
 
     /**
@@ -168,6 +202,11 @@ public final class KeyHints {
         return route != null
                 && outlook != null
                 && has(variant(request, route, outlook), Hint.REFUSED);
+    }
+
+    /** Returns whether the node's own request with these headers has recently been refused. */
+    public boolean wasRefused(String key, Fields own) {
+        return has(variant(key, own), Hint.REFUSED);
     }
 
     /** Learns from the origin's answer to a request that missed the cache. */
@@ -195,12 +234,34 @@ public final class KeyHints {
         Outlook outlook = Outlook.of(terms, request.head(), decision.fields());
         expect(request.key(), outlook);
         expectOfSequence(request.key(), route, response.status(), outlook);
+        if (sender == Sender.NODE) {
+            refusals.accepted(route.site(), request.key());
+            return;
+        }
+        allowRetry(request.key());
         if (decision.notStored() != null) {
             String variant = variant(request, route, outlook);
-            if (get(variant, Hint.REFUSED) instanceof Long retryNanos
-                    && clock.nanoTime() - retryNanos >= 0) {
-                put(variant, Hint.REFUSED, Hint.REFUSED, BRIEF);
+            if (sender.isGuest() && response.status() < 300) {
+                reportRefusal(request, route, variant);
             }
+            allowRetry(variant);
+        }
+    }
+
+    /** Reports the origin if it has just refused the request that replaced this successful one. */
+    private void reportRefusal(ClientRequest served, Route route, String variant) {
+        if (get(variant, Hint.REFUSED) instanceof Refusal refusal
+                && refusal.visit() == served.visitor().id()
+                && !refusal.answer().isEmpty()) {
+            refusals.add(route.site(), served.key(), refusal.answer());
+        }
+    }
+
+    /** Ends a refusal that is old enough, because a visitor has got a cacheable response. */
+    private void allowRetry(String refused) {
+        if (get(refused, Hint.REFUSED) instanceof Refusal refusal
+                && clock.nanoTime() - refusal.retryNanos() >= 0) {
+            put(refused, Hint.REFUSED, Hint.REFUSED, BRIEF);
         }
     }
 
@@ -229,31 +290,33 @@ public final class KeyHints {
         }
     }
 
-    /**
-     * Records that the node's own request failed with the given status, or got a response that it
-     * cannot store.
-     */
-    void refused(FillRequest own, int status) {
-        put(
-                variant(own.key(), own.head().fields()),
-                Hint.REFUSED,
-                clock.nanoTime() + BRIEF.toNanos(),
-                status < 500 ? OF_REFUSALS : AFTER_ERROR);
-        if (status < 300 && own.key().contains("?")) {
-            put(withoutQuery(own.key()), Hint.REFUSED, Hint.REFUSED, OF_REFUSALS);
+    /** Records that a replacement got a response with the given status that cannot be stored. */
+    void refused(FillRequest replacement, int status) {
+        String answer = status < 300 ? "a response that cannot be cached" : "status " + status;
+        refused(replacement, answer, /* isLasting= */ status < 500);
+    }
+
+    /** Records that the origin closed the connection instead of answering a replacement. */
+    void dropped(FillRequest replacement) {
+        refused(replacement, "no response", /* isLasting= */ false);
+    }
+
+    /** Stops replacing requests like the given one for a while, because the cache has no room. */
+    void suspendReplacing(FillRequest request) {
+        if (request.isSubstitute()) {
+            refused(request, "", /* isLasting= */ true);
         }
     }
 
-    /**
-     * Returns whether the same path has proved uncacheable with another query, as a tracking pixel
-     * does.
-     */
-    public boolean isGenerated(String key) {
-        return key.contains("?") && has(withoutQuery(key), Hint.REFUSED);
-    }
-
-    private static String withoutQuery(String key) {
-        return key.substring(0, key.indexOf('?'));
+    private void refused(FillRequest replacement, String answer, boolean isLasting) {
+        String key = replacement.key();
+        long retryNanos = clock.nanoTime() + (isLasting ? BRIEF : AFTER_ERROR).toNanos();
+        long visit = replacement.client().visitor().id();
+        put(
+                replacement.own() == null ? key : variant(key, replacement.head().fields()),
+                Hint.REFUSED,
+                new Refusal(retryNanos, isLasting, visit, answer),
+                OF_REFUSALS);
     }
 
     /**

@@ -23,7 +23,7 @@ import java.util.regex.Pattern;
  */
 public record Outlook(
         SharingTerms terms, List<String> varied, boolean isHtml, boolean isJson, boolean isApi) {
-    /** What the node assumes about a static file that it has not seen yet. */
+    /** What the node assumes about an object in a bucket that it has not seen yet. */
     public static final Outlook NEW_FILE =
             new Outlook(
                     new SharingTerms(Sender.NODE, true),

@@ -97,7 +97,10 @@ final class ResponseRules {
             return new Freshen();
         }
         if (facts.mayServeStale(head.status())) {
-            return new ServeStale();
+            // Only an error that a visitor's request has received shows that there is an outage.
+            return request.isSubstitute() && !received.isCopy()
+                    ? never(Reason.STATUS, /* removesCopy= */ false)
+                    : new ServeStale();
         }
         return storeOrPass(request, received, facts);
     }
@@ -107,7 +110,8 @@ final class ResponseRules {
         Route route = request.client().route();
         if (route != null && route.isForOneClient(head.fields())) {
             return never(
-                    Reason.VARY, request.own() != null && !StaleIfError.isOutage(head.status()));
+                    Reason.VARY,
+                    request.own() != null && !StaleIfError.isServerTrouble(head.status()));
         }
         SharingRules.Decision decision =
                 SharingRules.decide(
@@ -118,22 +122,31 @@ final class ResponseRules {
                         request.storePolicy());
         return switch (decision.storage()) {
             case Storability.DoNotStore(Reason reason) -> new Pass(reason, decision);
+            case Storability.Store _
+                    when !received.isCopy() && request.dependsOnUnkeyed(head.fields()) ->
+                    withheld(Reason.FIRST_VISIT, decision, /* removesCopy= */ false);
             case Storability.Store storable
                     when !received.isCopy()
                             && !Slice.isKey(request.key())
                             && request.carriedTooMuch(storable.head().fields()) ->
                     // The old copy has to go, because its Vary header would make the next request
                     // the same.
-                    new Pass(
-                            Reason.ONE_REQUEST,
-                            new SharingRules.Decision(
-                                    new Storability.DoNotStore(Reason.ONE_REQUEST),
-                                    decision.terms(),
-                                    decision.fields(),
-                                    /* removesCopy= */ true));
+                    withheld(Reason.ONE_REQUEST, decision, /* removesCopy= */ true);
             case Storability.Store storable ->
                     howToStore(request, received, storable, decision, facts);
         };
+    }
+
+    /** Returns the plan for a response that only shows that its URL is cacheable. */
+    private static Pass withheld(
+            Reason reason, SharingRules.Decision decision, boolean removesCopy) {
+        return new Pass(
+                reason,
+                new SharingRules.Decision(
+                        new Storability.DoNotStore(reason),
+                        decision.terms(),
+                        decision.fields(),
+                        removesCopy));
     }
 
     private static Pass never(Reason reason, boolean removesCopy) {

@@ -171,7 +171,7 @@ final class Validation implements AutoCloseable {
         if (!Freshening.validates(notModified, stored)
                 || (route != null && route.isForOneClient(fields))
                 || purgeGuard.tags().length > CacheTag.MAX_TAGS) {
-            if (received.sender(request) != Sender.ANONYMOUS) {
+            if (!received.sender(request).isGuest()) {
                 stale.discard();
             }
             return null;
@@ -196,7 +196,8 @@ final class Validation implements AutoCloseable {
                         purgeGuard,
                         stale.head().copies(),
                         peer == null ? changes : peer.changes().orElse(changes));
-        if (updated.decision().notStored() == null) {
+        if (updated.decision().notStored() == null
+                && (received.isCopy() || !request.dependsOnUnkeyed(updated.head().fields()))) {
             select(vary(updated.head()));
         }
         return updated;

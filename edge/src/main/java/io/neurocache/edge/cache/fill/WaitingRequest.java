@@ -56,13 +56,10 @@ public interface WaitingRequest {
     FillRequest toFetch();
 
     /**
-     * Returns whether this node has put its own request in place of this one, which can then {@link
+     * Returns whether this node has put another request in place of this one, which can then {@link
      * #fallBack}.
      */
     boolean isReplaced();
-
-    /** Returns whether the request has credentials that count. */
-    boolean isSignedIn();
 
     /**
      * Sends an interim (1xx) response to the client. This is called only for the request that
@@ -107,8 +104,8 @@ public interface WaitingRequest {
     void forward();
 
     /**
-     * Sends the visitor's request after all, because the node's own request got no answer that can
-     * stand in.
+     * Sends the visitor's request after all, because its replacement got no answer that can be
+     * stored.
      */
     void fallBack();
 

@@ -488,11 +488,10 @@ public final class PassThrough implements OriginListener {
 
         fields.add(CacheStatus.NAME, status.fieldValue());
         Fields all = fields.build();
+        // Only a bucket's response can be for the URL in the key instead of the visitor's URL.
+        boolean isForKey = call instanceof UpstreamCall && request.isForBucket();
         return new ResponseHead(
-                fromOrigin.status(),
-                notStored == null || reason == CacheStatus.Reason.BYPASS
-                        ? all
-                        : request.toVisitor(fromOrigin.status(), all));
+                fromOrigin.status(), isForKey ? request.toVisitor(fromOrigin.status(), all) : all);
     }
 
     /**

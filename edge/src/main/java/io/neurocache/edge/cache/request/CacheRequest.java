@@ -171,6 +171,32 @@ public record CacheRequest(
         return peer == null ? original : original.trustingKeyHeaders();
     }
 
+    /**
+     * Returns the visitor's request with the cookies and the parts of its URL that the cache
+     * ignores, or null if it has none. The result's key is the URL that the visitor has requested.
+     *
+     * @param sent the request from which this one was created
+     */
+    public @Nullable ClientRequest unfiltered(RequestHead sent, Visitor visitor) {
+        if (route == null || own != null) {
+            return null;
+        }
+        List<String> cookies = Tokens.cookies(route.requestFields().without(sent.fields()));
+        cookies.removeIf(String::isEmpty);
+        boolean hasLostCookies = cookies.size() > Tokens.cookies(head.fields()).size();
+        if (!hasLostCookies && !hasOtherUrl()) {
+            return null;
+        }
+        return new ClientRequest(
+                hasLostCookies ? head.with("Cookie", String.join("; ", cookies)) : head,
+                hasOtherUrl()
+                        ? CacheKey.ofPage(CacheKey.scheme(key), head.authority(), target)
+                        : key,
+                target,
+                route,
+                visitor);
+    }
+
     /** Returns the names of the headers that the route has made part of the cache key. */
     public List<String> keyHeaders() {
         return route == null ? List.of() : route.storePolicy().keyFields().names();
@@ -293,7 +319,7 @@ public record CacheRequest(
                 storePolicy());
     }
 
-    boolean isForBucket() {
+    public boolean isForBucket() {
         return route != null && route.isBucket();
     }
 
@@ -369,9 +395,12 @@ public record CacheRequest(
 
     /** Returns whether the URL that the client requested differs from the URL in the cache key. */
     public boolean differsFromKey() {
+        return peer == null && hasOtherUrl();
+    }
+
+    private boolean hasOtherUrl() {
         int host = CacheKey.schemeLength(key) + "//".length();
-        return peer == null
-                && CacheKey.isPage(key)
+        return CacheKey.isPage(key)
                 && !(key.startsWith(head.authority(), host)
                         && key.startsWith(target, host + head.authority().length()));
     }
@@ -416,7 +445,9 @@ public record CacheRequest(
                 storePolicy(),
                 staleIfError(),
                 fillTimeout(),
-                List.of());
+                List.of(),
+                /* unfiltered= */ null,
+                peer != null && FillRequest.isFilteredByPeer(head.fields()));
     }
 
     /**

@@ -1,5 +1,6 @@
 package io.neurocache.edge.cache.request;
 
+import io.neurocache.edge.cache.fill.ActiveFills;
 import io.neurocache.edge.cache.fill.Excerpt;
 import io.neurocache.edge.cache.fill.KeyHints;
 import io.neurocache.edge.cache.fill.KeyHints.Hint;
@@ -9,84 +10,97 @@ import io.neurocache.edge.client.Purpose;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.Signatures;
 import io.neurocache.edge.http.UpstreamFields;
+import io.neurocache.edge.http.rules.CacheControl;
 import io.neurocache.edge.http.rules.Sender;
 import io.neurocache.edge.http.rules.SharingRules;
-import io.neurocache.edge.http.rules.StaticFiles;
 import io.neurocache.edge.http.rules.Storability;
 import io.neurocache.edge.store.StoredHead;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Chooses the request that goes upstream after a miss. There are three possibilities:
+ * Chooses the request that goes upstream after a miss.
+ *
+ * <p>As long as a URL has not given any visitor a cacheable response, the origin gets the visitor's
+ * request with all of its cookies. Afterward, the node <i>replaces</i> a request whose response the
+ * {@link SharingRules} would not store:
  *
  * <ul>
- *   <li>The node's {@linkplain OwnRequest own request} replaces the visitor's, if the visitor may
- *       get the expected response from the cache but the {@link SharingRules} would not store it
- *       from the visitor's request.
- *   <li>The visitor's request fills the cache, if its response may turn out to be storable.
- *   <li>Otherwise, the visitor's request is forwarded unchanged.
+ *   <li>If it is enough to remove what the cache key ignores, the <i>filtered</i> request is sent.
+ *       It keeps the visitor's address and other headers.
+ *   <li>Otherwise, the node sends its {@linkplain OwnRequest own request}.
  * </ul>
+ *
+ * <p>If the answer to a replacement cannot be stored, the visitor's request follows.
  *
  * <p>A wrong expectation costs only a hit, because the rules judge the response that really
  * arrives. This class is thread-safe.
  */
 public final class FetchPlanner {
-    /**
-     * Matches the URLs that the node requests without having seen a response. They have no script
-     * in the path and none of the punctuation that injection attacks need, for which a firewall
-     * might ban the node.
-     */
-    private static final Pattern PLAIN_URL =
-            Pattern.compile(
-                    "(?i)(?!.*(?:\\.php|\\.\\.|/\\.|%(?![89a-f])))[\\w/.@~%-]++(?:\\?[\\w.=&-]*+)?");
-
     private final KeyHints hints;
+    private final ActiveFills fills;
 
-    /** Creates a planner that bases its expectations on the given hints. */
-    public FetchPlanner(KeyHints hints) {
+    /** Creates a planner that bases its expectations on the given hints and running fills. */
+    public FetchPlanner(KeyHints hints, ActiveFills fills) {
+        this.fills = fills;
         this.hints = hints;
     }
 
     /**
-     * Returns the node's own request if it should replace the given request, or else null.
+     * Returns the request to send in place of the visitor's, or null if the visitor's request
+     * should be sent. The result is either the node's own request or {@code request} itself.
      *
+     * @param request the filtered request, with which the cache was searched
+     * @param isFiltered whether filtering has removed anything from the visitor's request
      * @param stale the expired copy that the visitor could get, or null if there is none
      */
-    public @Nullable CacheRequest replacement(CacheRequest request, @Nullable StoredHead stale) {
+    public @Nullable CacheRequest replacement(
+            CacheRequest request, boolean isFiltered, @Nullable StoredHead stale) {
         if (request.route() == null || request.own() != null) {
             return null;
         }
-        Sender sender = request.sender();
         Outlook outlook = outlook(request, stale);
         if (request.isForBucket()) {
             return request.asOwn(
                     (outlook == null ? Outlook.NEW_FILE : outlook).request(Purpose.REPLACEMENT));
         }
-        if (outlook == null && sender == Sender.ANONYMOUS && looksLikeFile(request)) {
-            outlook = Outlook.NEW_FILE;
-        }
-        if (outlook == null || !needsOwnRequest(request, sender, outlook)) {
+        if (outlook == null || !isExpectedToSuit(outlook, request)) {
             return null;
+        }
+        if (outlook.terms().allowStoringFrom(request.sender())) {
+            return isFiltered && mayFilter(request, outlook) ? request : null;
         }
         CacheRequest own = request.asOwn(outlook.request(Purpose.REPLACEMENT));
         // If the response varies by the visitor's credentials, no anonymous request can stand in.
         return own.isSignedIn() || hints.isRefused(own.key(), own.head().fields()) ? null : own;
     }
 
-    private boolean looksLikeFile(CacheRequest request) {
-        String target = request.target();
-        return StaticFiles.hasExtension(target)
-                && PLAIN_URL.matcher(target).matches()
-                && !SharingRules.hasToken(target)
-                && !hints.isGenerated(request.key());
-    }
-
-    private static boolean needsOwnRequest(CacheRequest request, Sender sender, Outlook outlook) {
-        return outlook.terms().allowServingTo(sender)
-                && !outlook.terms().allowStoringFrom(sender)
+    private static boolean isExpectedToSuit(Outlook outlook, CacheRequest request) {
+        return outlook.terms().allowServingTo(request.sender())
                 && outlook.fits(request.head().fields())
                 && !Storability.asksForEvents(request.head());
+    }
+
+    /** Returns whether the answer to a filtered request would probably be stored. */
+    private boolean mayFilter(CacheRequest request, Outlook outlook) {
+        Fields fields = request.head().fields();
+        return !hints.isFilteringRefused(request.key())
+                && !CacheControl.ofRequest(fields).noStore()
+                && UpstreamFields.unlistedSelector(fields, outlook.varied()) == null;
+    }
+
+    /**
+     * Returns the request with which to revalidate a copy in the background, after the given
+     * request has been served from it. This is the node's own request unless that cannot succeed.
+     */
+    public CacheRequest revalidation(CacheRequest request, Purpose purpose, StoredHead copy) {
+        CacheRequest own = request.asOwn(purpose, copy);
+        // With "sharing: as-stated", a copy may vary by credentials, which the node never sends in
+        // its own name.
+        boolean needsVisitor =
+                own.isSignedIn()
+                        || (copy.terms().allowStoringFrom(request.sender())
+                                && hints.wasRefused(own.key(), own.head().fields()));
+        return needsVisitor ? request : own;
     }
 
     /**
@@ -96,11 +110,19 @@ public final class FetchPlanner {
     private @Nullable Outlook outlook(CacheRequest request, @Nullable StoredHead stale) {
         Outlook hinted = hints.outlook(request.key());
         if (stale == null) {
-            return hinted == null ? hints.sequenceOutlook(request.key(), request.route()) : hinted;
+            return hinted == null ? outlookOfRunningGuess(request) : hinted;
         }
         boolean isDoubted = hinted != null && hinted.terms().storedFrom() == Sender.NODE;
         Outlook ofCopy = Outlook.of(stale.terms(), request.head(), stale.fields());
         return isDoubted ? ofCopy.inDoubt() : ofCopy;
+    }
+
+    /** Lets a visitor wait for a URL that is being read ahead, instead of requesting it again. */
+    private @Nullable Outlook outlookOfRunningGuess(CacheRequest request) {
+        Outlook outlook = hints.sequenceOutlook(request.key(), request.route());
+        return outlook != null && fills.isRunning(request.key(), request.routeIdentity())
+                ? outlook
+                : null;
     }
 
     /**

@@ -302,11 +302,6 @@ public final class SliceLookup implements WaitingRequest {
     }
 
     @Override
-    public boolean isSignedIn() {
-        return request.isSignedIn();
-    }
-
-    @Override
     public boolean isReplaced() {
         return false;
     }

@@ -59,6 +59,10 @@ public record Freshness(
             ValueLayout.JAVA_INT_UNALIGNED.withOrder(ByteOrder.BIG_ENDIAN);
     private static final long HEURISTIC_DIVISOR = 10;
     private static final long MAX_HEURISTIC_MILLIS = 24L * 3600 * 1000;
+
+    /** A deployment changes pages at any time, and often removes the files that they refer to. */
+    private static final long MAX_HEURISTIC_HTML_MILLIS = 120_000;
+
     private static final int ALWAYS_VALIDATE_BIT = 1;
     private static final int STALE_FORBIDDEN_BIT = 2;
     private static final int SOFT_PURGED_BIT = 4;
@@ -363,7 +367,11 @@ public record Freshness(
             return Lifetime.NONE;
         }
         long guess = Math.max(dateValue - lastModified, 0) / HEURISTIC_DIVISOR;
-        return new Lifetime(Math.min(guess, MAX_HEURISTIC_MILLIS), Source.HEURISTIC);
+        long limit =
+                MediaTypes.isHtml(response.fields())
+                        ? MAX_HEURISTIC_HTML_MILLIS
+                        : MAX_HEURISTIC_MILLIS;
+        return new Lifetime(Math.min(guess, limit), Source.HEURISTIC);
     }
 
     /**

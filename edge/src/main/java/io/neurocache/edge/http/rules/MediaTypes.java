@@ -1,5 +1,6 @@
 package io.neurocache.edge.http.rules;
 
+import io.neurocache.base.staleness.ContentKind;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.Tokens;
 import java.util.Map;
@@ -44,6 +45,11 @@ public final class MediaTypes {
                     Map.entry("zip", "application/zip"));
 
     private MediaTypes() {}
+
+    /** Returns whether a response with these headers is an HTML or XHTML page. */
+    public static boolean isHtml(Fields response) {
+        return ContentKind.ofMediaType(response.first("Content-Type")) == ContentKind.PAGE;
+    }
 
     /**
      * Returns the media type for a path or key, or null if its extension is unknown. Any query

@@ -9,6 +9,11 @@ import io.neurocache.edge.http.Credentials;
 public enum Sender {
     /** A visitor with {@linkplain Credentials credentials}. */
     SIGNED_IN,
+    /**
+     * A visitor without credentials whose request still has cookies or parts of its URL that the
+     * cache key ignores. The origin may have tailored its response to them.
+     */
+    UNFILTERED,
     /** A visitor without credentials. The origin still sees this visitor's address and headers. */
     ANONYMOUS,
     /**
@@ -23,7 +28,12 @@ public enum Sender {
      */
     IRRELEVANT;
 
+    /** Returns whether the sender is a visitor without credentials. */
+    public boolean isGuest() {
+        return this == UNFILTERED || this == ANONYMOUS;
+    }
+
     boolean isVisitor() {
-        return this == SIGNED_IN || this == ANONYMOUS;
+        return this == SIGNED_IN || isGuest();
     }
 }

@@ -17,7 +17,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <ol>
  *   <li>A signed-in visitor's response is never stored.
- *   <li>An anonymous visitor's response is stored if the origin or the operator gave it a lifetime.
+ *   <li>An anonymous visitor's response is stored if the origin or the operator gave it a lifetime,
+ *       and the request had no cookies or query parameters outside the key.
  *   <li>Anything else is a guess, and is stored only from the node's own anonymous request.
  *   <li>Signed-in visitors get only static files, and pages that the origin calls {@code public}
  *       with a positive lifetime.
@@ -75,7 +76,7 @@ public final class SharingRules {
             ResponseTimes times,
             StorePolicy policy) {
         Storability.Decision allowed = Storability.decide(request, response, times, policy);
-        boolean mayRemove = !sender.isVisitor() && !StaleIfError.isOutage(response.status());
+        boolean mayRemove = !sender.isVisitor() && !StaleIfError.isServerTrouble(response.status());
         if (!(allowed instanceof Storability.Store storable)) {
             return new Decision(allowed, null, Fields.EMPTY, mayRemove);
         }
@@ -164,16 +165,19 @@ public final class SharingRules {
     }
 
     /**
-     * Returns whether a copy would neither save a request nor show a page during an outage. It is
-     * then not worth hiding the visitor's address and headers from the application.
+     * Returns whether the origin would have to be asked for a page or for JSON on every visit. A
+     * copy is then not worth hiding the visitor's address and headers from the application.
      */
     private static boolean isLive(Storability.Store storable) {
         Fields fields = storable.head().fields();
-        Freshness freshness = storable.freshness();
-        return !Storability.isEverFresh(freshness)
-                && (MediaTypes.isJson(fields)
-                        || (freshness.staleForbidden()
-                                && MediaTypes.of(fields).equals("text/html")));
+        if (Storability.isEverFresh(storable.freshness())) {
+            return false;
+        }
+        CacheControl.Response directives = CacheControl.ofResponse(fields);
+        boolean invitesStaleUse =
+                !storable.freshness().staleForbidden()
+                        && (directives.staleWhileRevalidate() > 0 || directives.staleIfError() > 0);
+        return MediaTypes.isJson(fields) || (MediaTypes.isHtml(fields) && !invitesStaleUse);
     }
 
     /**
@@ -181,6 +185,9 @@ public final class SharingRules {
      */
     private static @Nullable Reason whyNotFrom(
             Sender sender, Fields request, Fields response, SharingTerms terms) {
+        if (sender == Sender.UNFILTERED && response.contains("Set-Cookie")) {
+            return Reason.FIRST_VISIT;
+        }
         if (sender != Sender.SIGNED_IN) {
             return terms.allowStoringFrom(sender) ? null : Reason.FIRST_VISIT;
         }

@@ -22,6 +22,14 @@ public record StaleIfError(long seconds, boolean isExplicit) {
         Check.argument(seconds >= 0, "the duration must not be negative");
     }
 
+    /**
+     * Returns whether a status reports on the state of the server instead of the resource. Such a
+     * response is no reason to remove a stored one.
+     */
+    public static boolean isServerTrouble(int status) {
+        return status == 429 || status >= 500;
+    }
+
     /** Returns whether a status means that the origin is failing or overloaded. */
     public static boolean isOutage(int status) {
         return status == 429 || status == 500 || status == 502 || status == 503 || status == 504;

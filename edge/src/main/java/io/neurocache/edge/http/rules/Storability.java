@@ -81,7 +81,7 @@ public final class Storability {
         AUTHORIZATION("authorization", "Authorization"),
         /** The visitor is signed in. */
         SIGNED_IN("signed-in", ""),
-        /** The response looks cacheable, but may be stored only from the node's own request. */
+        /** The response looks cacheable, but this visitor's request may have shaped it. */
         FIRST_VISIT("first-visit", ""),
         /**
          * The response looks cacheable, but the node's own request got nothing that could be
@@ -230,16 +230,6 @@ public final class Storability {
                                 policy.keyFields().addToVary(received.fields()), request.fields()));
         CacheControl.Response directives = CacheControl.ofResponse(response.fields());
         Freshness freshness = Freshness.of(response, directives, responseTimes, policy);
-
-        if (!isEverFresh(freshness)
-                && MediaTypes.of(response.fields()).equals("text/html")
-                && !response.fields().contains("Last-Modified")) {
-            // An application that renders a page for every request often chooses its language
-            // without saying so in Vary.
-            response =
-                    response.withFields(
-                            CompressionRules.withVary(response.fields(), "Accept-Language"));
-        }
         Reason reason = forbiddenByMessages(request, response, directives, freshness, policy);
 
         if (reason != null) {

@@ -44,7 +44,8 @@ public record StorePolicy(
         Sharing sharing) {
     /**
      * The {@code ttlSeconds} value that selects heuristic freshness. The lifetime is then a tenth
-     * of the time since Last-Modified, up to one day (RFC 9111 §4.2.2).
+     * of the time since Last-Modified, up to two minutes for HTML and one day otherwise (RFC 9111
+     * §4.2.2).
      */
     public static final long ESTIMATED = -1;
 

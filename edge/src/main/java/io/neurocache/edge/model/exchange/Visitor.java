@@ -65,7 +65,7 @@ public record Visitor(
      * 7526). Unlike 0.0.0.0 and the documentation ranges, it is not commonly classified as private.
      * An origin might trust a private address, or replace it with the edge's own address.
      */
-    private static final InetAddress STRANGER = InetAddress.ofLiteral("192.88.99.1");
+    public static final InetAddress STRANGER = InetAddress.ofLiteral("192.88.99.1");
 
     /** The only address header whose value always ends in a port. */
     private static final String WITH_PORT = "CloudFront-Viewer-Address";

@@ -144,7 +144,9 @@ class ResponseRulesTest {
                     StorePolicy.DEFAULT,
                     StaleIfError.NONE,
                     Duration.ofSeconds(1),
-                    List.of());
+                    List.of(),
+                    /* unfiltered= */ null,
+                    /* isFiltered= */ false);
         }
 
         ResponseRules.Received response(int status, @Nullable String header) {

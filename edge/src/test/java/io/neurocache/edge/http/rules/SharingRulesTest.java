@@ -61,16 +61,23 @@ final class SharingRulesTest {
                     ANONYMOUS  | /a                      | 200 | html |                      | default-ttl        | for anonymous
                     ANONYMOUS  | /a                      | 200 | html | s-maxage=60          | next ttl           | for anonymous
                     ANONYMOUS  | /a                      | 404 | html |                      | error-ttl          | for anonymous
+                    UNFILTERED | /a                      | 200 | html | public, max-age=60   |                    | first-visit
+                    UNFILTERED | /a                      | 200 | html |                      | ttl                | first-visit
+                    UNFILTERED | /a                      | 200 | html |                      | as-stated ttl      | first-visit
+                    UNFILTERED | /a                      | 200 | html | max-age=60           | as-stated          | for everyone
                     # Rule 3
                     ANONYMOUS  | /a                      | 200 | html |                      | preset             | first-visit
                     ANONYMOUS  | /a                      | 200 | html | private              | preset lenient     | first-visit
                     ANONYMOUS  | /a.css                  | 200 | css  |                      | old                | first-visit
-                    ANONYMOUS  | /a                      | 200 | html |                      | etag               | first-visit
+                    ANONYMOUS  | /a                      | 200 | html |                      | etag               | no-freshness-no-validator
+                    ANONYMOUS  | /a                      | 200 | html | public, max-age=0    | old                | no-freshness-no-validator
+                    ANONYMOUS  | /a                      | 200 | html | max-age=0, stale-while-revalidate=9 | etag | first-visit
+                    ANONYMOUS  | /a.css                  | 200 | css  |                      | etag               | first-visit
                     ANONYMOUS  | /a                      | 200 | html | no-cache, max-age=60 | etag               | no-freshness-no-validator
                     ANONYMOUS  | /a                      | 200 | html | s-maxage=60          | next               | first-visit
                     ANONYMOUS  | /a                      | 200 | html |                      | old as-stated      | first-visit
                     NODE       | /a                      | 200 | html |                      | preset             | for anonymous
-                    NODE       | /a                      | 200 | html |                      | etag               | for anonymous
+                    NODE       | /a                      | 200 | html |                      | etag               | no-freshness-no-validator, removes
                     NODE       | /a                      | 200 | html | s-maxage=60          | next               | for anonymous
                     NODE       | /a                      | 200 | json |                      | old                | for anonymous
                     NODE       | /1a2b3c4d5e6f7a8b.css   | 200 | css  |                      | old                | for everyone
@@ -97,6 +104,8 @@ final class SharingRulesTest {
                     NODE       | /a                      | 200 | html | private              |                    | private, removes
                     NODE       | /a                      | 429 | html |                      |                    | answers-one-request
                     NODE       | /a                      | 503 | html |                      |                    | status
+                    NODE       | /a                      | 509 | html |                      |                    | status
+                    UNFILTERED | /a                      | 403 | html |                      |                    | status
                     # RFC 9111 in place of rules 1 and 4
                     SIGNED_IN  | /a                      | 200 | html | public               | as-stated old      | signed-in
                     SIGNED_IN  | /a                      | 200 | html | public, max-age=60   | as-stated password | for everyone

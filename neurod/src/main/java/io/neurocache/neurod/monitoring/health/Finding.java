@@ -20,6 +20,7 @@ record Finding(
         VISITOR_ERRORS(Severity.ERROR, 1),
         ORIGIN_FAILING(Severity.ERROR, 1),
         ORIGIN_CLOCK(Severity.WARNING, 5),
+        NODE_REFUSED(Severity.WARNING, 0),
         PURGE_REFUSED(Severity.WARNING, 0),
         TOO_MANY_COOKIES(Severity.WARNING, 0),
         PAGE_PERSONALIZED(Severity.WARNING, 0),

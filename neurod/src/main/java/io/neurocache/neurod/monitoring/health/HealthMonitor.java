@@ -77,6 +77,7 @@ public final class HealthMonitor {
                             Kind.NODE_UNREACHABLE,
                             Kind.PEER_UNREACHABLE,
                             Kind.ROUTES_DIFFER,
+                            Kind.NODE_REFUSED,
                             Kind.PURGE_REFUSED,
                             Kind.PAGE_PERSONALIZED,
                             Kind.ONLY_MEMBER)

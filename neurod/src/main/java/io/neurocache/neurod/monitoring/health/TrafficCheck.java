@@ -8,6 +8,8 @@ import io.neurocache.edge.http.address.OriginAddress;
 import io.neurocache.edge.model.config.LearnedCookies;
 import io.neurocache.edge.model.config.Routes;
 import io.neurocache.edge.model.exchange.Outcome;
+import io.neurocache.edge.model.exchange.Visitor;
+import io.neurocache.edge.model.insight.OriginRefusals;
 import io.neurocache.edge.model.insight.PersonalizedPage;
 import io.neurocache.edge.model.insight.RouteTraffic;
 import io.neurocache.neurod.monitoring.health.Finding.Kind;
@@ -26,7 +28,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A health check that detects a high error rate in responses to clients, failing origins, origins
- * whose clock is off, refused purges, and cached pages that differ between visitors.
+ * that refuse the node or whose clock is off, refused purges, and cached pages that differ between
+ * visitors.
  */
 final class TrafficCheck {
     /**
@@ -85,7 +88,9 @@ final class TrafficCheck {
      */
     void run(List<Finding> findings, Set<String> ended) {
         visitors(findings);
-        origins(findings, ended);
+        List<OriginRefusals.Refusal> refusals = edge.originRefusals();
+        refusals.forEach(refusal -> findings.add(nodeRefused(refusal)));
+        origins(findings, ended, refusals);
         edge.personalizedPages().stream()
                 .collect(Collectors.groupingBy(PersonalizedPage::site))
                 .forEach((site, pages) -> findings.add(personalized(site, pages)));
@@ -99,6 +104,16 @@ final class TrafficCheck {
         cookies.sites().stream()
                 .filter(site -> cookies.of(site).overflows())
                 .forEach(site -> findings.add(tooManyCookies(site)));
+    }
+
+    private static Finding nodeRefused(OriginRefusals.Refusal refusal) {
+        String address = Visitor.STRANGER.getHostAddress();
+        return Kind.NODE_REFUSED.about(
+                refusal.site(),
+                "The origin of %s serves visitors but refuses the node's own requests from %s, so some of its responses are not cached."
+                        .formatted(HostMap.inWords(refusal.site()), address),
+                "The node got %s for %s. Exempt the address %s and the user agent NeuroCache from rate limits, bans and bot filters, but never put them on an allow list. If only some visitors may see this URL, set cache: off for it instead."
+                        .formatted(refusal.answer(), refusal.url(), address));
     }
 
     private static Finding tooManyCookies(String site) {
@@ -140,7 +155,20 @@ final class TrafficCheck {
         }
     }
 
-    private void origins(List<Finding> findings, Set<String> ended) {
+    /** Returns whether an origin belongs to one of the sites that refuse the node. */
+    private static boolean refusesNode(
+            Routes routes, OriginAddress address, List<OriginRefusals.Refusal> refusals) {
+        return refusals.stream()
+                .anyMatch(refusal ->
+                        routes.all().stream()
+                                .map(Routes.Listed::route)
+                                .anyMatch(route ->
+                                        route.site().equals(refusal.site())
+                                                && route.origins().contains(address)));
+    }
+
+    private void origins(
+            List<Finding> findings, Set<String> ended, List<OriginRefusals.Refusal> refusals) {
         Routes routes = edge.routes();
         Set<OriginAddress> active = new LinkedHashSet<>();
         routes.all().forEach(listed -> active.addAll(listed.route().origins()));
@@ -162,9 +190,11 @@ final class TrafficCheck {
                 ended.add(Finding.id(Kind.ORIGIN_FAILING, address.toString()));
                 continue;
             }
+            // Many firewalls refuse with 503, which does not mean that the origin is failing.
             if (outage != null
                     || recent.haveLastFailed()
-                    || recent.isAtLeastOneIn(CALLS_PER_ERROR)) {
+                    || (recent.isAtLeastOneIn(CALLS_PER_ERROR)
+                            && !refusesNode(routes, address, refusals))) {
                 String name = "Origin " + address.hostAndPort();
                 String message =
                         outage == null

@@ -388,6 +388,8 @@ class RecognitionTest {
         configure("preset: " + preset);
         serve("*", 200, "", "Cache-Control: max-age=60");
         get("/a", "Cookie: unknown=1");
+        cookies.clear();
+        get("/a", "Cookie: unknown=1");
         assertThat(cookies).containsOnly("null");
     }
 

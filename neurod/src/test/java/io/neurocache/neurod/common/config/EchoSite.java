@@ -114,9 +114,14 @@ public final class EchoSite implements AutoCloseable {
         return new Response(edge.ask(method, host, target, requestFields));
     }
 
-    /** Requests a target until it is served from the cache, which takes two requests. */
+    /**
+     * Requests a target until it is served from the cache, which takes two requests, or three if
+     * the request has something that the cache ignores.
+     */
     public void store(String target, String... requestFields) throws IOException {
-        get(target, requestFields);
+        if (get(target, requestFields).text().contains("detail=first-visit")) {
+            get(target, requestFields);
+        }
         Response second = get(target, requestFields);
         assertTrue(second.isHit(), second::text);
     }

@@ -66,6 +66,36 @@ class TrafficCheckTest {
         }
     }
 
+    @Test
+    void anOriginThatBansOnlyTheNodeIsNotCalledFailing(@TempDir Path folder) throws IOException {
+        String page = "200 OK\r\nLast-Modified: Mon, 01 Jan 2001 00:00:00 GMT";
+        FakeOrigin.Script firewall =
+                FakeOrigin.each((request, with) -> {
+                    boolean isNode = "192.88.99.1".equals(request.field("X-Forwarded-For"));
+                    with.send(
+                            "HTTP/1.1 "
+                                    + (isNode ? "503 Banned" : page)
+                                    + "\r\nContent-Length: 0\r\n\r\n");
+                });
+        try (FakeOrigin origin = FakeOrigin.start(firewall);
+                EdgeRig rig = EdgeRig.start(folder, EdgeRig.routes(origin.address()))) {
+            var check = new TrafficCheck(rig.edge());
+            check.run(new ArrayList<>(), new HashSet<>());
+            for (int i = 0; i < 10; i++) {
+                rig.ask("GET", "a", "/" + i / 2);
+            }
+
+            List<Finding> findings = new ArrayList<>();
+            check.run(findings, new HashSet<>());
+            assertThat(findings)
+                    .extracting(Finding::kind)
+                    .containsExactly(Finding.Kind.NODE_REFUSED);
+            assertThat(findings.getFirst().hint())
+                    .startsWith("The node got status 503 for ")
+                    .contains("Exempt the address 192.88.99.1");
+        }
+    }
+
     private static String errorHint(TrafficCheck check) {
         List<Finding> findings = new ArrayList<>();
         check.run(findings, new HashSet<>());

@@ -1,0 +1,65 @@
+package io.neurocache.edge.model.insight;
+
+import io.neurocache.edge.http.UrlText;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.LongSupplier;
+
+/**
+ * Remembers the sites whose origin has refused the node's own request, but served the request of
+ * the visitor that followed it. Such a site works, so a lack of hits would otherwise be the only
+ * symptom.
+ *
+ * <p>Only the latest refusal of each site is kept. This class is thread-safe.
+ */
+public final class OriginRefusals {
+    private static final long KEPT_NANOS = Duration.ofMinutes(10).toNanos();
+
+    private final LongSupplier nanoTime;
+    private final Map<String, Entry> bySite = new ConcurrentHashMap<>();
+
+    /**
+     * A request of the node that an origin has refused.
+     *
+     * @param url the requested URL, without any secrets
+     * @param answer what the node got, such as "status 403"
+     */
+    public record Refusal(String site, String url, String answer) {}
+
+    /** A refusal with its cache key and the monotonic time at which it happened. */
+    private record Entry(Refusal refusal, String key, long nanos) {}
+
+    /** Creates an empty list that reads a monotonic time, in nanoseconds, from the given source. */
+    public OriginRefusals(LongSupplier nanoTime) {
+        this.nanoTime = nanoTime;
+    }
+
+    /**
+     * Records that a visitor got a cacheable response for a key, just after the node had not.
+     *
+     * @param answer what the node got, as in {@link Refusal}
+     */
+    public void add(String site, String key, String answer) {
+        var refusal = new Refusal(site, UrlText.of(key), answer);
+        bySite.put(site, new Entry(refusal, key, nanoTime.getAsLong()));
+    }
+
+    /** Forgets a site's refusal if it was for this key, because the node has now been served. */
+    public void accepted(String site, String key) {
+        bySite.computeIfPresent(site, (_, entry) -> entry.key().equals(key) ? null : entry);
+    }
+
+    /** Returns the latest refusal of each site that has had one in the last ten minutes. */
+    public List<Refusal> recent() {
+        long now = nanoTime.getAsLong();
+        bySite.values().removeIf(entry -> now - entry.nanos() >= KEPT_NANOS);
+        return bySite.values().stream().map(Entry::refusal).toList();
+    }
+
+    /** Forgets all refusals. Call this when the configuration changes, since that may fix them. */
+    public void clear() {
+        bySite.clear();
+    }
+}
