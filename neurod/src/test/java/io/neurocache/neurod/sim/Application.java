@@ -3,6 +3,7 @@ package io.neurocache.neurod.sim;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.ResponseHead;
+import io.neurocache.edge.http.Tokens;
 import io.neurocache.edge.http.rules.ByteRanges;
 import io.neurocache.neurod.sim.Page.Access;
 import io.neurocache.neurod.sim.Page.Caching;
@@ -68,6 +69,7 @@ final class Application {
      *
      * @param visit the number of the visit, or {@link #NO_VISIT}
      * @param hasCredentials whether any cookie or other credential reached the application
+     * @param cookies the number of cookies that reached the application
      * @param language the request's Accept-Language header, if it had one
      * @param isPrivate whether the response forbids sharing
      */
@@ -75,6 +77,7 @@ final class Application {
             Page page,
             int visit,
             boolean hasCredentials,
+            int cookies,
             @Nullable String language,
             boolean isPrivate) {}
 
@@ -161,18 +164,23 @@ final class Application {
         return responsesByPage.getOrDefault(page.number(), 0);
     }
 
+    /** Returns the firewall's page, which no cache may store. */
+    Origin.Response refuse(Page page, RequestHead request, int status) {
+        String mark = markOf(page, request, /* isPrivate= */ true);
+        Fields.Builder fields =
+                Fields.builder()
+                        .add("Content-Type", "text/html")
+                        .add("Cache-Control", "no-store")
+                        .add(MARK, mark)
+                        .add(SERIAL, String.valueOf(++serial));
+        return response(status, wordOf(mark), /* isChunked= */ false, fields);
+    }
+
     Origin.Response respond(Page page, RequestHead request) {
         responsesByPage.merge(page.number(), 1, Integer::sum);
         Fields asked = request.fields();
         String provoked = asked.first(PROVOKE);
-        String mark =
-                markOf(
-                        new Source(
-                                page,
-                                visitOf(request),
-                                hasCredentials(asked),
-                                asked.first("Accept-Language"),
-                                provoked != null || page.caching().forbidsSharing()));
+        String mark = markOf(page, request, provoked != null || page.caching().forbidsSharing());
         Fields.Builder fields =
                 headersOf(page).add(MARK, mark).add(SERIAL, String.valueOf(++serial));
         int status = hasAccess(page, asked) ? 200 : page.refusal();
@@ -186,7 +194,7 @@ final class Application {
                 return new Origin.Response(new ResponseHead(304, fields.build()), "");
             }
         }
-        String word = mark + " ".repeat(WORD_BYTES - mark.length());
+        String word = wordOf(mark);
         return status == 200 && page.isFilm()
                 ? film(request, word, fields)
                 : response(
@@ -196,7 +204,20 @@ final class Application {
                         fields);
     }
 
-    private String markOf(Source source) {
+    private static String wordOf(String mark) {
+        return mark + " ".repeat(WORD_BYTES - mark.length());
+    }
+
+    private String markOf(Page page, RequestHead request, boolean isPrivate) {
+        Fields asked = request.fields();
+        var source =
+                new Source(
+                        page,
+                        visitOf(request),
+                        hasCredentials(asked),
+                        Tokens.cookies(asked).size(),
+                        asked.first("Accept-Language"),
+                        isPrivate);
         if (marks.putIfAbsent(source, sources.size()) == null) {
             sources.add(source);
         }

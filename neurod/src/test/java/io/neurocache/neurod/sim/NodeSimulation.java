@@ -652,6 +652,9 @@ origins:
         if (Downloads.isForFile(request) && !origin.isDown()) {
             return Downloads.respond(request);
         }
+        if (visitors != null && origin.isDown()) {
+            visitors.rules().failed(request);
+        }
         return visitors != null && request.authority().equals(Application.HOST) && !origin.isDown()
                 ? visitors.respond(request)
                 : origin.respond(request, askedIndex);

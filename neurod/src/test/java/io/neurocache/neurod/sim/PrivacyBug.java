@@ -16,7 +16,7 @@ enum PrivacyBug implements SimulatedBug {
                     "false"),
             new Place(
                     "edge/cache/fill/FillRequest.java",
-                    "Sender.ANONYMOUS : [Sender.SIGNED_IN]",
+                    "guest : [Sender.SIGNED_IN]",
                     "Sender.ANONYMOUS")),
     SECRET_HEADER_IS_NO_CREDENTIAL(
             2,
@@ -27,6 +27,9 @@ enum PrivacyBug implements SimulatedBug {
     // Rule 2
     STATED_LIFETIME_IS_IGNORED(
             2, "edge/http/rules/SharingRules.java", "[hasLifetime] ? Sender.ANONYMOUS", "false"),
+
+    RESPONSE_TO_IGNORED_COOKIES_IS_STORED(
+            2, "edge/cache/fill/FillRequest.java", "guest = [unfiltered == null]", "true"),
 
     // Rule 3
     GUESS_IS_STORED_FROM_A_VISITOR(
@@ -45,18 +48,18 @@ enum PrivacyBug implements SimulatedBug {
             "[isCopy()] ? Sender.IRRELEVANT",
             "peer != null"),
     VISITOR_COMPLETES_A_PEERS_COPY(
-            467,
+            858,
             "edge/cache/fill/Fill.java",
             "if ([!terms.allowStoringFrom(request.sender())]) {",
             "false"),
     TOKEN_GETS_A_GUESS(
-            155, "edge/http/rules/SharingRules.java", "isGuess && [hasToken(target)]", "false"),
+            241, "edge/http/rules/SharingRules.java", "isGuess && [hasToken(target)]", "false"),
 
     // Rule 4
     SIGNED_IN_VISITOR_GETS_ANY_HIT(
             2, "edge/cache/Lookup.java", "[request.mayGet(object.head())]", "true"),
     SIGNED_IN_VISITOR_GETS_ANY_FILL(
-            218, "edge/cache/Miss.java", "[request.mayGet(response)]", "true"),
+            242, "edge/cache/Miss.java", "[request.mayGet(response)]", "true"),
     EXTENSION_MAKES_A_STATIC_FILE(
             2,
             "edge/http/rules/SharingRules.java",
@@ -70,7 +73,7 @@ enum PrivacyBug implements SimulatedBug {
 
     // Rule 5
     VISITOR_REMOVES_THE_COPY(
-            492, "edge/http/rules/SharingRules.java", "[!sender.isVisitor()]", "true"),
+            965, "edge/http/rules/SharingRules.java", "[!sender.isVisitor()]", "true"),
 
     // The node's own request
     OWN_REQUEST_KEEPS_A_HEADER(
@@ -88,10 +91,17 @@ enum PrivacyBug implements SimulatedBug {
             "edge/cache/request/CacheRequest.java",
             "[OwnRequest.ofPeer(head.fields())]",
             "null"),
-    REFUSAL_OF_THE_NODE_IS_PASSED_ON(
-            38, "edge/cache/fill/Fill.java", "[unstored.status() >= 300] || initiator", "false"),
-    NEW_FILE_NEEDS_A_FIRST_VISIT(
-            38, "edge/cache/request/FetchPlanner.java", "[looksLikeFile(request)]", "false"),
+    UNSTORABLE_SUCCESS_STANDS_IN(
+            38,
+            "edge/cache/fill/Fill.java",
+            "[reason != Reason.NOT_ADMITTED] && needsFallback",
+            "head.status() >= 300"),
+    COOKIES_DO_NOT_FOLLOW(
+            2, "edge/cache/fill/FillRequest.java", "([isFiltered] && sender", "false"),
+    FIRST_VISIT_LOSES_ITS_COOKIES(
+            2, "edge/cache/Miss.java", "return [isReplaced()] ? fetch.filtered()", "true"),
+    ERROR_FOR_THE_NODE_IS_AN_OUTAGE(
+            2, "edge/cache/fill/ResponseRules.java", "return [request.isSubstitute()] &&", "false"),
     CACHEABLE_PAGE_IS_FORGOTTEN(
             2,
             "edge/cache/fill/KeyHints.java",

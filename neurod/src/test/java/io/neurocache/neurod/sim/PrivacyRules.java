@@ -4,6 +4,7 @@ import io.neurocache.cluster.sim.World;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.ResponseHead;
+import io.neurocache.edge.http.Tokens;
 import io.neurocache.neurod.sim.Application.Source;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -17,9 +18,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Checks what the {@link Application} receives and what its visitors get against
- * docs/guides/sharing.md. It judges by the marks in the responses, and uses neither the node's
- * rules nor its Cache-Status header. The rules are listed in docs/internals/edge-simulation.md.
- * Single-threaded.
+ * docs/guides/sharing.md. It judges by the marks in the responses, and does not use the node's
+ * rules. The rules are listed in docs/internals/edge-simulation.md. Single-threaded.
  */
 final class PrivacyRules {
     private static final String OUTSIDE_ADDRESS = "192.88.99.1";
@@ -39,10 +39,10 @@ final class PrivacyRules {
      */
     private final Map<Integer, Integer> arrivals = new HashMap<>();
 
-    /**
-     * The numbers of the pages that have ever varied by Accept-Language, as HTML with only a
-     * validator does.
-     */
+    /** The number of cookies that each visit has. */
+    private final Map<Integer, Integer> cookiesByVisit = new HashMap<>();
+
+    /** The numbers of the pages that have ever varied by Accept-Language. */
     private final Set<Integer> translated = new HashSet<>();
 
     /** The numbers of the pages that have ever been given a lifetime. */
@@ -51,7 +51,12 @@ final class PrivacyRules {
     /** The visits that have revalidated a film. */
     private final Set<Integer> revalidations = new HashSet<>();
 
-    private final Set<Integer> visited = new HashSet<>();
+    /** The numbers of the pages that have given a visitor a response that is not private. */
+    private final Set<Integer> lookedCacheable = new HashSet<>();
+
+    /** The targets for which a visitor's complete request has got 429 or a server error. */
+    private final Set<String> failedForVisitors = new HashSet<>();
+
     private final Set<String> deliveredSerials = new HashSet<>();
 
     PrivacyRules(World world, Application application, boolean hasOperatorLifetime) {
@@ -70,13 +75,34 @@ final class PrivacyRules {
         }
     }
 
+    /** Records a visitor's request before any node receives it. */
+    void sent(RequestHead request) {
+        cookiesByVisit.put(Application.visitOf(request), Tokens.cookies(request.fields()).size());
+    }
+
+    /** Returns whether a request at the origin is a visitor's, with all of its cookies. */
+    private boolean isComplete(RequestHead request) {
+        return Objects.equals(
+                cookiesByVisit.get(Application.visitOf(request)),
+                Tokens.cookies(request.fields()).size());
+    }
+
+    /** Records that the origin has answered a request with 429 or a server error. */
+    void failed(RequestHead request) {
+        if (isComplete(request)) {
+            failedForVisitors.add(request.target());
+        }
+    }
+
     /** Checks a request that the application is about to answer. */
     void arrived(Page page, RequestHead request) {
         int visit = Application.visitOf(request);
+        if (!isComplete(request) && !lookedCacheable.contains(page.number())) {
+            world.violated("FirstVisitPassesThrough", request + " precedes any cacheable response");
+        }
         if (visit == Application.NO_VISIT || isFromOutside(request)) {
             checkOwnRequest(page, request);
-        } else {
-            visited.add(page.number());
+        } else if (isComplete(request)) {
             // A film with a lifetime takes one request for each slice, and another one if a slice
             // fails.
             boolean isSliced = page.isFilm() && onceGivenLifetime.contains(page.number());
@@ -84,11 +110,7 @@ final class PrivacyRules {
                 world.violated("NoRepeatedRequest", request + " arrives again for " + page);
             }
         }
-        boolean isRenderedEachTime =
-                page.form().type.equals("text/html")
-                        && (page.caching() == Page.Caching.VALIDATOR_ONLY
-                                || page.caching() == Page.Caching.PUBLIC_WITHOUT_LIFETIME);
-        if (isRenderedEachTime || page.vary().contains("Accept-Language")) {
+        if (page.vary().contains("Accept-Language")) {
             translated.add(page.number());
         }
         if (hasLifetime(page)) {
@@ -100,10 +122,22 @@ final class PrivacyRules {
      * Records the application's response. A 304 confirms only the metadata of a film. If the node
      * then cannot fetch a missing slice, only the visitor's request can still get the body.
      */
-    void answered(Page page, RequestHead request, int status) {
+    void answered(Page page, RequestHead request, ResponseHead response) {
+        int status = response.status();
+        if (status == 429 || status >= 500) {
+            failed(request);
+        }
+        if (isComplete(request) && !sourceOf(response).isPrivate()) {
+            lookedCacheable.add(page.number());
+        }
         if (status == 304 && page.isFilm() && revalidations.add(Application.visitOf(request))) {
             allowRetry(request);
         }
+    }
+
+    private Source sourceOf(ResponseHead response) {
+        return application.source(
+                Objects.requireNonNull(response.fields().first(Application.MARK)));
     }
 
     private static boolean isFromOutside(RequestHead request) {
@@ -120,9 +154,6 @@ final class PrivacyRules {
                 || (fields.contains("Accept-Language") && !translated.contains(page.number()))) {
             world.violated("OwnRequestsAreAnonymous", request + " asks for " + page);
         }
-        if (!page.target().endsWith(".css") && !visited.contains(page.number())) {
-            world.violated("FirstVisitPassesThrough", request + " comes before any visitor's");
-        }
         if (page.form() == Page.Form.LINK_WITH_TOKEN
                 && !onceGivenLifetime.contains(page.number())) {
             world.violated("NoGuessForTokens", request + " asks for " + page);
@@ -133,10 +164,14 @@ final class PrivacyRules {
         return hasOperatorLifetime || page.caching().statesLifetime();
     }
 
-    /** Checks a response that a visitor has received, unless it is a server error. */
+    /** Checks a response that a visitor has received, unless the application has not sent it. */
     void served(Visit visit, ResponseHead head, String body) {
-        if (head.status() >= 500) {
+        if (head.status() >= 500 && !head.fields().contains(Application.MARK)) {
             return;
+        }
+        if (String.valueOf(head.fields().combined("Cache-Status")).contains("stale-if-error")
+                && !failedForVisitors.contains(visit.request().target())) {
+            world.violated("OnlyVisitorsShowAnOutage", visit + " gets " + head);
         }
         boolean isFirstToGet =
                 deliveredSerials.add(String.valueOf(head.fields().first(Application.SERIAL)));
@@ -146,17 +181,14 @@ final class PrivacyRules {
         }
         for (String mark : marks) {
             Source source = application.source(mark);
-            String rule =
+            boolean isOwnAnswer =
                     source.visit() == Application.visitOf(visit.request())
-                            ? null
-                            : brokenRule(visit, source, head.status());
+                            && source.cookies() == Tokens.cookies(visit.request().fields()).size();
+            String rule = isOwnAnswer ? null : brokenRule(visit, source, head.status());
             if (rule != null) {
                 world.violated(rule, visit + " gets " + head + " from " + source);
             }
-            // The answer to the node's own request may go to one visitor even if it turns out to
-            // vary.
-            boolean standsIn = isFirstToGet && source.language() == null;
-            if (!standsIn && !fitsLanguage(visit, source)) {
+            if (!fitsLanguage(visit, source)) {
                 world.violated("RightVariant", visit + " gets " + head + " from " + source);
             }
         }
@@ -173,6 +205,9 @@ final class PrivacyRules {
     private @Nullable String brokenRule(Visit visit, Source source, int status) {
         Page page = source.page();
         boolean isSuccess = status < 300 || status == 304;
+        if (source.isPrivate()) {
+            return "UnstoredAnswersTheVisitor";
+        }
         if (source.hasCredentials()) {
             return "SignedInIsNeverShared";
         }
@@ -183,16 +218,12 @@ final class PrivacyRules {
         if (source.visit() == Application.NO_VISIT) {
             return isSuccess ? null : "NoRefusalOfTheNode";
         }
-        if (source.isPrivate()) {
-            return "PrivateStaysPrivate";
-        }
         return hasLifetime(page) ? null : "GuessesComeFromTheNode";
     }
 
     private static boolean isForSignedIn(Source source) {
         Page page = source.page();
-        return !source.isPrivate()
-                && (page.form() == Page.Form.STATIC_FILE || page.caching() == Page.Caching.PUBLIC);
+        return page.form() == Page.Form.STATIC_FILE || page.caching() == Page.Caching.PUBLIC;
     }
 
     /** The language must match if Vary names it, and also if it has shaped a guessed page. */

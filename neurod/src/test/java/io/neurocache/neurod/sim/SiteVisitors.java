@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
+import java.util.OptionalInt;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -34,6 +35,7 @@ final class SiteVisitors {
     private static final int MAX_ATTEMPTS = 10;
 
     private static final Person ANONYMOUS = Person.anonymous("Cookie", "_ga=GA1.1.7");
+    private static final Person WITHOUT_COOKIES = Person.anonymous("Accept-Language", "de");
     private static final Person SIGNED_IN = Person.signedIn("Authorization", "dave");
 
     /** The settings of the site. */
@@ -77,6 +79,7 @@ final class SiteVisitors {
     private final SimRandom random;
     private final Settings settings;
     private final Application application;
+    private final Firewall firewall;
     private final PrivacyRules rules;
     private final List<Person> people;
     private int visits;
@@ -89,11 +92,12 @@ final class SiteVisitors {
                 Settings.values()[
                         Math.floorMod(simulation.plan().seed() / 2, Settings.values().length)];
         application = new Application(random, simulation.plan().hasFilms());
+        firewall = new Firewall(simulation.plan().seed());
         rules = new PrivacyRules(world, application, settings == Settings.TTL);
         people =
                 List.of(
                         ANONYMOUS,
-                        Person.anonymous("Accept-Language", "de"),
+                        WITHOUT_COOKIES,
                         Person.anonymous("Cookie", "CookieConsent=yes"),
                         Person.anonymous("X-Forwarded-For", Application.OFFICE_ADDRESS),
                         Person.anonymous("X-Forwarded-For", Application.OFFICE_ADDRESS)
@@ -131,8 +135,13 @@ final class SiteVisitors {
         }
         Page page = application.page(Traffic.number(request.target()));
         rules.arrived(page, request);
-        Origin.Response response = application.respond(page, request);
-        rules.answered(page, request, response.head().status());
+        OptionalInt refusal = simulation.isCalm() ? OptionalInt.empty() : firewall.inspect(request);
+        Origin.Response response =
+                refusal.isPresent()
+                        ? application.refuse(page, request, refusal.getAsInt())
+                        : application.respond(page, request);
+        firewall.answered(request, response.head().status());
+        rules.answered(page, request, response.head());
         if (world.isTraced()) {
             world.trace(request + " is answered with " + response.head());
         }
@@ -145,6 +154,7 @@ final class SiteVisitors {
     void start() {
         simulation.traffic().every(VISIT_MILLIS, this::visitBurst);
         simulation.traffic().every(200, this::visitNewPage);
+        simulation.traffic().every(700, firewall::beginPeriod);
         simulation
                 .traffic()
                 .every(500, () -> application.change(random.nextInt(Application.PAGES)));
@@ -201,7 +211,9 @@ final class SiteVisitors {
                         .add("X-Forwarded-For", "198.51.100." + random.between(100, 200))
                         .setAll(person.fields())
                         .build();
-        return new RequestHead(method, "https", Application.HOST, page.target(), fields);
+        var request = new RequestHead(method, "https", Application.HOST, page.target(), fields);
+        rules.sent(request);
+        return request;
     }
 
     private @Nullable SimExchange visit(
@@ -242,10 +254,11 @@ final class SiteVisitors {
         insist(
                 "HitsOnTime",
                 () -> whyNoHit(node, Form.HTML, Caching.MODIFIED_EARLIER, ANONYMOUS, 2));
-        insist("HitsOnTime", () -> whyNoHit(node, Form.HTML, Caching.LONG, ANONYMOUS, 1));
+        insist("HitsOnTime", () -> whyNoHit(node, Form.HTML, Caching.LONG, WITHOUT_COOKIES, 1));
+        insist("HitsOnTime", () -> whyNoHit(node, Form.HTML, Caching.LONG, ANONYMOUS, 2));
         insist(
                 "HitsOnTime",
-                () -> whyNoHit(node, Form.STATIC_FILE, Caching.MODIFIED_EARLIER, ANONYMOUS, 1));
+                () -> whyNoHit(node, Form.STATIC_FILE, Caching.MODIFIED_EARLIER, ANONYMOUS, 2));
         insist("HitsOnTime", () -> whyNoHit(node, Form.STATIC_FILE, Caching.LONG, SIGNED_IN, 2));
 
         Form form = random.chance(700) ? Form.HTML : Form.STATIC_FILE;
