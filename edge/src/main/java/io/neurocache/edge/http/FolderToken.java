@@ -59,9 +59,14 @@ public record FolderToken(String folder, String expires, String signature, Strin
         return folder + "expires=" + expires;
     }
 
-    /** Returns whether a target lies in the folder, however the origin interprets its path. */
+    /**
+     * Returns whether a target lies in the folder, however the origin interprets its path. Control
+     * characters are rejected because URL parsers drop them, which turns {@code .%09.} into {@code
+     * ..}.
+     */
     public boolean covers(String target) {
-        return target.startsWith(folder) && !UrlPath.of(target).isAmbiguous();
+        UrlPath path = UrlPath.of(target);
+        return target.startsWith(folder) && !path.isAmbiguous() && !path.mayHaveControlCharacter();
     }
 
     /** Adds this token to a target that it {@linkplain #covers covers}. */

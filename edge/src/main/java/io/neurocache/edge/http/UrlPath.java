@@ -59,6 +59,16 @@ public final class UrlPath {
     private static final Pattern PARAMETERS = Pattern.compile(";[^/]*+");
     private static final Pattern DOT_SEGMENT = Pattern.compile("/\\.\\.?+[\\h\\v]*+(?:/|$)");
 
+    /** Matches a control character, even as a {@code %u} escape or in overlong UTF-8. */
+    private static final Pattern CONTROL =
+            Pattern.compile("(?i)\\p{Cc}|%u00(?:[0189]\\p{XDigit}|7f)|%(?:c0|e0%80|f0%80%80)%[89]");
+
+    /** How often a path is decoded in the search for control characters. */
+    private static final int MAX_DECODINGS = 4;
+
+    private static final UnaryOperator<String> WITHOUT_UNICODE_ESCAPES =
+            replacing("%[uU]00(\\p{XDigit}{2})", "%$1");
+
     private static final List<UnaryOperator<String>> BEFORE_DECODING =
             List.of(
                     replacing("^/[/\\\\]++[^/\\\\]*+", "/"),
@@ -66,7 +76,7 @@ public final class UrlPath {
                     UrlPath::encoded,
                     UrlPath::withoutParameters,
                     replacing("%2[fF]", "%252F"),
-                    replacing("%[uU]00(\\p{XDigit}{2})", "%$1"));
+                    WITHOUT_UNICODE_ESCAPES);
 
     private static final List<UnaryOperator<String>> AFTER_DECODING =
             List.of(
@@ -144,6 +154,22 @@ public final class UrlPath {
      */
     public boolean isFile() {
         return !NOT_IN_FILE.matcher(decoded(path) + "/").find() && !isAmbiguous();
+    }
+
+    /**
+     * Returns whether the path has a control character under any number of layers of encoding, or
+     * has too many layers to tell.
+     */
+    boolean mayHaveControlCharacter() {
+        String text = encoded(path);
+        for (int i = 0; i < MAX_DECODINGS && !CONTROL.matcher(text).find(); i++) {
+            String next = decoded(WITHOUT_UNICODE_ESCAPES.apply(text));
+            if (next.equals(text)) {
+                return false;
+            }
+            text = next;
+        }
+        return true;
     }
 
     private boolean isPlain() {

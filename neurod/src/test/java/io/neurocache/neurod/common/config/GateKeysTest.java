@@ -609,6 +609,7 @@ final class GateKeysTest {
                             link + "../0.ts",
                             link + "%2e%2e/%2e%2e/0.ts",
                             link + "..%2f0.ts",
+                            link + ".%09./0.ts",
                             link + "..%5c0.ts",
                             link + "..;/0.ts",
                             link + "%252e%252e/0.ts",
