@@ -20,11 +20,16 @@ import java.util.stream.IntStream;
  * Simulates clients that download more files than a slab can hold, and the server that has those
  * files. Their sizes include zero and the boundaries at which the edge changes how it stores or
  * transfers a body. After the faults have stopped, this class checks the rule {@code BecomesAHit}.
- * It is not thread-safe.
+ *
+ * <p>The server also has a release, which it often replaces right after it has begun to send it. A
+ * download that looks complete must consist of the version in its entity tag ({@code OneVersion}).
+ *
+ * <p>This class is not thread-safe.
  */
 final class Downloads {
     private static final int STREAM = 1_009;
     private static final String FOLDER = "/a/files/";
+    private static final String RELEASE = FOLDER + "release";
     private static final int MAX_BODY_BYTES =
             (int) SlabConfig.maxBodyBytes(SlabConfig.MIN_SIZE_BYTES);
     private static final int SLAB_PAGE_BYTES = 64 << 10;
@@ -38,6 +43,7 @@ final class Downloads {
     private final World world;
     private final SimRandom random;
     private int lastNumber;
+    private int releaseVersion;
 
     /** A file at the origin. Its path contains everything that determines the response. */
     private record File(int bytes, int number) {
@@ -86,7 +92,10 @@ final class Downloads {
     }
 
     /** Returns the origin's response. Half of the responses do not declare their length. */
-    static Origin.Response respond(RequestHead request) {
+    Origin.Response respond(RequestHead request) {
+        if (request.target().equals(RELEASE)) {
+            return release(request);
+        }
         File file = File.at(request.target());
         Fields.Builder fields = Fields.builder().add("Cache-Control", "max-age=3600");
         if (file.status() == 301) {
@@ -96,6 +105,39 @@ final class Downloads {
             fields.add("Content-Length", String.valueOf(file.bytes));
         }
         return new Origin.Response(new ResponseHead(file.status(), fields.build()), file.body());
+    }
+
+    private Origin.Response release(RequestHead request) {
+        int version = releaseVersion;
+        if (random.chance(200)) {
+            releaseVersion++;
+        }
+        Fields.Builder fields =
+                Fields.builder()
+                        .add("Cache-Control", "max-age=1")
+                        .add("ETag", "\"" + version + "\"");
+        return Film.respond(version, request.fields().first("Range"), fields);
+    }
+
+    /** Downloads the release, which is stored in slices in the runs with films. */
+    private void downloadRelease(int node) {
+        var request = new RequestHead("GET", "https", Key.HOST, RELEASE, Fields.EMPTY);
+        simulation
+                .traffic()
+                .send(node, request, "", (head, body, _) -> checkRelease(node, head, body));
+    }
+
+    private void checkRelease(int node, ResponseHead head, String body) {
+        if (head.status() != 200) {
+            return;
+        }
+        simulation.count("releases");
+        int tagged = Traffic.number(String.valueOf(head.fields().first("ETag")));
+        if (!body.equals(Film.part(tagged, 0, Film.BYTES))) {
+            world.violated(
+                    "OneVersion",
+                    "n%d sends %s for release %d".formatted(node, Film.versions(body, 0), tagged));
+        }
     }
 
     /** Starts the clients. They stop when fault injection ends. */
@@ -109,6 +151,7 @@ final class Downloads {
                                 newFile(random.chance(100) ? 0 : anyBoundary()),
                                 _ -> {}));
         traffic.every(200, () -> download(traffic.anyNode(), largeFile(), _ -> {}));
+        traffic.every(300, () -> downloadRelease(traffic.anyNode()));
     }
 
     /**

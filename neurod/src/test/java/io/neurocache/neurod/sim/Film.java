@@ -1,5 +1,8 @@
 package io.neurocache.neurod.sim;
 
+import io.neurocache.edge.http.Fields;
+import io.neurocache.edge.http.ResponseHead;
+import io.neurocache.edge.http.rules.ByteRanges;
 import java.util.IntSummaryStatistics;
 import org.jspecify.annotations.Nullable;
 
@@ -16,6 +19,21 @@ final class Film {
     private static final int BASE = 1_000_000;
 
     private Film() {}
+
+    /** Returns an origin's response with the given headers, for a range or for the whole film. */
+    static Origin.Response respond(int version, @Nullable String range, Fields.Builder fields) {
+        int status = 200;
+        ByteRanges.Single part = new ByteRanges.Single(0, BYTES - 1);
+        if (range != null && ByteRanges.parse(range, BYTES) instanceof ByteRanges.Single asked) {
+            status = 206;
+            part = asked;
+            fields.add("Content-Range", ByteRanges.contentRange(part, BYTES));
+        }
+        fields.add("Accept-Ranges", "bytes").add("Content-Length", String.valueOf(part.length()));
+        return new Origin.Response(
+                new ResponseHead(status, fields.build()),
+                part(version, (int) part.first(), (int) part.last() + 1));
+    }
 
     /** Returns the bytes between two offsets. */
     static String part(int version, int first, int end) {

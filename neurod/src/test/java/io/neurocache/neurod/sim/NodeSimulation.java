@@ -649,8 +649,8 @@ origins:
         if (scriptedOrigin != null && !request.authority().equals(Key.HOST)) {
             return scriptedOrigin.apply(request);
         }
-        if (Downloads.isForFile(request) && !origin.isDown()) {
-            return Downloads.respond(request);
+        if (downloads != null && Downloads.isForFile(request) && !origin.isDown()) {
+            return downloads.respond(request);
         }
         if (visitors != null && origin.isDown()) {
             visitors.rules().failed(request);

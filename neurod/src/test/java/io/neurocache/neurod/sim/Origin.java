@@ -4,7 +4,6 @@ import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.HttpDate;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.ResponseHead;
-import io.neurocache.edge.http.rules.ByteRanges;
 import java.time.Instant;
 import java.util.Set;
 
@@ -159,18 +158,7 @@ final class Origin {
 
     private Response film(RequestHead request, int version, Fields.Builder fields) {
         String range = ++filmResponses % 200 == 0 ? null : request.fields().first("Range");
-        int status = 200;
-        ByteRanges.Single part = new ByteRanges.Single(0, Film.BYTES - 1);
-        if (range != null
-                && ByteRanges.parse(range, Film.BYTES) instanceof ByteRanges.Single asked) {
-            status = 206;
-            part = asked;
-            fields.add("Content-Range", ByteRanges.contentRange(part, Film.BYTES));
-        }
-        fields.add("Accept-Ranges", "bytes").add("Content-Length", String.valueOf(part.length()));
-        return new Response(
-                new ResponseHead(status, fields.build()),
-                Film.part(version, (int) part.first(), (int) part.last() + 1));
+        return Film.respond(version, range, fields);
     }
 
     private Fields lifetime(Key key) {
