@@ -163,7 +163,7 @@ final class AuthRequest implements OriginListener {
      */
     private void fail(int status) {
         if (isDenied) {
-            exchange.abort();
+            exchange.abort("the authorization service failed, or its response is too large");
         } else {
             exchange.describe(Outcome.LOCAL, service.address().hostAndPort());
             responses.text(

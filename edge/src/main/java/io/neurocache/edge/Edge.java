@@ -24,7 +24,6 @@ import io.neurocache.edge.model.config.Listener;
 import io.neurocache.edge.model.config.Routes;
 import io.neurocache.edge.model.environment.EdgeEnvironment;
 import io.neurocache.edge.model.environment.WatchedEnvironment;
-import io.neurocache.edge.model.exchange.Exchange;
 import io.neurocache.edge.model.exchange.ExchangeHandler;
 import io.neurocache.edge.model.insight.EvictionPolicy;
 import io.neurocache.edge.model.insight.ObjectWords;
@@ -195,7 +194,10 @@ public final class Edge extends EdgeCore {
         Check.state(siteServers.isEmpty(), "the sites already have listeners");
         // Do not trust loopback clients here, because a TCP proxy on this host would make every
         // client look local.
-        EdgeHandler pages = handler(accessControl().withoutLoopback(), Exchange::abort);
+        EdgeHandler pages =
+                handler(
+                        accessControl().withoutLoopback(),
+                        exchange -> exchange.abort("the path is not served on this port"));
         List<SiteServer> started = new ArrayList<>();
         try {
             // Bind the HTTPS listeners first, because the HTTP listeners need to know which port to

@@ -19,7 +19,6 @@ import io.neurocache.edge.model.config.RouteKey;
 import io.neurocache.edge.model.config.Routes;
 import io.neurocache.edge.model.config.Rule;
 import io.neurocache.edge.model.config.Site;
-import io.neurocache.edge.model.exchange.Exchange;
 import io.neurocache.edge.model.insight.RefusedPurges.Refusal;
 import io.neurocache.edge.model.tls.ChallengeSource;
 import io.neurocache.edge.testing.FakeCluster;
@@ -82,7 +81,10 @@ final class PurgeDialectsTest {
                         FakeOrigin.each((request, with) -> with.send(response(request.target()))));
         rig = VirtualEdge.start(folder, routes(Map.of(HOST, HERE, OTHER, ELSEWHERE)));
         EdgeHandler pages =
-                rig.edge().handler(rig.edge().accessControl().withoutLoopback(), Exchange::abort);
+                rig.edge()
+                        .handler(
+                                rig.edge().accessControl().withoutLoopback(),
+                                exchange -> exchange.abort("unexpected request"));
         rig.serveWith(new SiteHandler(pages, SiteHandler.HTTPS_PORT, ChallengeSource.NONE));
     }
 

@@ -206,7 +206,7 @@ final class SimulatedClient implements Exchange {
     }
 
     @Override
-    public void abort() {
+    public void abort(String cause) {
         if (!isEnded) {
             assertTrue(site.hadTrouble(request.target()), "aborted without a reason");
             assertFalse(isComplete);

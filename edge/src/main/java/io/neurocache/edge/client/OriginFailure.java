@@ -40,6 +40,11 @@ public record OriginFailure(Kind kind, String origin, String detail) {
         return call.lookingAt() ? message.substring(call.end()).toLowerCase(Locale.ROOT) : message;
     }
 
+    /** Returns the cause to log for a response that this failure has cut short. */
+    public String abortCause() {
+        return "the upstream failed: " + origin + ": " + detail;
+    }
+
     /** The category of a failure, which determines the status code that the client receives. */
     public enum Kind {
         /**

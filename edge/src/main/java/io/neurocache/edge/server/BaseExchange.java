@@ -28,6 +28,7 @@ import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
  * The protocol-independent part of an exchange (one request and its response). It verifies that the
@@ -211,7 +212,7 @@ abstract class BaseExchange extends RoutedExchange implements RequestBodyReader.
                 maxBytes,
                 () -> {
                     if (headSent()) {
-                        abort();
+                        abort("the request body is too large", Level.INFO);
                     } else {
                         reject.run();
                     }
@@ -408,12 +409,32 @@ abstract class BaseExchange extends RoutedExchange implements RequestBodyReader.
     }
 
     @Override
-    public final void abort() {
+    public final void abort(String cause) {
+        abort(cause, Level.WARN);
+    }
+
+    /**
+     * Aborts the response, and logs the cause at the given level. The server's own aborts are not
+     * warnings, because any client can provoke them.
+     */
+    final void abort(String cause, Level level) {
         checkLoop();
         if (phase != Phase.ENDED) {
+            aborting(cause);
+            client.server().aborts.aborted(this, level);
             phase = Phase.ENDED;
             sendAbort();
             notifyEnd(false);
+        }
+    }
+
+    /**
+     * Records why the node is about to reset the exchange's stream, so that the response does not
+     * count as canceled by the client. The first cause is kept.
+     */
+    final void aborting(String cause) {
+        if (phase != Phase.ENDED && abortCause.isEmpty()) {
+            abortCause = cause;
         }
     }
 
@@ -533,7 +554,12 @@ abstract class BaseExchange extends RoutedExchange implements RequestBodyReader.
         if (phase != Phase.ENDED) {
             // A stream closes as soon as Content-Length bytes have been sent, so the response may
             // be complete even though the handler has not called finish() yet.
-            end(phase == Phase.STREAMING && remaining == 0);
+            boolean wasComplete = phase == Phase.STREAMING && remaining == 0;
+            aborting(client.abortCause());
+            if (!wasComplete && !abortCause.isEmpty()) {
+                client.server().aborts.aborted(this, Level.INFO);
+            }
+            end(wasComplete);
         }
         body.fail(reason);
     }
@@ -593,7 +619,7 @@ abstract class BaseExchange extends RoutedExchange implements RequestBodyReader.
                 request().method(),
                 problem,
                 new InvariantViolation("a response is invalid"));
-        abort();
+        abort("the response is invalid: " + problem);
     }
 
     private void end(boolean wasComplete) {
@@ -603,6 +629,9 @@ abstract class BaseExchange extends RoutedExchange implements RequestBodyReader.
 
     private void notifyEnd(boolean wasComplete) {
         isComplete = wasComplete;
+        if (wasComplete) {
+            abortCause = "";
+        }
         nanos = System.nanoTime() - startNanos;
         if (nextTurn != null) {
             client.server().turns(eventLoop).cancel(share.client(), nextTurn);

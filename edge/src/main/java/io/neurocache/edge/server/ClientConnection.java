@@ -1,6 +1,7 @@
 package io.neurocache.edge.server;
 
 import io.netty.channel.Channel;
+import io.netty.util.AttributeKey;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.HttpVersion;
 import io.neurocache.edge.http.RequestHead;
@@ -11,6 +12,7 @@ import io.neurocache.edge.server.limits.MemoryBudget.Share;
 import io.neurocache.edge.server.limits.RejectReason;
 import java.net.InetSocketAddress;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.ThreadLocalRandom;
 
 /**
@@ -27,6 +29,31 @@ record ClientConnection(
         Share share) {
     /** The placeholder for a request whose header section could not be parsed. */
     static final RequestHead UNKNOWN_REQUEST = new RequestHead("", "", "", "", Fields.EMPTY);
+
+    /** The cause of an abort when the memory budget sheds a connection or a stream. */
+    static final String LOW_ON_MEMORY = "the node is low on memory";
+
+    /** The cause of an abort when a client has accepted no data within the write timeout. */
+    static final String STOPPED_READING = "the client stopped reading";
+
+    /** The cause of an abort when a connection exceeds its flood limit. */
+    static final String FLOODING = "the client sent too many frames or canceled too many requests";
+
+    private static final AttributeKey<String> ABORT_CAUSE =
+            AttributeKey.valueOf(ClientConnection.class, "abortCause");
+
+    /**
+     * Records why the node is about to close a connection, so that the responses on it do not count
+     * as canceled by the client. The first cause is kept. Any thread may call this method.
+     */
+    static void aborting(Channel channel, String cause) {
+        var _ = channel.attr(ABORT_CAUSE).setIfAbsent(cause);
+    }
+
+    /** Returns the cause that was passed to {@link #aborting}, or an empty string. */
+    String abortCause() {
+        return Objects.requireNonNullElse(channel.attr(ABORT_CAUSE).get(), "");
+    }
 
     /**
      * Creates a {@link Visitor} that describes this connection's client, with a new random request

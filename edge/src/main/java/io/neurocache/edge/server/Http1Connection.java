@@ -29,6 +29,7 @@ import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
  * Manages one HTTP/1.x client connection. It takes requests from the decoder one at a time, and
@@ -233,7 +234,7 @@ final class Http1Connection extends ChannelInboundHandlerAdapter implements Http
         } else if (state == State.BUSY && !failed.headSent()) {
             sendError(status, reason);
         } else if (state == State.BUSY) {
-            failed.abort();
+            failed.abort(reason, Level.INFO);
         }
     }
 
@@ -325,7 +326,7 @@ final class Http1Connection extends ChannelInboundHandlerAdapter implements Http
         }
         if (failed != null && failed.headSent()) {
             failed.body.fail(reason);
-            failed.abort();
+            failed.abort(reason, Level.INFO);
             closeNow();
             return;
         }
@@ -455,6 +456,7 @@ final class Http1Connection extends ChannelInboundHandlerAdapter implements Http
             tunnelBytes = bytes;
             sinceNanos = nowNanos;
         } else if (serverContext.draining && nowNanos - sinceNanos > LINGER_NANOS) {
+            ClientConnection.aborting(channel, HttpServer.STOPPING);
             closeNow();
         }
     }

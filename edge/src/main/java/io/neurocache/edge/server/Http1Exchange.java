@@ -189,7 +189,7 @@ final class Http1Exchange extends BaseExchange {
         connection().flush();
         if (endsWithConnection) {
             // Reset the connection, because a normal close would make the body look complete.
-            TcpGuard.of(connection().pipeline()).reset();
+            TcpGuard.of(connection().pipeline()).reset(abortCause());
         }
         connection.closeNow();
     }

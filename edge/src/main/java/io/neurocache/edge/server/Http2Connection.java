@@ -381,6 +381,7 @@ final class Http2Connection extends Http2ConnectionHandler {
             LOG.debug("closed an HTTP/2 connection after an error", cause);
         } else if (!outbound) {
             client.countUnreadable(400);
+            ClientConnection.aborting(channel, "the client violated the HTTP/2 protocol");
         }
         super.onConnectionError(ctx, outbound, cause, error);
     }
@@ -397,6 +398,7 @@ final class Http2Connection extends Http2ConnectionHandler {
      */
     private void closeForFlooding() {
         client.count(RejectReason.MALFORMED);
+        ClientConnection.aborting(channel, ClientConnection.FLOODING);
         goAway(connection().remote().lastStreamCreated(), Http2Error.ENHANCE_YOUR_CALM);
         var _ = context().close();
     }

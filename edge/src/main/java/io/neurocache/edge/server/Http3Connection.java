@@ -109,7 +109,7 @@ final class Http3Connection extends ChannelInboundHandlerAdapter {
         var address = (InetSocketAddress) Objects.requireNonNull(channel.remoteSocketAddress());
         Share share =
                 serverContext.memory.openQuic(
-                        channel.eventLoop(), charged, () -> end(Http3ErrorCode.H3_EXCESSIVE_LOAD));
+                        channel.eventLoop(), charged, () -> shed(ClientConnection.LOW_ON_MEMORY));
         this.client = new ClientConnection(serverContext, channel, address, true, share);
         this.turns =
                 new Http3Turns(
@@ -180,6 +180,11 @@ final class Http3Connection extends ChannelInboundHandlerAdapter {
 
     private void closeForFlooding() {
         client.count(RejectReason.MALFORMED);
+        shed(ClientConnection.FLOODING);
+    }
+
+    private void shed(String cause) {
+        ClientConnection.aborting(channel, cause);
         end(Http3ErrorCode.H3_EXCESSIVE_LOAD);
     }
 

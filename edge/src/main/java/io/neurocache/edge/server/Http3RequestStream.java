@@ -21,6 +21,7 @@ import io.netty.handler.codec.quic.DefaultQuicStreamFrame;
 import io.netty.handler.codec.quic.QuicException;
 import io.netty.handler.codec.quic.QuicStreamChannel;
 import io.netty.util.AsciiString;
+import io.neurocache.edge.model.exchange.Exchange;
 import io.neurocache.edge.model.exchange.MappedCopy;
 import io.neurocache.edge.server.codec.FieldSectionEncoder.Head;
 import io.neurocache.edge.server.codec.Http3FrameBoundaries;
@@ -234,7 +235,7 @@ final class Http3RequestStream extends RequestStream {
             boolean isDirect = frame.isDirect();
             ByteBuf direct = isDirect ? frame : ctx.alloc().directBuffer(bytes);
             if (!isDirect && !MappedCopy.move(frame, direct)) {
-                TlsRecords.abort(() -> reset(End.ABORTED), promise);
+                TlsRecords.abort(() -> abort(Exchange.UNREADABLE), promise);
                 return;
             }
             ChannelPromise taken = promise.unvoid();

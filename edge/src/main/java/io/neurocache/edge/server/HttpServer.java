@@ -40,6 +40,9 @@ import org.slf4j.LoggerFactory;
  * an event loop, because they would deadlock.
  */
 public final class HttpServer implements AutoCloseable {
+    /** The cause of an abort when the server closes a connection that is still in use. */
+    static final String STOPPING = "the server is stopping";
+
     private static final Logger LOG = LoggerFactory.getLogger(HttpServer.class);
     private static final int BACKLOG = 4096;
     private static final int BIND_ATTEMPTS = 8;
@@ -314,6 +317,8 @@ public final class HttpServer implements AutoCloseable {
     public void close() {
         serverContext.startDraining();
         tcp.close().awaitUninterruptibly();
+        tcpConnections.forEach(each -> ClientConnection.aborting(each, STOPPING));
+        quicConnections.forEach(each -> ClientConnection.aborting(each, STOPPING));
         tcpConnections.forEach(HttpServer::closeNow);
         tcpConnections.newCloseFuture().awaitUninterruptibly();
         quicConnections.close().awaitUninterruptibly();

@@ -10,6 +10,7 @@ import io.netty.handler.codec.ByteToMessageDecoder;
 import io.netty.handler.codec.http2.Http2CodecUtil;
 import io.netty.handler.ssl.ApplicationProtocolNames;
 import io.netty.handler.ssl.ApplicationProtocolNegotiationHandler;
+import io.neurocache.edge.model.exchange.Exchange;
 import io.neurocache.edge.server.limits.MemoryBudget.Share;
 import io.neurocache.edge.server.limits.RejectReason;
 import java.net.InetSocketAddress;
@@ -118,7 +119,10 @@ final class PortUnification extends ByteToMessageDecoder {
                         ? guard.newTls(contexts.own())
                         : new ServerNameHandler(serverContext, contexts, guard);
 
-        pipeline.addLast(tls, new TlsRecords(pipeline.channel(), guard::reset), new Negotiated());
+        pipeline.addLast(
+                tls,
+                new TlsRecords(pipeline.channel(), () -> guard.reset(Exchange.UNREADABLE)),
+                new Negotiated());
         return true;
     }
 

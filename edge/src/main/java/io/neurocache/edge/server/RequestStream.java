@@ -40,6 +40,8 @@ abstract class RequestStream extends DeadlineCheck {
     /** The estimated memory use of the objects that represent a stream. */
     private static final int STREAM_BYTES = 2 << 10;
 
+    private static final String MALFORMED_REQUEST = "the request is malformed";
+
     /** The reasons for resetting a stream. */
     enum End {
         /** The response is complete, and the rest of the request is not needed. */
@@ -359,7 +361,7 @@ abstract class RequestStream extends DeadlineCheck {
 
     private void evict() {
         if (!isClosed()) {
-            end(End.CANCELLED, 503, "the node is low on memory");
+            end(End.CANCELLED, 503, ClientConnection.LOW_ON_MEMORY);
         }
         closed();
     }
@@ -371,7 +373,8 @@ abstract class RequestStream extends DeadlineCheck {
     void rejected() {
         client.count(RejectReason.MALFORMED);
         done = true;
-        closeExchange(400, "the request is malformed");
+        aborting(MALFORMED_REQUEST);
+        closeExchange(400, MALFORMED_REQUEST);
     }
 
     /**
@@ -392,7 +395,19 @@ abstract class RequestStream extends DeadlineCheck {
         if (exchange != null && !exchange.headSent()) {
             reject(500, "internal server error");
         } else {
-            reset(End.ABORTED);
+            abort("internal server error");
+        }
+    }
+
+    /** Resets the stream because its response cannot be completed. */
+    void abort(String cause) {
+        aborting(cause);
+        reset(End.ABORTED);
+    }
+
+    private void aborting(String cause) {
+        if (exchange != null) {
+            exchange.aborting(cause);
         }
     }
 
@@ -403,11 +418,12 @@ abstract class RequestStream extends DeadlineCheck {
         }
         isMalformed = true;
         client.count(RejectReason.MALFORMED);
-        end(End.MALFORMED, 400, "the request is malformed");
+        end(End.MALFORMED, 400, MALFORMED_REQUEST);
     }
 
     private void end(End why, int status, String reason) {
         done = true;
+        aborting(reason);
         reset(why);
         closeExchange(status, reason);
     }
@@ -482,7 +498,7 @@ abstract class RequestStream extends DeadlineCheck {
         } else if (current.isCanceled(nowNanos)) {
             reset(End.CANCELLED);
         } else if (current.stalled(nowNanos) && !waitsForSocket()) {
-            cancel(408, "the client stopped reading");
+            cancel(408, ClientConnection.STOPPED_READING);
         } else if (current.body.tooSlow(nowNanos)) {
             rejectBody(current, 408, "the request body is arriving too slowly");
         } else if (!current.isSilent(nowNanos)) {

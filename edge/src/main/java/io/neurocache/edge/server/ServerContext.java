@@ -36,6 +36,7 @@ final class ServerContext {
     final ExchangeHandler handler;
     final ServerCounters counters;
     final MemoryBudget memory;
+    final AbortLog aborts = new AbortLog(System::nanoTime);
     private final IdentityHashMap<EventExecutor, DeadlineSweeper> sweepers =
             new IdentityHashMap<>();
     private final Map<EventExecutor, Turns> turns;

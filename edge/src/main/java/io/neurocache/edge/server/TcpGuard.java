@@ -10,6 +10,7 @@ import io.netty.channel.ChannelPipeline;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslHandler;
 import io.neurocache.edge.http.MappedBytes;
+import io.neurocache.edge.model.exchange.Exchange;
 import io.neurocache.edge.server.DeadlineSweeper.DeadlineCheck;
 import io.neurocache.edge.server.limits.InputMeter;
 import io.neurocache.edge.server.limits.MemoryBudget;
@@ -59,7 +60,9 @@ final class TcpGuard extends ChannelDuplexHandler {
     TcpGuard(ServerContext serverContext, Channel channel, InetAddress address) {
         this.serverContext = serverContext;
         this.channel = channel;
-        this.share = serverContext.memory.openTcp(channel.eventLoop(), address, this::reset);
+        this.share =
+                serverContext.memory.openTcp(
+                        channel.eventLoop(), address, () -> reset(ClientConnection.LOW_ON_MEMORY));
         this.turns = new TcpTurns(serverContext.turns(channel.eventLoop()), this);
         share.charge(CONNECTION_BYTES);
     }
@@ -187,7 +190,9 @@ final class TcpGuard extends ChannelDuplexHandler {
     private boolean pin(Object message) {
         MappedBytes view = message instanceof ByteBuf data ? MemoryBudget.viewOf(data) : null;
         if (view != null) {
-            view.pin(share.client(), () -> channel.eventLoop().execute(this::reset));
+            view.pin(
+                    share.client(),
+                    () -> channel.eventLoop().execute(() -> reset(Exchange.SPACE_RECLAIMED)));
         }
         return true;
     }
@@ -241,7 +246,7 @@ final class TcpGuard extends ChannelDuplexHandler {
             progressNanos = nowNanos;
         } else if (nowNanos - progressNanos > serverContext.timeouts.stalledWrite().toNanos()) {
             serverContext.counters.rejected.count(RejectReason.TOO_SLOW);
-            reset();
+            reset(ClientConnection.STOPPED_READING);
         }
         pendingSeen = pending;
         progressSeen = progress;
@@ -251,9 +256,12 @@ final class TcpGuard extends ChannelDuplexHandler {
      * Closes the connection with a TCP reset, which discards any unsent data. The other handlers
      * are bypassed, because they would try to write {@code close_notify} or GOAWAY to a client that
      * may not be reading.
+     *
+     * @param cause what is logged for the responses that are still in progress
      */
-    void reset() {
+    void reset(String cause) {
         if (channel.isOpen()) {
+            ClientConnection.aborting(channel, cause);
             channel.config().setOption(ChannelOption.SO_LINGER, 0);
             var _ = channel.pipeline().context(this).close();
         }

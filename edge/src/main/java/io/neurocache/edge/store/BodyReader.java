@@ -2,6 +2,7 @@ package io.neurocache.edge.store;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.EventLoop;
+import io.neurocache.edge.model.exchange.Exchange;
 import java.util.OptionalInt;
 import org.jspecify.annotations.Nullable;
 
@@ -22,6 +23,14 @@ public interface BodyReader {
     long available();
 
     State state();
+
+    /**
+     * Returns why the body is {@link State#BROKEN} or {@link #read} has returned null, as the cause
+     * for {@link Exchange#abort}.
+     */
+    default String failure() {
+        return Exchange.UNREADABLE;
+    }
 
     /**
      * Returns the CRC-32C that the body had when it was first stored. The result is empty if the

@@ -73,9 +73,10 @@ public final class EchoHandler implements ExchangeHandler {
         } else if (target.startsWith("/open/")) {
             new Sender(exchange, Long.parseLong(target.substring(6)), false).start();
         } else if (target.equals("/abort")) {
-            exchange.abort();
+            exchange.abort("the test asks for it");
         } else if (target.equals("/lost")) {
-            TcpGuard.of(((BaseExchange) exchange).connection().pipeline()).reset();
+            TcpGuard.of(((BaseExchange) exchange).connection().pipeline())
+                    .reset("the test asks for it");
             new Sender(exchange, 1 << 20, true).start();
         } else if (target.equals("/given")) {
             exchange.respond(new ResponseHead(200, Fields.EMPTY), Unpooled.EMPTY_BUFFER, true);
@@ -86,7 +87,10 @@ public final class EchoHandler implements ExchangeHandler {
         } else if (target.equals("/duplex")) {
             exchange.respond(new ResponseHead(200, Fields.EMPTY), Unpooled.EMPTY_BUFFER, true);
             BodyAggregator.collect(
-                    exchange, 10_000, _ -> exchange.finish(Fields.EMPTY), exchange::abort);
+                    exchange,
+                    10_000,
+                    _ -> exchange.finish(Fields.EMPTY),
+                    () -> exchange.abort("the request failed"));
         } else if (target.equals("/paused")) {
             exchange.receiveBody(new Summer(exchange));
             exchange.pauseBody();

@@ -54,6 +54,13 @@ public final class EndedResponse extends RequestRecord {
         return to(to("/").request(), outcome).served(status, route);
     }
 
+    /** Marks the response as aborted by the node. */
+    public EndedResponse aborted(String cause) {
+        isComplete = false;
+        abortCause = cause;
+        return this;
+    }
+
     /** Sets the status and the route. A miss is reported as the first request for its key. */
     public EndedResponse served(int newStatus, @Nullable Route newRoute) {
         status = (short) newStatus;

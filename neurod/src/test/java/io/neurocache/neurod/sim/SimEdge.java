@@ -33,7 +33,6 @@ import io.neurocache.edge.model.config.Limits;
 import io.neurocache.edge.model.environment.EdgeClock;
 import io.neurocache.edge.model.environment.EdgeEnvironment;
 import io.neurocache.edge.model.environment.Worker;
-import io.neurocache.edge.model.exchange.Exchange;
 import io.neurocache.edge.model.exchange.ExchangeHandler;
 import io.neurocache.edge.model.insight.EvictionPolicy;
 import io.neurocache.edge.model.tls.PeerKey;
@@ -270,7 +269,7 @@ final class SimEdge implements EdgeEnvironment, EdgeClock {
     private void serve() {
         PeerKey key = new PeerKey("key" + id);
         core.activate(simulation.routes());
-        handler = core.serve(key, Exchange::abort);
+        handler = core.serve(key, exchange -> exchange.abort("unexpected request"));
         reporter.start();
         membership.announce(address(), Set.of(key.fingerprint()));
         writeBackLater();

@@ -69,7 +69,7 @@ final class SimExchange implements Exchange {
 
     /** Disconnects the client. */
     void leave() {
-        loop.execute(this::abort);
+        loop.execute(() -> end(false, Fields.EMPTY));
     }
 
     private void end(boolean complete, Fields trailers) {
@@ -133,7 +133,7 @@ final class SimExchange implements Exchange {
     }
 
     @Override
-    public void abort() {
+    public void abort(String cause) {
         end(false, Fields.EMPTY);
     }
 

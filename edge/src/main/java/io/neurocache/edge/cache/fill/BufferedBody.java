@@ -40,6 +40,7 @@ final class BufferedBody implements BodyReader, OriginListener {
     private final List<ByteBuf> blocks = new ArrayList<>();
     private Runnable onProgress = () -> {};
     private State state = State.GROWING;
+    private String abortCause = "";
     private int received;
     private boolean isReleased;
 
@@ -95,6 +96,7 @@ final class BufferedBody implements BodyReader, OriginListener {
 
     @Override
     public void failed(OriginFailure failure) {
+        abortCause = failure.abortCause();
         state = State.BROKEN;
         onProgress.run();
     }
@@ -107,6 +109,11 @@ final class BufferedBody implements BodyReader, OriginListener {
     @Override
     public State state() {
         return state;
+    }
+
+    @Override
+    public String failure() {
+        return abortCause;
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.neurocache.edge.cache.fill;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.EventLoop;
+import io.neurocache.edge.client.OriginFailure;
 import io.neurocache.edge.store.BodyReader;
 import io.neurocache.edge.store.BodyWriter;
 import io.neurocache.edge.store.ObjectRef;
@@ -48,6 +49,7 @@ final class FillBody {
     private final Set<Reader> readers = new LinkedHashSet<>();
 
     private volatile BodyReader.State state = BodyReader.State.GROWING;
+    private volatile String failure = "the body could not be written to the cache";
     private volatile @Nullable OverflowTail tail;
     private @Nullable Future<?> paceTimer;
 
@@ -137,6 +139,11 @@ final class FillBody {
         for (Object laggard : Objects.requireNonNull(tail).laggards(MIN_PACE_BYTES)) {
             ((Reader) laggard).revoke.run();
         }
+    }
+
+    /** Records why the upstream has stopped. The readers still get the bytes that have arrived. */
+    void failed(OriginFailure cause) {
+        failure = cause.abortCause();
     }
 
     /** Marks the body as complete or failed, and notifies the readers. */
@@ -233,6 +240,11 @@ final class FillBody {
         @Override
         public State state() {
             return state;
+        }
+
+        @Override
+        public String failure() {
+            return failure;
         }
 
         @Override

@@ -576,7 +576,7 @@ public final class PassThrough implements OriginListener {
         }
         ended = true;
         if (responded) {
-            exchange.abort();
+            exchange.abort(failure.abortCause());
         } else {
             counters.originFailures.increment();
             originLog.recordFailure(request, failure);

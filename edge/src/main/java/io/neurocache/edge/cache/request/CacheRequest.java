@@ -371,6 +371,14 @@ public record CacheRequest(
     }
 
     /**
+     * Returns the request with which to pass the rest of a sliced response through. It is the
+     * visitor's, unless the origin is a bucket.
+     */
+    public CacheRequest forRemainderOf(StoredHead stored) {
+        return (isForBucket() ? forSlicesOf(stored) : this).inCodingOf(stored.fields());
+    }
+
+    /**
      * Returns a copy of this request that rules out content codings if the given response is not
      * encoded. Otherwise, an origin that omits {@code Vary} could switch to gzip.
      */

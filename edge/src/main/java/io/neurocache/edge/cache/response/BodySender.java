@@ -128,7 +128,7 @@ final class BodySender implements Exchange.Listener {
 
     private void pin() {
         Object client = exchange.visitor().client();
-        pin = source.pin(client, () -> exchange.eventLoop().execute(exchange::abort));
+        pin = source.pin(client, () -> exchange.execute(() -> abort(Exchange.SPACE_RECLAIMED)));
         if (parts.getLast().length() == BodyPart.TO_THE_END) {
             // The result can be ignored because the exchange is aborted if it exceeds the memory
             // budget.
@@ -159,7 +159,7 @@ final class BodySender implements Exchange.Listener {
             }
             var bytes = source.read(position, (int) Math.min(readable, CHUNK_BYTES));
             if (bytes == null) {
-                return abort();
+                return abort(source.failure());
             }
             sentOfPart += bytes.readableBytes();
             allowance.sent(exchange.visitor().address(), bytes.readableBytes());
@@ -168,7 +168,7 @@ final class BodySender implements Exchange.Listener {
                 ByteBuf view = bytes;
                 bytes = ByteBufAllocator.DEFAULT.ioBuffer(view.readableBytes());
                 if (!MappedCopy.move(view, bytes)) {
-                    return abort();
+                    return abort(Exchange.UNREADABLE);
                 }
             }
             if (!write(bytes)) {
@@ -183,7 +183,7 @@ final class BodySender implements Exchange.Listener {
             return true;
         }
         if (readable <= 0 && state == BodyReader.State.BROKEN) {
-            return abort();
+            return abort(source.failure());
         }
         return readable > 0;
     }
@@ -218,9 +218,9 @@ final class BodySender implements Exchange.Listener {
      * Aborts a response that cannot be completed. Always returns false, for the caller's
      * convenience.
      */
-    private boolean abort() {
+    private boolean abort(String cause) {
         finished = true;
-        exchange.abort();
+        exchange.abort(cause);
         return false;
     }
 

@@ -7,8 +7,6 @@ import io.neurocache.edge.model.exchange.Exchange;
 import io.neurocache.edge.store.compression.GzipDecoder;
 import java.util.zip.DataFormatException;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Sends a gzip body to a client that does not accept gzip. It decodes only as fast as the client
@@ -18,8 +16,6 @@ import org.slf4j.LoggerFactory;
  * the events of the exchange. Instances are confined to the exchange's event loop.
  */
 public final class DecodingWriter {
-    private static final Logger LOG = LoggerFactory.getLogger(DecodingWriter.class);
-
     /** The memory charged to the client for the inflater's window and the waiting input. */
     private static final int HELD_BYTES = 96 << 10;
 
@@ -92,9 +88,8 @@ public final class DecodingWriter {
     }
 
     private void abort(@Nullable String reason) {
-        LOG.debug("cannot decode a response for {}: {}", exchange.request().authority(), reason);
         close();
-        exchange.abort();
+        exchange.abort("the body cannot be decoded: " + reason);
     }
 
     /** Frees the decoder. Call this when the exchange has ended. */

@@ -43,6 +43,11 @@ record InnerSlice(BodyReader outer, long offset, long length) implements BodyRea
     }
 
     @Override
+    public String failure() {
+        return outer.failure();
+    }
+
+    @Override
     public OptionalInt checksum() {
         return OptionalInt.empty();
     }

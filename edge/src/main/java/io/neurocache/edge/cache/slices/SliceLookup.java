@@ -169,7 +169,13 @@ public final class SliceLookup implements WaitingRequest {
         }
         if (found != null) {
             Object client = exchange.visitor().client();
-            pin = found.body().pin(client, () -> exchange.execute(exchange::abort));
+            pin =
+                    found.body()
+                            .pin(
+                                    client,
+                                    () ->
+                                            exchange.execute(() ->
+                                                    exchange.abort(Exchange.SPACE_RECLAIMED)));
         }
         onDone.run();
     }

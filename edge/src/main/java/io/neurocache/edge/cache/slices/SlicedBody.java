@@ -14,6 +14,7 @@ import io.neurocache.edge.client.OriginListener;
 import io.neurocache.edge.client.Purpose;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.ResponseHead;
+import io.neurocache.edge.http.RetryAfter;
 import io.neurocache.edge.http.Signatures;
 import io.neurocache.edge.http.rules.ByteRanges;
 import io.neurocache.edge.http.rules.CacheStatus;
@@ -31,12 +32,14 @@ import io.neurocache.edge.store.BodyReader;
 import io.neurocache.edge.store.Pins;
 import io.neurocache.edge.store.SelectedResponse;
 import io.neurocache.edge.store.StoredHead;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Objects;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -63,6 +66,10 @@ import org.jspecify.annotations.Nullable;
  * through from an origin server that has the right version. The response is aborted if no such
  * server is found.
  *
+ * <p>If the origin refuses a slice with 429 or 503, the reader waits. A response that has started
+ * then requests its whole remainder at once, so that a rate limit has to admit only one more
+ * request.
+ *
  * <p>A missing range is fetched in the smallest slices that are at least as large as the range. If
  * it continues where cached data ends, the size doubles from one slice to the next, so that a
  * client that downloads a file in small ranges soon gets the largest slices.
@@ -75,6 +82,18 @@ import org.jspecify.annotations.Nullable;
 public final class SlicedBody implements BodyReader {
     private static final int MAX_HELD_SLICES = 3;
     private static final long MAX_OVERLOAD_MILLIS = 30_000;
+
+    /** How long a response that has started keeps trying while the origin sends 429 or 503. */
+    private static final long MAX_REFUSED_MILLIS = 60_000;
+
+    /** The same limit for the first slice, after which the request is forwarded instead. */
+    private static final long MAX_REFUSED_START_MILLIS = 3_000;
+
+    /**
+     * The limit for the first slice if the metadata has just been fetched. It is longer, because
+     * that extra request may be what has exhausted the origin's rate limit.
+     */
+    private static final long MAX_REFUSED_NEW_MILLIS = 15_000;
 
     /** The maximum number of ranges for which one request may fetch slices. */
     private static final int MAX_UNCACHED_RANGES = 128;
@@ -127,6 +146,7 @@ public final class SlicedBody implements BodyReader {
     private @Nullable BodyReader reader;
 
     private @Nullable Remainder rest;
+    private @Nullable Future<?> pauseTimer;
     private Runnable onProgress = () -> {};
     private OptionalLong refusedNanos = OptionalLong.empty();
 
@@ -146,7 +166,12 @@ public final class SlicedBody implements BodyReader {
     private boolean isHeadNew;
     private boolean hasRead;
     private boolean isSeeking;
-    private boolean isBroken;
+
+    /** Whether the origin has refused a slice, so that the rest of the range is to be relayed. */
+    private boolean needsRelay;
+
+    /** Why the body cannot be completed, or null if it still can. */
+    private @Nullable String failure;
 
     /** Creates sliced bodies and supplies them with the cache components that they depend on. */
     public interface Factory {
@@ -233,13 +258,22 @@ public final class SlicedBody implements BodyReader {
             SliceLookup first = hold(part.first(), part.last() + 1);
             if (first.response != null) {
                 responder.send(exchange, request, whole, describe(first.filled, status));
-            } else if (first.isDone()) {
+            } else if (first.isDone() && !pausesAfter(first.rejected, maxStartMillis(source))) {
                 release();
                 withoutSlice(owner, first);
             } else {
                 exchange.setListener(_ -> release());
             }
         });
+    }
+
+    /** Returns how long to keep trying for a first slice that the origin refuses. */
+    private long maxStartMillis(Outcome source) {
+        if (source == Outcome.MISS) {
+            return MAX_REFUSED_NEW_MILLIS;
+        }
+        // The origin may be refusing only the node, so the visitor's request follows at once.
+        return toOrigin.own() == null ? MAX_REFUSED_START_MILLIS : 0;
     }
 
     /**
@@ -322,21 +356,34 @@ public final class SlicedBody implements BodyReader {
 
     @Override
     public void seek(long position, long end) {
-        if (isBroken
+        if (failure != null
                 || isPaused
                 || (rest != null && rest.position == position && rest.range.last() >= position)) {
             return;
         }
         closeRest();
+        if (needsRelay) {
+            relayRest(null, position, end);
+        } else {
+            seekInSlices(position, end);
+        }
+    }
+
+    private void seekInSlices(long position, long end) {
         SliceLookup first = hold(position, end);
-        if (pausesAfter(first.failure)) {
+        ResponseHead rejected = first.rejected;
+        needsRelay = pausesAfter(rejected, MAX_REFUSED_MILLIS);
+        if (needsRelay || pausesAfter(first.failure)) {
             return;
         }
         SelectedResponse found = first.response;
         // Fall back to the origin only if nothing has been read from the failed slice. If part of
         // the slice has been sent, the response must be aborted because those bytes may be corrupt.
         if (found == null ? first.isDone() : !hasRead && found.body().state() == State.BROKEN) {
-            relayRest(first, position, end);
+            relayRest(
+                    rejected != null && looksChanged(first.slice, rejected) ? rejected : null,
+                    position,
+                    end);
         } else if (found != null && reader == null) {
             reader = found.body();
             isSeeking = true;
@@ -350,20 +397,23 @@ public final class SlicedBody implements BodyReader {
 
     /**
      * Gets the rest of a range straight from the origin, because its first slice is not available.
+     *
+     * @param suspect the response to the request for that slice if it looked like another version
      */
-    private void relayRest(SliceLookup first, long position, long end) {
+    private void relayRest(@Nullable ResponseHead suspect, long position, long end) {
         closeSlices();
         long delayNanos = throttle.delayNanos(exchange, request);
-        isBroken = request.isOnlyIfCached() || delayNanos > Throttle.MAX_DELAY_NANOS;
-        if (!isBroken && delayNanos > 0) {
-            isPaused = true;
-            var _ = exchange.eventLoop().schedule(this::endPause, delayNanos, TimeUnit.NANOSECONDS);
-        } else if (!isBroken) {
+        if (request.isOnlyIfCached()) {
+            failure = "a slice is missing, and the request is only-if-cached";
+        } else if (delayNanos > Throttle.MAX_DELAY_NANOS) {
+            failure = "the client has abandoned too many downloads";
+        } else if (delayNanos > 0) {
+            pause(Duration.ofNanos(delayNanos));
+        } else {
+            needsRelay = false;
             Remainder relayed = new Remainder(new Slice(slices, position, end - 1));
             rest = relayed;
-            ResponseHead rejected = first.rejected;
-            relayed.start(
-                    rejected != null && looksChanged(first.slice, rejected) ? rejected : null);
+            relayed.start(suspect);
         }
     }
 
@@ -375,17 +425,45 @@ public final class SlicedBody implements BodyReader {
         if (failure == null || failure.kind() != OriginFailure.Kind.OVERLOADED) {
             return false;
         }
-        long now = clock.nanoTime();
-        refusedNanos = OptionalLong.of(refusedNanos.orElse(now));
-        long millis = TimeUnit.NANOSECONDS.toMillis(now - refusedNanos.getAsLong());
-        isPaused = millis < MAX_OVERLOAD_MILLIS;
-        if (isPaused) {
-            closeSlices();
-            closeRest();
-            long pause = Math.clamp(millis / 2, 10, 500);
-            var _ = exchange.eventLoop().schedule(this::endPause, pause, TimeUnit.MILLISECONDS);
+        long millis = refusedMillis();
+        if (millis < MAX_OVERLOAD_MILLIS) {
+            pause(Duration.ofMillis(Math.clamp(millis / 2, 10, 500)));
         }
         return isPaused;
+    }
+
+    /**
+     * Schedules a retry if the origin has responded with 429 or 503, and returns whether it did so.
+     * The pauses grow from one to eight seconds, and are never shorter than {@code Retry-After}.
+     *
+     * @param maxMillis the limit both for the time since the first refusal and for a single pause
+     */
+    private boolean pausesAfter(@Nullable ResponseHead response, long maxMillis) {
+        if (response == null || (response.status() != 429 && response.status() != 503)) {
+            return false;
+        }
+        long millis = refusedMillis();
+        long askedMillis = RetryAfter.millis(response.fields(), clock.wallMillis());
+        if (millis < maxMillis && askedMillis <= maxMillis) {
+            pause(Duration.ofMillis(Math.max(askedMillis, Math.clamp(millis, 1_000, 8_000))));
+        }
+        return isPaused;
+    }
+
+    /** Records a refusal, and returns the time since the first one that no data has followed. */
+    private long refusedMillis() {
+        long now = clock.nanoTime();
+        refusedNanos = OptionalLong.of(refusedNanos.orElse(now));
+        return TimeUnit.NANOSECONDS.toMillis(now - refusedNanos.getAsLong());
+    }
+
+    private void pause(Duration delay) {
+        isPaused = true;
+        closeSlices();
+        closeRest();
+        pauseTimer =
+                exchange.eventLoop()
+                        .schedule(this::endPause, delay.toNanos(), TimeUnit.NANOSECONDS);
     }
 
     private void endPause() {
@@ -489,9 +567,15 @@ public final class SlicedBody implements BodyReader {
 
     @Override
     public State state() {
-        return isBroken || (reader != null && hasRead && reader.state() == State.BROKEN)
+        return failure != null || (reader != null && hasRead && reader.state() == State.BROKEN)
                 ? State.BROKEN
                 : State.GROWING;
+    }
+
+    @Override
+    public String failure() {
+        return Objects.requireNonNullElse(
+                failure, reader == null ? Exchange.UNREADABLE : reader.failure());
     }
 
     @Override
@@ -539,8 +623,11 @@ public final class SlicedBody implements BodyReader {
 
     @Override
     public void release() {
-        isBroken = true;
+        failure = "the response has ended";
         onProgress = () -> {};
+        if (pauseTimer != null) {
+            pauseTimer.cancel(false);
+        }
         closeSlices();
         if (rest != null && rest.position <= rest.range.last()) {
             throttle.abandoned(exchange, rest.received - rest.range.first(), rest.range.length());
@@ -570,7 +657,8 @@ public final class SlicedBody implements BodyReader {
     }
 
     /**
-     * Streams the remainder of a range from the origin in a single response, without storing it.
+     * Streams the remainder of a range from the origin in a single response, without storing it. It
+     * sends the visitor's request, because the origin may be refusing only the node.
      */
     private final class Remainder implements OriginListener {
         private final Slice range;
@@ -593,7 +681,9 @@ public final class SlicedBody implements BodyReader {
         void start(@Nullable ResponseHead after) {
             suspect = after;
             attempts++;
-            call = sliceSource.askOrigin(exchange, toOrigin, range, this);
+            call =
+                    sliceSource.askOrigin(
+                            exchange, request.forRemainderOf(whole.head()), range, this);
 
             call.waitForClient();
         }
@@ -614,12 +704,15 @@ public final class SlicedBody implements BodyReader {
                 return;
             }
             cancel();
-            if (!isSuspect(range, response)) {
-                abort();
+            if (pausesAfter(response, MAX_REFUSED_MILLIS)) {
+                needsRelay = true;
+            } else if (!isSuspect(range, response)) {
+                abort("the origin refused the rest of the file: status " + response.status());
             } else if (attempts < MAX_RELAY_ATTEMPTS && !looksWithdrawn(response)) {
                 start(response);
             } else {
-                new VersionCheck(range, response, this::checkedWithoutMatch).start();
+                new VersionCheck(range, response, isOther -> checkedWithoutMatch(response, isOther))
+                        .start();
             }
         }
 
@@ -647,11 +740,11 @@ public final class SlicedBody implements BodyReader {
             }
         }
 
-        private void checkedWithoutMatch(boolean isOther) {
+        private void checkedWithoutMatch(ResponseHead response, boolean isOther) {
             if (isOther) {
                 sliceSource.invalidate(exchange, request, slices);
             }
-            abort();
+            abort("the file has changed or is gone at the origin: status " + response.status());
         }
 
         ByteBuf read(int maxBytes) {
@@ -677,9 +770,13 @@ public final class SlicedBody implements BodyReader {
 
         @Override
         public void end(Fields trailers) {
+            ended("the origin sent only part of the requested range");
+        }
+
+        private void ended(String causeIfShort) {
             call = null;
             if (received <= range.last()) {
-                abort();
+                abort(causeIfShort);
             }
         }
 
@@ -688,12 +785,12 @@ public final class SlicedBody implements BodyReader {
             counters.originFailures.increment();
             originLog.recordFailure(request, failure);
             if (received > range.first() || !pausesAfter(failure)) {
-                end(Fields.EMPTY);
+                ended(failure.abortCause());
             }
         }
 
-        private void abort() {
-            isBroken = true;
+        private void abort(String cause) {
+            failure = cause;
             progress();
         }
 

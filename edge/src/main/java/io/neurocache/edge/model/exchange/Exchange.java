@@ -28,6 +28,12 @@ import org.jspecify.annotations.Nullable;
  * must be called on that thread, and all callbacks run there too.
  */
 public interface Exchange {
+    /** The cause of an abort when a slow response occupies space that other responses need. */
+    String SPACE_RECLAIMED = "the client is too slow, and other responses need its cache space";
+
+    /** The cause of an abort when a stored body is damaged, or its disk has failed. */
+    String UNREADABLE = "the cached body cannot be read";
+
     /** Returns the request's method, URL and headers, which the server has already validated. */
     RequestHead request();
 
@@ -180,8 +186,11 @@ public interface Exchange {
     /**
      * Aborts the response so that the client can tell that it is incomplete. An HTTP/1.1 connection
      * is closed without the last chunk, and an HTTP/2 or HTTP/3 stream is reset.
+     *
+     * @param cause what the logs say about it. This is a fixed phrase, which may be followed by a
+     *     colon and details.
      */
-    void abort();
+    void abort(String cause);
 
     /**
      * Returns whether the connection is ready for more of the response body. If it is not, the

@@ -29,6 +29,7 @@ public class RequestRecord {
     protected long nanos;
     protected long firstByteNanos;
     protected boolean isComplete;
+    protected String abortCause = "";
     protected Outcome source = Outcome.LOCAL;
     protected @Nullable Missed missed;
     protected @Nullable Route route;
@@ -124,6 +125,14 @@ public class RequestRecord {
     /** Returns whether the whole response was passed to the transport. */
     public final boolean isComplete() {
         return isComplete;
+    }
+
+    /**
+     * Returns why the node aborted the response, or an empty string if the response is complete or
+     * the client canceled it.
+     */
+    public final String abortCause() {
+        return abortCause;
     }
 
     /**

@@ -158,6 +158,11 @@ public final class JoinedGzip implements BodyReader {
     }
 
     @Override
+    public String failure() {
+        return source.failure();
+    }
+
+    @Override
     public OptionalInt checksum() {
         return OptionalInt.empty();
     }

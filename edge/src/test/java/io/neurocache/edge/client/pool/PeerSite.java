@@ -128,7 +128,7 @@ final class PeerSite implements ExchangeHandler {
     /** Aborts the oldest held request. */
     void abortHeld() {
         Exchange exchange = held.remove();
-        exchange.eventLoop().execute(exchange::abort);
+        exchange.eventLoop().execute(() -> exchange.abort("the test asks for it"));
     }
 
     /** Writes raw text to the connection of the oldest held request. */
@@ -190,7 +190,7 @@ final class PeerSite implements ExchangeHandler {
             if (position == end && !over) {
                 over = true;
                 if (breaks) {
-                    exchange.abort();
+                    exchange.abort("the test asks for it");
                 } else {
                     boolean hasTrailer = exchange.request().target().matches("/(open|checked)/.*");
                     exchange.finish(hasTrailer ? Fields.of("X-Trailer", "end") : Fields.EMPTY);

@@ -13,7 +13,12 @@ class RequestRecordTest {
     void unsupportedRequestIsNotASiteError(int status, Outcome expected) {
         var probe = new RequestHead("CONNECT", "http", "", "example.com:443", Fields.EMPTY);
         RequestRecord record =
-                RequestRecord.ofRejected(Exchange::abort, probe, Visitor.none("http"), status, 0);
+                RequestRecord.ofRejected(
+                        exchange -> exchange.abort("unexpected request"),
+                        probe,
+                        Visitor.none("http"),
+                        status,
+                        0);
 
         assertEquals(expected, record.outcome());
     }

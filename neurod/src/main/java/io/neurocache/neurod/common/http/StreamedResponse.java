@@ -9,15 +9,12 @@ import java.io.InputStream;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.TimeUnit;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Streams a response body of any length as fast as the client reads it, buffering only one chunk at
  * a time.
  */
 public final class StreamedResponse implements Exchange.Listener {
-    private static final Logger LOG = LoggerFactory.getLogger(StreamedResponse.class);
     private static final int CHUNK_BYTES = 16 << 10;
 
     /**
@@ -59,10 +56,10 @@ public final class StreamedResponse implements Exchange.Listener {
                     }
                 });
             }
+            exchange.execute(() -> exchange.abort("the client did not read the response in time"));
         } catch (IOException | InterruptedException e) {
-            LOG.debug("aborting a streamed response: {}", e.toString());
+            exchange.execute(() -> exchange.abort("the body cannot be read: " + e));
         }
-        exchange.execute(exchange::abort);
     }
 
     @Override

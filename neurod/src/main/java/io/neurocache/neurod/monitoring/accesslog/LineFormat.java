@@ -36,7 +36,8 @@ enum LineFormat {
             long micros = response.nanos() / 1000;
             to.add(",\"duration\":").add(micros / MICROS, 1).add(".").add(micros % MICROS, 6);
             to.add(",\"complete\":").add(response.isComplete() ? "true" : "false");
-            to.add(",\"cache\":\"").add(response.outcome().text());
+            to.add(",\"aborted\":\"").add(response.abortCause(), Escaping.JSON);
+            to.add("\",\"cache\":\"").add(response.outcome().text());
             to.add("\",\"route\":\"").add(route == null ? "" : route.name(), Escaping.JSON);
             to.add("\",\"origin\":\"").add(response.upstream(), Escaping.JSON);
             to.add("\",\"referer\":\"").add(UrlText.of(field(request, "Referer")), Escaping.JSON);

@@ -200,7 +200,7 @@ public final class FakeExchange implements Exchange {
     }
 
     @Override
-    public void abort() {
+    public void abort(String cause) {
         end(false);
     }
 

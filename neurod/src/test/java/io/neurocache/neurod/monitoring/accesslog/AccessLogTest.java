@@ -43,6 +43,14 @@ class AccessLogTest {
     }
 
     @Test
+    void namesTheCauseOfAnAbort() throws IOException {
+        try (AccessLog log = open(Format.JSON)) {
+            log.responseEnded(EndedResponse.to("/").aborted("a \"cause"));
+        }
+        assertThat(file()).content().contains("\"complete\":false,\"aborted\":\"a \\u0022cause\",");
+    }
+
+    @Test
     void writesJson() throws IOException {
         try (AccessLog log = open(Format.JSON)) {
             log.responseEnded(
@@ -54,7 +62,7 @@ class AccessLogTest {
                         + "\"method\":\"GET\",\"host\":\"www.example.com\","
                         + "\"uri\":\"/a.js?v=1&token=REDACTED&x\",\"proto\":\"HTTP/2.0\","
                         + "\"status\":200,\"bytes\":2326,\"duration\":1.000412,\"complete\":true,"
-                        + "\"cache\":\"hit\",\"route\":\"\",\"origin\":\"\","
+                        + "\"aborted\":\"\",\"cache\":\"hit\",\"route\":\"\",\"origin\":\"\","
                         + "\"referer\":\"/?KEY=REDACTED\",\"user_agent\":\"a\\u0022b\","
                         + "\"request_id\":\"00000000000000ab\"}\n",
                 Files.readString(file()));
