@@ -10,7 +10,7 @@ from pathlib import Path
 from node import ORIGIN_PORT, SITE, Node
 from system import background, eventually, expect, expect_listener, install_debian_packages, run
 
-MEGABYTES = {"5.csv": 5, "30.csv": 30, "200.csv": 200, "no-ranges/100.csv": 100}
+MEGABYTES = {"5.csv": 5, "200.csv": 200, "no-ranges/100.csv": 100}
 NGINX = f"""
 daemon off; master_process off; pid nginx.pid; error_log stderr; events {{}}
 http {{
@@ -21,7 +21,7 @@ http {{
 """
 PAGE = """<script>
 const request = new XMLHttpRequest();
-request.open("GET", "30.csv", false);
+request.open("GET", "200.csv", false);
 request.send();
 document.write(request.getResponseHeader("Content-Encoding") + " " + request.responseText.length);
 </script>"""
@@ -39,7 +39,8 @@ def check(directory, logs, record):
     with (background("nginx", "-p", directory, "-c", "nginx.conf", log=logs / "origin.log"),
           Node(logs / "node.log") as node):
         eventually(partial(expect_listener, ORIGIN_PORT))
-        process = node.start_service(f"neurod localhost:{ORIGIN_PORT} --slab-size 1g")
+        # Only the largest file exceeds max-body, and is stored in slices.
+        process = node.start_service(f"neurod localhost:{ORIGIN_PORT} --slab-size 1g --limit max-body=128MiB")
         for name in MEGABYTES:
             record(f"curl downloads and resumes {name}", partial(measure, directory, name, process.pid))
         record("Chromium decodes joined slices", partial(open_in_chromium, directory))
@@ -70,7 +71,7 @@ def measure(directory, name, pid):
         expect(int(size) < length * 0.27, f"{name} still takes {size} bytes")
 
     download()
-    # This download overtakes the compression, so only some of its slices are compressed.
+    # This download overtakes the compression, so only some slices of a sliced file are compressed.
     download()
     eventually(expect_compressed)
     before = cpu_seconds(pid)
@@ -89,4 +90,4 @@ def cpu_seconds(pid):
 
 def open_in_chromium(directory):
     page = run("chromium", "--headless", "--no-sandbox", f"--user-data-dir={directory}/profile", "--dump-dom", SITE)
-    expect("gzip 30000000" in page, f"the page did not get the whole file in gzip:\n{page}")
+    expect("gzip 200000000" in page, f"the page did not get the whole file in gzip:\n{page}")

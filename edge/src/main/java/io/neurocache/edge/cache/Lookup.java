@@ -137,7 +137,12 @@ final class Lookup {
         long seenIndex = cluster.appliedIndex();
         Acquired acquired = stored.tryAcquire(request);
         if (acquired instanceof ObjectRef object && request.mayGet(object.head())) {
-            found(exchange, request, attempt, object, seenIndex);
+            if (fills.mustFetchWhole(request.head(), object.head())) {
+                object.close();
+                absent(exchange, request, attempt, Miss::start);
+            } else {
+                found(exchange, request, attempt, object, seenIndex);
+            }
         } else if (acquired == Acquired.Nothing.ON_DISK) {
             startWhenLoaded(exchange, request, attempt);
         } else if (acquired instanceof ObjectRef forOthers) {

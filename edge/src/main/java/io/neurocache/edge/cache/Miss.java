@@ -454,6 +454,12 @@ final class Miss implements WaitingRequest, SlicedBody.Owner {
 
     @Override
     public void serve(FillResult result) {
+        if (fills.mustFetchWhole(head(), result.response().head())) {
+            // The fill was started for a range, or by a peer that cannot store the file whole.
+            exchange.onLoop(result.response()::release);
+            retry();
+            return;
+        }
         finish(() -> {
             originLog.recordFill(request, result);
             filledVary = result.vary();

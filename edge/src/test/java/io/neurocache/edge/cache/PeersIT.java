@@ -235,6 +235,44 @@ class PeersIT {
         assertFilm(2, 2, 7 << 20);
     }
 
+    @Test
+    void edgesShareADownloadAndIgnoreEachOthersSlices() throws Exception {
+        film.tag = () -> 1;
+        for (int member = 1; member <= EDGES; member++) {
+            assertFilm(member, 1, 0);
+        }
+        int fetches = origin.requests().size();
+        film.version = 2;
+
+        for (EdgeRig rig : rigs) {
+            HttpRequest request = HttpRequest.newBuilder(rig.uri("/cache/site/film.mp4")).build();
+            assertArrayEquals(
+                    FileOrigin.bytes(2, 0, (int) film.length),
+                    rig.client().send(request, HttpResponse.BodyHandlers.ofByteArray()).body());
+        }
+
+        long failedCalls = rigs.stream().mapToLong(PeersIT::failedPeerCalls).sum();
+        assertThat(origin.requests().stream().skip(fetches))
+                .allMatch(request -> request.field("Range") == null)
+                .hasSizeBetween(1, 1 + (int) failedCalls);
+    }
+
+    @Test
+    void theOwnerSlicesAFileForAPeersOpenRange() throws Exception {
+        for (int member = 1; member <= EDGES; member++) {
+            HttpRequest request =
+                    HttpRequest.newBuilder(edge(member).uri("/cache/site/film.mp4"))
+                            .header("Range", "bytes=0-")
+                            .build();
+            edge(member).client().send(request, HttpResponse.BodyHandlers.discarding());
+        }
+
+        long failedCalls = rigs.stream().mapToLong(PeersIT::failedPeerCalls).sum();
+        assertThat(origin.requests())
+                .filteredOn(request -> request.field("Range") == null)
+                .hasSizeBetween(1, 1 + (int) failedCalls);
+    }
+
     private void assertFilm(int member, int version, int first) throws Exception {
         HttpRequest request =
                 HttpRequest.newBuilder(edge(member).uri("/cache/site/film.mp4"))

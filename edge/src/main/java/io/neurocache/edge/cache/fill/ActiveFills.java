@@ -6,6 +6,7 @@ import io.neurocache.edge.cache.fill.KeyHints.Hint;
 import io.neurocache.edge.cache.upstream.RecordedResponse;
 import io.neurocache.edge.cache.upstream.UpstreamSelector;
 import io.neurocache.edge.http.Fields;
+import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.rules.CacheKey;
 import io.neurocache.edge.http.rules.Storability;
 import io.neurocache.edge.http.rules.VaryKey;
@@ -18,6 +19,7 @@ import io.neurocache.edge.model.insight.EdgeCounters;
 import io.neurocache.edge.model.insight.RequestHistory;
 import io.neurocache.edge.store.ObjectRef;
 import io.neurocache.edge.store.ResponseStore;
+import io.neurocache.edge.store.StoredHead;
 import io.neurocache.edge.store.StoredObjects;
 import io.neurocache.edge.store.Variants;
 import io.neurocache.edge.store.compression.Compressor;
@@ -69,6 +71,7 @@ public final class ActiveFills {
     private final EdgeCounters counters;
     private final Variants variants;
     private final KeyHints hints;
+    private final Slicing slicing;
     private final FillBudget budget;
     private final FillFactory factory;
 
@@ -110,7 +113,7 @@ public final class ActiveFills {
 
         ResponseStore store = objects.store();
         var fillStore = new FillStore(context, store, variants, compressor, recent);
-        var slicing = new Slicing(context, store, hints);
+        this.slicing = new Slicing(context, store, hints);
         var reports = new FillReports(context, history);
 
         this.factory =
@@ -213,8 +216,16 @@ public final class ActiveFills {
         }
         try (ObjectRef stored =
                 variants.acquire(request.key(), request.routeIdentity(), request.head().fields())) {
-            return stored != null;
+            return stored != null && !mustFetchWhole(request.head(), stored.head());
         }
+    }
+
+    /**
+     * Returns whether a request must treat a stored response as absent, because the response is
+     * sliced and the request downloads a file that can be fetched in one piece.
+     */
+    public boolean mustFetchWhole(RequestHead request, StoredHead stored) {
+        return slicing.mustFetchWhole(request, stored);
     }
 
     /**

@@ -227,6 +227,9 @@ final class Fill implements OriginListener {
     /** Whether the response was reported as cacheable, in which case its size is reported too. */
     private boolean isReportedCacheable;
 
+    /** Whether a file is fetched in one piece whenever it fits; see {@link Slicing}. */
+    private boolean isDownload;
+
     /** Whether the request has the range of a {@link RangeProbe}. */
     private boolean isProbe;
 
@@ -374,6 +377,11 @@ final class Fill implements OriginListener {
                                 && (validation != null
                                         || Slice.isKey(request.key())
                                         || hints.has(request.key(), Hint.UNREAD)));
+        // A background fill keeps the form of the copy that it replaces.
+        isDownload =
+                initiator == null
+                        ? validation == null || !validation.isSliced()
+                        : Slicing.isDownload(initiator.head());
         if (initiator == null) {
             continueUnattended();
         } else if (initiator.isGone()) {
@@ -399,6 +407,7 @@ final class Fill implements OriginListener {
                                     : request.timeout());
             FetchRequest fetch = request.toFetch(upstreams.requests(), path, mayWaitForRestart());
             fetch = validation == null ? withProbe(fetch) : validation.withValidators(fetch);
+            fetch = isDownload && !request.isReadAhead() ? fetch : Slicing.markAsPart(fetch);
             charge.started();
             OriginListener listener = upstreams.observed(request.client().route(), this);
             UpstreamCall call =
@@ -980,7 +989,8 @@ final class Fill implements OriginListener {
                         admission,
                         writer,
                         meta,
-                        body);
+                        body,
+                        slicing.suits(request, storable, bodyLength, Slices.MAX_WHOLE_BYTES));
 
         transitionTo(new Streaming(call(), response, /* isPaused= */ false));
         if (response.isSliced()) {
@@ -1354,6 +1364,7 @@ final class Fill implements OriginListener {
             case Storing storing -> {
                 transitionTo(
                         new Flushing(storing.call(), storing.response(), /* isComplete= */ false));
+                storing.response().body().failed(failure);
                 BodyWriter writer = storing.response().writer();
                 if (writer.isActive()) {
                     // Flush the bytes that have already arrived, so that readers still receive
@@ -1519,11 +1530,14 @@ final class Fill implements OriginListener {
 
         @Override
         public boolean suitsSlices(Storability.Store response, long bodyLength) {
-            return slicing.suits(
-                    request,
-                    response,
-                    bodyLength,
-                    part == null ? Slices.MAX_WHOLE_BYTES : Slices.MAX_SLICE_BYTES);
+            return slicing.suits(request, response, bodyLength, maxWholeBytes());
+        }
+
+        private long maxWholeBytes() {
+            if (isDownload) {
+                return request.isReadAhead() ? CacheRefresher.MAX_BODY_BYTES : Long.MAX_VALUE;
+            }
+            return part == null ? Slices.MAX_WHOLE_BYTES : Slices.MAX_SLICE_BYTES;
         }
 
         @Override

@@ -61,13 +61,15 @@ record FillDelivery(
 
     /**
      * Streams the response to a joined request, or retries the request if it cannot share the
-     * response.
+     * response. A seek does not wait for a download from the origin to reach its range. Its retries
+     * end in a dedicated fill, which slices the file.
      */
     void share(WaitingRequest joined, FillResponse response, ResponseSource source) {
         if (response.body().isOverflowing()
                 || !joined.mayGet(response.head())
                 || !response.isServableAt(freshnessTime(joined))
-                || !purgeGuard.isCurrent()) {
+                || !purgeGuard.isCurrent()
+                || (!source.isPeerCache() && response.isFarFromRangeOf(joined.head()))) {
             joined.retry();
         } else {
             stream(joined, response, source, CacheStatus.Sharing.COLLAPSED);

@@ -2,7 +2,11 @@ package io.neurocache.edge.cache.fill;
 
 import io.netty.channel.EventLoop;
 import io.neurocache.edge.cache.fill.KeyHints.Hint;
+import io.neurocache.edge.cache.upstream.RangeProbe;
+import io.neurocache.edge.http.RequestHead;
+import io.neurocache.edge.http.rules.ByteRanges;
 import io.neurocache.edge.http.rules.Slice;
+import io.neurocache.edge.http.rules.Slices;
 import io.neurocache.edge.http.rules.Storability;
 import io.neurocache.edge.model.environment.SteadyClock;
 import io.neurocache.edge.model.insight.CacheObserver;
@@ -46,6 +50,7 @@ final class FillResponse {
     private final long length;
     private final BodyWriter writer;
     private final FillBody body;
+    private final boolean isSliceable;
 
     private boolean isDelivered;
 
@@ -62,6 +67,7 @@ final class FillResponse {
      *
      * @param writer the writer that stores the body. This instance takes ownership of the writer.
      * @param meta the encoded metadata that was passed to the writer
+     * @param isSliceable whether a request for a range would get the body in slices
      */
     FillResponse(
             SteadyClock clock,
@@ -74,7 +80,8 @@ final class FillResponse {
             Admission admission,
             BodyWriter writer,
             byte[] meta,
-            FillBody body) {
+            FillBody body,
+            boolean isSliceable) {
         this.clock = clock;
         this.store = store;
         this.fillStore = fillStore;
@@ -88,6 +95,7 @@ final class FillResponse {
         this.head = StoredHead.of(meta);
         this.length = body.length();
         this.body = body;
+        this.isSliceable = isSliceable;
     }
 
     Variants.Placement placement() {
@@ -146,6 +154,17 @@ final class FillResponse {
      */
     boolean isFarFromComplete() {
         return (length < 0 ? writer.received() : length - writer.received()) > Pins.LARGE_BYTES;
+    }
+
+    /**
+     * Returns whether a request would get its range sooner from slices, because the range starts
+     * far beyond the bytes that have arrived.
+     */
+    boolean isFarFromRangeOf(RequestHead request) {
+        RangeProbe probe = isSliceable ? RangeProbe.of(request) : null;
+        return probe != null
+                && ByteRanges.parse(probe.range(), length) instanceof ByteRanges.Single range
+                && range.first() - writer.received() > Slices.MAX_SLICE_BYTES;
     }
 
     /**

@@ -1,9 +1,14 @@
 package io.neurocache.edge.cache.fill;
 
 import io.neurocache.edge.cache.fill.KeyHints.Hint;
+import io.neurocache.edge.cache.upstream.FetchRequest;
 import io.neurocache.edge.http.Fields;
+import io.neurocache.edge.http.PeerRequestInfo;
 import io.neurocache.edge.http.ReprDigest;
+import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.ResponseHead;
+import io.neurocache.edge.http.StructuredDictionary;
+import io.neurocache.edge.http.rules.Conditional;
 import io.neurocache.edge.http.rules.Slices;
 import io.neurocache.edge.http.rules.Storability;
 import io.neurocache.edge.model.config.Limits;
@@ -11,13 +16,23 @@ import io.neurocache.edge.model.environment.EdgeContext;
 import io.neurocache.edge.model.environment.EdgeEnvironment;
 import io.neurocache.edge.model.environment.SteadyClock;
 import io.neurocache.edge.store.ResponseStore;
+import io.neurocache.edge.store.StoredHead;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Decides which origin responses are split into separately fetched {@link Slices} instead of being
- * stored in one piece. This class is thread-safe.
+ * stored in one piece.
+ *
+ * <p>A <i>download</i>, which is a GET request without a range, uses slices only if the file is too
+ * large for one piece. Slices need the origin to keep responding, and to keep the same version, for
+ * as long as the client takes.
+ *
+ * <p>This class is thread-safe.
  */
 final class Slicing {
+    /** The member of the peer header that marks a request as not being a download. */
+    private static final String PART = "part";
+
     private final SteadyClock clock;
     private final EdgeEnvironment environment;
     private final Limits limits;
@@ -30,6 +45,40 @@ final class Slicing {
         this.limits = context.limits();
         this.store = store;
         this.hints = hints;
+    }
+
+    /** Returns whether a client, or the client of a peer, has requested the whole body. */
+    static boolean isDownload(RequestHead request) {
+        Fields fields = request.fields();
+        return request.method().equals("GET")
+                && !fields.contains("Range")
+                && !(fields.contains(PeerRequestInfo.NAME)
+                        && StructuredDictionary.of(fields, PeerRequestInfo.NAME).containsKey(PART));
+    }
+
+    /** Tells the peers that a fetch is not for a download, so that they may use slices. */
+    static FetchRequest markAsPart(FetchRequest fetch) {
+        return fetch.withRequests(
+                toPeers ->
+                        toPeers.withFields(
+                                toPeers.fields().toBuilder()
+                                        .add(PeerRequestInfo.NAME, PART)
+                                        .build()),
+                fetch.toOrigin());
+    }
+
+    /**
+     * Returns whether a request must ignore a sliced response, because it downloads a file that can
+     * be fetched in one piece. The metadata can still answer a precondition.
+     */
+    boolean mustFetchWhole(RequestHead request, StoredHead stored) {
+        Slices slices = stored.slices();
+        return slices != null
+                && slices.length() <= store.maxBodyBytes(limits)
+                && isDownload(request)
+                && Conditional.evaluate(
+                                request, stored.response(), Conditional.Role.CACHE, clock.millis())
+                        == Conditional.Outcome.PROCEED;
     }
 
     /**

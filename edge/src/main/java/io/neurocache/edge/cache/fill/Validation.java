@@ -101,6 +101,10 @@ final class Validation implements AutoCloseable {
         return stale.head().response();
     }
 
+    boolean isSliced() {
+        return stale.head().isSliced();
+    }
+
     /**
      * Makes a fetch conditional by adding the stored validators to the origin request and the
      * stored body's version to the peer request. The validators of an invalidated response are left

@@ -42,7 +42,10 @@ public record Slices(String id, long length, int sliceBytes) {
     /** The size of the largest slices, unless the cache is too small for it. */
     public static final int MAX_SLICE_BYTES = 2 << 20;
 
-    /** The size up to which a body is stored in one piece, provided that it fits in the cache. */
+    /**
+     * The size up to which a body that fits in the cache is stored in one piece, even if it was
+     * fetched for a range or a HEAD request.
+     */
     public static final int MAX_WHOLE_BYTES = 4 * MAX_SLICE_BYTES;
 
     /** How many of the smallest slices make up one of the largest. */

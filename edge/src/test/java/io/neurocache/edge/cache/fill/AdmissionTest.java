@@ -204,7 +204,8 @@ class AdmissionTest {
         try (FakeOrigin origin = FakeOrigin.inMemory(FakeOrigin.each(file));
                 VirtualEdge rig = start(origin)) {
             for (int i = 0; i < 3; i++) {
-                assertArrayEquals(FileOrigin.bytes(1, 0, length), rig.begin("/a").bytes().body());
+                Call call = rig.begin("GET", "/a", "", "Range", "bytes=0-");
+                assertArrayEquals(FileOrigin.bytes(1, 0, length), call.bytes().body());
             }
             assertEquals(5, rig.edge().counters().notAdmitted.sum());
             assertEquals(1 + 2 * 5, origin.requests().size());

@@ -115,7 +115,7 @@ class RangeCostTest {
 
     @ParameterizedTest
     @ValueSource(ints = {64 * KIB, MIB})
-    void aFileThatWasReadInSmallRangesIsAHitForADownload(int bytes) throws IOException {
+    void aFileThatWasReadInSmallRangesIsAHitForLargerRanges(int bytes) throws IOException {
         file.length = 3 * MIB;
         for (int first = 0; first < file.length; first += bytes) {
             read(first, bytes);
@@ -123,7 +123,7 @@ class RangeCostTest {
         List<String> before = rangesAtOrigin();
 
         assertThat(read(50_000, 100_000)).contains("; hit");
-        assertArrayEquals(FileOrigin.bytes(1, 0, 3 * MIB), get().body());
+        assertArrayEquals(FileOrigin.bytes(1, 0, 3 * MIB), get("Range", "bytes=0-").body());
         assertThat(rangesAtOrigin()).isEqualTo(before);
     }
 
