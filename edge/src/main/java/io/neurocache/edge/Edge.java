@@ -32,6 +32,7 @@ import io.neurocache.edge.model.tls.ServerCertificate;
 import io.neurocache.edge.model.tls.ServerCertificates;
 import io.neurocache.edge.server.HttpServer;
 import io.neurocache.edge.server.IoThreads;
+import io.neurocache.edge.server.OpenRequest;
 import io.neurocache.edge.server.ServerOptions;
 import io.neurocache.edge.server.limits.MemoryBudget;
 import io.neurocache.edge.server.limits.ServerCounters;
@@ -47,6 +48,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -379,8 +381,27 @@ public final class Edge extends EdgeCore {
      * Tells clients to disconnect after their next response. See {@link HttpServer#announceDrain}.
      */
     public void announceDrain() {
-        server().announceDrain();
-        siteServers.forEach(each -> each.server.announceDrain());
+        servers().forEach(HttpServer::announceDrain);
+    }
+
+    /** Ends the event streams that are open now, so that their clients reconnect. */
+    public void endEventStreams() {
+        servers().forEach(HttpServer::endEventStreams);
+    }
+
+    /** Returns the requests in progress on all ports. See {@link HttpServer#openRequests}. */
+    public List<OpenRequest> openRequests() {
+        return servers().flatMap(each -> each.openRequests().stream()).toList();
+    }
+
+    /** Closes the TCP ports, and continues to serve the connections that are already open. */
+    public void closePorts() {
+        endLocalCredentials();
+        servers().forEach(HttpServer::closePort);
+    }
+
+    private Stream<HttpServer> servers() {
+        return Stream.concat(Stream.of(server()), siteServers.stream().map(each -> each.server));
     }
 
     /**

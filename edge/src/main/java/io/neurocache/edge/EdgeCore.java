@@ -692,6 +692,14 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
         store.close();
     }
 
+    /**
+     * Writes the cache to disk while it stays in use, so that {@link #close} has little left to
+     * write. This method blocks until the disks have finished.
+     */
+    public void flush() {
+        store.flush();
+    }
+
     /** Returns whether the cache holds no objects. */
     public boolean isEmpty() {
         return store.isEmpty();

@@ -3,6 +3,7 @@ package io.neurocache.neurod;
 import io.neurocache.base.AtomicFiles;
 import io.neurocache.base.Heartbeat;
 import io.neurocache.base.Version;
+import io.neurocache.edge.Edge;
 import io.neurocache.edge.EdgeConfig;
 import io.neurocache.edge.handler.access.AccessToken;
 import io.neurocache.edge.http.address.HostPort;
@@ -31,6 +32,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -56,8 +58,9 @@ import org.slf4j.LoggerFactory;
  *   <li>On SIGTERM, {@code /health} starts to return 503 and responses carry {@code Connection:
  *       close}. After the {@link DrainDelay}, the node stops accepting connections, gives in-flight
  *       requests up to 30 seconds to finish, and closes. The exit code is 0, or 1 if the shutdown
- *       takes too long. A SIGTERM during startup exits immediately with code 0, and the next start
- *       recovers as it would after a crash.
+ *       takes too long. A node without peers keeps its ports open for those 30 seconds, as {@link
+ *       LoneStop} describes. A SIGTERM during startup exits immediately with code 0, and the next
+ *       start recovers as it would after a crash.
  *   <li>When the {@link io.neurocache.neurod.cluster.join.Joiner} assigns a new identity because
  *       the node joins or leaves a cluster, the daemon closes the node, calls {@link
  *       DataDirectory#settle}, and starts a new node.
@@ -89,7 +92,7 @@ public final class Daemon {
     /** The time allowed for closing a node that is known to have stalled. */
     private static final Duration STALLED_CLOSE_TIME = Duration.ofSeconds(15);
 
-    private static final Duration DRAIN_POLL = Duration.ofMillis(100);
+    private static final Duration DRAIN_POLL = Duration.ofMillis(50);
     private static final Duration RENEWAL_PERIOD = Duration.ofHours(1);
     private static final Duration MAINTENANCE_PERIOD = Duration.ofSeconds(10);
 
@@ -457,17 +460,49 @@ public final class Daemon {
                         wasServing ? settings.drainDelay() : Duration.ZERO, visits.getAsLong());
         systemd.stopping(delay.atMost().plus(DRAIN_TIMEOUT).plus(CLOSE_TIME));
         node.announceStop();
-        long startNanos = System.nanoTime();
-        while (!delay.isOver(
-                Duration.ofNanos(System.nanoTime() - startNanos), visits.getAsLong())) {
-            Thread.sleep(DRAIN_POLL);
+        boolean closesPortsLast = wasServing && node.raft.vitals().members().size() == 1;
+        if (closesPortsLast) {
+            node.edge.endEventStreams();
         }
-        if (!node.edge.drain(DRAIN_TIMEOUT)) {
+        await(System.nanoTime(), waited -> delay.isOver(waited, visits.getAsLong()));
+        if (closesPortsLast) {
+            drainAlone(node);
+        } else if (!node.edge.drain(DRAIN_TIMEOUT)) {
             LOG.warn(
                     "aborting requests that did not finish within {} s", DRAIN_TIMEOUT.toSeconds());
         }
         if (!node.raft.vitals().stall().isEmpty()) {
             limitStop(STALLED_CLOSE_TIME);
+        }
+    }
+
+    /** Does everything that may take long while the ports are still open, and then closes them. */
+    private static void drainAlone(Node node) throws InterruptedException {
+        Edge edge = node.edge;
+        LoneStop stop = new LoneStop(DRAIN_TIMEOUT);
+        Predicate<Duration> mayClose = waited -> stop.mayClosePorts(waited, edge.openRequests());
+        long startNanos = System.nanoTime();
+        await(startNanos, mayClose);
+        if (node.raft.vitals().stall().isEmpty()) {
+            edge.flush();
+            // Long requests may have arrived while the disks were writing.
+            await(startNanos, mayClose);
+        }
+        edge.closePorts();
+        await(System.nanoTime(), closed -> LoneStop.mayExit(closed, edge.openRequests()));
+        long unfinished = edge.openRequests().size();
+        if (unfinished > 0) {
+            LOG.warn("aborting requests that did not finish in time: {}", unfinished);
+        }
+        edge.endEventStreams();
+        var _ = edge.drain(Duration.ZERO);
+    }
+
+    /** Waits until a condition holds. The condition receives the time since {@code startNanos}. */
+    private static void await(long startNanos, Predicate<Duration> isOver)
+            throws InterruptedException {
+        while (!isOver.test(Duration.ofNanos(System.nanoTime() - startNanos))) {
+            Thread.sleep(DRAIN_POLL);
         }
     }
 }

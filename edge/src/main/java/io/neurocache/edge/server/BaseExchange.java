@@ -13,6 +13,7 @@ import io.neurocache.edge.http.PeerRequestInfo;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.ResponseHead;
 import io.neurocache.edge.http.Tokens;
+import io.neurocache.edge.http.rules.Storability;
 import io.neurocache.edge.model.config.ErrorPage;
 import io.neurocache.edge.model.config.FieldChanges;
 import io.neurocache.edge.model.config.Listener;
@@ -24,6 +25,7 @@ import io.neurocache.edge.server.limits.MemoryBudget;
 import io.neurocache.edge.server.limits.MemoryBudget.Share;
 import io.neurocache.edge.server.limits.UploadRate;
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -92,8 +94,17 @@ abstract class BaseExchange extends RoutedExchange implements RequestBodyReader.
     private Fields identity = Fields.EMPTY;
     private Fields cookies = Fields.EMPTY;
 
-    /** Whether the handler's response has been replaced by a custom error page. */
+    /**
+     * Whether the client does not get all of the handler's response, because a custom error page
+     * has replaced it or because the server has ended an event stream.
+     */
     private boolean isReplaced;
+
+    /**
+     * Whether the response is a live stream that the client can request again. A stream in response
+     * to a POST request does not count, because it usually ends by itself and cannot be resumed.
+     */
+    private boolean isEventStream;
 
     private @Nullable Listener listener;
 
@@ -325,6 +336,7 @@ abstract class BaseExchange extends RoutedExchange implements RequestBodyReader.
         status = (short) head.status();
         client.server().options.responses().responseStarted(this);
         remaining = bodyless || (!bodyFollows && length < 0) ? 0 : length;
+        isEventStream = opensEventStream(head);
         if (tunnel) {
             body = new RequestBodyReader(this, null, client.server().counters);
         }
@@ -335,6 +347,10 @@ abstract class BaseExchange extends RoutedExchange implements RequestBodyReader.
         if (!bodyFollows && phase == Phase.STREAMING) {
             end(true);
         }
+    }
+
+    private boolean opensEventStream(ResponseHead head) {
+        return remaining == UNKNOWN && request().isRead() && Storability.isStream(head.fields());
     }
 
     private boolean opensTunnel(ResponseHead head, boolean bodyFollows) {
@@ -573,6 +589,27 @@ abstract class BaseExchange extends RoutedExchange implements RequestBodyReader.
             status = (short) errorStatus;
         }
         transportClosed(reason);
+    }
+
+    /**
+     * Ends the response if it is an event stream. The client sees a normal end and reconnects,
+     * while the handler is told that the rest of its response is not needed.
+     */
+    final void endIfEventStream() {
+        if (isEventStream && phase == Phase.STREAMING) {
+            isReplaced = true;
+            finish(Fields.EMPTY);
+        }
+    }
+
+    /** Returns whether this is an event stream or a tunnel, which may stay open indefinitely. */
+    final boolean isEndless() {
+        return isEventStream || status == 101;
+    }
+
+    final OpenRequest asOpenRequest() {
+        return new OpenRequest(
+                Duration.ofNanos(System.nanoTime() - startNanos), !request().isRead());
     }
 
     /** Returns whether the response headers declared an empty body. */

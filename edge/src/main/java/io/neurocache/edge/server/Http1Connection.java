@@ -149,7 +149,11 @@ final class Http1Connection extends ChannelInboundHandlerAdapter implements Http
 
     @Override
     public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
-        if (event == ServerContext.Drain.EVENT && state == State.IDLE && !decoder.headStarted()) {
+        if (event instanceof Inspection inspection) {
+            inspect(inspection);
+        } else if (event == ServerContext.Drain.EVENT
+                && state == State.IDLE
+                && !decoder.headStarted()) {
             checkIdle(System.nanoTime());
         } else if (exchange != null && exchange.status() == 101 && isEndOfInput(event)) {
             exchange.body.end(Fields.EMPTY);
@@ -159,6 +163,14 @@ final class Http1Connection extends ChannelInboundHandlerAdapter implements Http
             closeNow();
         }
         ctx.fireUserEventTriggered(event);
+    }
+
+    private void inspect(Inspection inspection) {
+        if (state == State.BUSY) {
+            inspection.exchanges().accept(exchange());
+        } else if (hasPendingWrites() || (state == State.IDLE && decoder.headStarted())) {
+            inspection.transfers().accept(sinceNanos);
+        }
     }
 
     private static boolean isEndOfInput(Object event) {

@@ -86,6 +86,15 @@ final class Http2Connection extends Http2ConnectionHandler {
      */
     private boolean hasSentLastPing;
 
+    /** The number of streams that have closed. */
+    private long closedStreams;
+
+    /** The value of {@link #closedStreams} that the last PING of an inspection has carried. */
+    private long pingedStreams;
+
+    /** The number of closed streams whose responses the client is known to have read. */
+    private long readStreams;
+
     private boolean hasSentData;
     private boolean isCompletingRead;
     private int emptyDataFrames;
@@ -251,6 +260,7 @@ final class Http2Connection extends Http2ConnectionHandler {
         @Override
         public void onStreamClosed(Http2Stream stream) {
             lastBusyNanos = System.nanoTime();
+            closedStreams++;
             request(stream).closeLater();
         }
 
@@ -266,7 +276,9 @@ final class Http2Connection extends Http2ConnectionHandler {
 
         @Override
         public void onPingAckRead(ChannelHandlerContext ctx, long data) {
-            if (hasSentLastPing) {
+            if (data == pingedStreams && data > readStreams) {
+                readStreams = data;
+            } else if (hasSentLastPing) {
                 var _ = channel.close();
             } else {
                 onPingRead(ctx, data);
@@ -340,7 +352,9 @@ final class Http2Connection extends Http2ConnectionHandler {
 
     @Override
     public void userEventTriggered(ChannelHandlerContext ctx, Object event) throws Exception {
-        if (event == ServerContext.Drain.ANNOUNCED) {
+        if (event instanceof Inspection inspection) {
+            inspect(inspection);
+        } else if (event == ServerContext.Drain.ANNOUNCED) {
             announceDrain();
         } else if (event == ServerContext.Drain.EVENT) {
             // Unlike the initial announcement, this GOAWAY identifies the last stream that will be
@@ -354,6 +368,30 @@ final class Http2Connection extends Http2ConnectionHandler {
             var _ = ctx.close();
         }
         super.userEventTriggered(ctx, event);
+    }
+
+    /**
+     * Reports the open streams, and any finished responses that the client may not have read yet.
+     * The client is sent a PING, whose acknowledgment proves that it has read them.
+     */
+    private void inspect(Inspection inspection) throws Http2Exception {
+        connection()
+                .forEachActiveStream(stream -> {
+                    request(stream).inspect(inspection);
+                    return true;
+                });
+        if (readStreams < closedStreams && !reading.isOver(System.nanoTime())) {
+            inspection.transfers().accept(lastBusyNanos);
+            if (pingedStreams == readStreams) {
+                pingedStreams = closedStreams;
+                ping(pingedStreams);
+            }
+        }
+    }
+
+    private void ping(long data) {
+        var _ = encoder().writePing(context(), false, data, context().newPromise());
+        flush(context());
     }
 
     /**
@@ -414,8 +452,7 @@ final class Http2Connection extends Http2ConnectionHandler {
             var _ = channel.close();
         } else if (isDraining && !hasSentLastPing) {
             hasSentLastPing = true;
-            var _ = encoder().writePing(context(), false, 0, context().newPromise());
-            flush(context());
+            ping(0);
         }
     }
 }

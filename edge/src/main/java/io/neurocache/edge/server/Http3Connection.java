@@ -28,7 +28,10 @@ import io.neurocache.edge.server.limits.RejectReason;
 import io.neurocache.loops.Handlers;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -83,9 +86,10 @@ final class Http3Connection extends ChannelInboundHandlerAdapter {
     private final Http3Turns turns;
     private final QuicPacketSize packetSize;
     private final ReadingTime reading = new ReadingTime(System.nanoTime());
+    private final Set<RequestStream> activeStreams = new HashSet<>();
+    private final long openedNanos = System.nanoTime();
     private long lastBusyNanos = System.nanoTime();
     private long nextStreamId;
-    private int activeStreams;
     private boolean hasSentGoAway;
     private boolean draining;
 
@@ -145,15 +149,16 @@ final class Http3Connection extends ChannelInboundHandlerAdapter {
     }
 
     private void opened(QuicStreamChannel stream) {
-        activeStreams++;
+        var request = new Http3RequestStream(client, floodLimit, stream, buffers, reading, turns);
+        activeStreams.add(request);
         nextStreamId = Math.max(nextStreamId, stream.streamId() + STREAM_ID_STEP);
         stream.closeFuture()
                 .addListener(_ -> {
-                    activeStreams--;
+                    activeStreams.remove(request);
                     lastBusyNanos = System.nanoTime();
                     credit.closed(stream.streamId());
                 });
-        new Http3RequestStream(client, floodLimit, stream, buffers, reading, turns).start();
+        request.start();
         long maxRequests = (long) REQUESTS_PER_STREAM * serverContext.limits.streams();
         if (serverContext.drainAnnounced || nextStreamId / STREAM_ID_STEP >= maxRequests) {
             announceDrain();
@@ -289,7 +294,9 @@ final class Http3Connection extends ChannelInboundHandlerAdapter {
 
     @Override
     public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
-        if (event == ServerContext.Drain.ANNOUNCED) {
+        if (event instanceof Inspection inspection) {
+            inspect(inspection);
+        } else if (event == ServerContext.Drain.ANNOUNCED) {
             announceDrain();
         } else if (event == ServerContext.Drain.EVENT && !draining) {
             startDraining();
@@ -299,6 +306,14 @@ final class Http3Connection extends ChannelInboundHandlerAdapter {
             var _ = channel.close();
         }
         ctx.fireUserEventTriggered(event);
+    }
+
+    private void inspect(Inspection inspection) {
+        inspection.addIfNew(openedNanos);
+        List.copyOf(activeStreams).forEach(each -> each.inspect(inspection));
+        if (!reading.isOver(System.nanoTime())) {
+            inspection.transfers().accept(lastBusyNanos);
+        }
     }
 
     private void startDraining() {
@@ -332,7 +347,7 @@ final class Http3Connection extends ChannelInboundHandlerAdapter {
                 client.count(RejectReason.TOO_SLOW);
                 var _ = channel.close();
             }
-        } else if (activeStreams == 0
+        } else if (activeStreams.isEmpty()
                 && (draining
                         ? isRead && waited > TAIL_NANOS
                         : waited > serverContext.timeouts.idle().toNanos())) {

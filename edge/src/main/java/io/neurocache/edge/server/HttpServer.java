@@ -12,6 +12,7 @@ import io.netty.channel.epoll.EpollChannelOption;
 import io.netty.channel.group.ChannelGroup;
 import io.netty.channel.group.DefaultChannelGroup;
 import io.netty.handler.codec.quic.Quic;
+import io.netty.util.concurrent.Future;
 import io.netty.util.concurrent.GlobalEventExecutor;
 import io.neurocache.base.Check;
 import io.neurocache.base.OpenFiles;
@@ -26,8 +27,13 @@ import io.neurocache.loops.Handlers;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -36,8 +42,8 @@ import org.slf4j.LoggerFactory;
  * The edge's HTTP server. It accepts TCP and QUIC connections on the same port number, and passes
  * each request to a handler.
  *
- * <p>This class is thread-safe. However, {@link #drain} and {@link #close} must not be called from
- * an event loop, because they would deadlock.
+ * <p>This class is thread-safe. However, the methods that inspect, drain or close the server must
+ * not be called from an event loop, because they would deadlock.
  */
 public final class HttpServer implements AutoCloseable {
     /** The cause of an abort when the server closes a connection that is still in use. */
@@ -46,6 +52,9 @@ public final class HttpServer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(HttpServer.class);
     private static final int BACKLOG = 4096;
     private static final int BIND_ATTEMPTS = 8;
+
+    /** How long to wait for an event loop to inspect its connections. */
+    private static final long INSPECTION_TIMEOUT_MILLIS = 1_000;
 
     /**
      * The maximum number of connections to accept per poll. The kernel's backlog is not shared
@@ -283,13 +292,54 @@ public final class HttpServer implements AutoCloseable {
         signal(ServerContext.Drain.ANNOUNCED);
     }
 
+    /** Ends the event streams that are open now, so that their clients reconnect. */
+    public void endEventStreams() {
+        inspect(new Inspection(BaseExchange::endIfEventStream, _ -> {}));
+    }
+
+    /**
+     * Returns the requests that are in progress. Event streams and tunnels are left out, because
+     * they may never end. So are the requests on an event loop that does not respond in a second.
+     */
+    public List<OpenRequest> openRequests() {
+        Queue<OpenRequest> found = new ConcurrentLinkedQueue<>();
+        inspect(
+                new Inspection(
+                        exchange -> {
+                            if (!exchange.isEndless()) {
+                                found.add(exchange.asOpenRequest());
+                            }
+                        },
+                        startNanos -> {
+                            Duration age = Duration.ofNanos(System.nanoTime() - startNanos);
+                            found.add(new OpenRequest(age, /* isWrite= */ false));
+                        }));
+        return List.copyOf(found);
+    }
+
+    /**
+     * Sends an inspection to all connections, in one task for each event loop, and waits for it.
+     */
+    private void inspect(Inspection inspection) {
+        List<Future<?>> tasks = new ArrayList<>();
+        Stream.concat(tcpConnections.stream(), quicConnections.stream())
+                .collect(Collectors.groupingBy(Channel::eventLoop))
+                .forEach((loop, own) -> tasks.add(loop.submit(() -> signal(own, inspection))));
+        tasks.forEach(each -> each.awaitUninterruptibly(INSPECTION_TIMEOUT_MILLIS));
+    }
+
+    /** Closes the TCP port, and continues to serve the connections that are already open. */
+    public void closePort() {
+        tcp.close().awaitUninterruptibly();
+    }
+
     /**
      * Stops accepting connections and requests, and returns without waiting for the requests in
      * progress.
      */
     public void startDraining() {
         serverContext.startDraining();
-        tcp.close().awaitUninterruptibly();
+        closePort();
         signal(ServerContext.Drain.EVENT);
     }
 
@@ -303,8 +353,12 @@ public final class HttpServer implements AutoCloseable {
     }
 
     private void signal(ServerContext.Drain event) {
-        tcpConnections.forEach(each -> each.pipeline().fireUserEventTriggered(event));
-        quicConnections.forEach(each -> each.pipeline().fireUserEventTriggered(event));
+        signal(tcpConnections, event);
+        signal(quicConnections, event);
+    }
+
+    private static void signal(Iterable<Channel> connections, Object event) {
+        connections.forEach(each -> each.pipeline().fireUserEventTriggered(event));
     }
 
     private static boolean awaitClosed(ChannelGroup connections, long endNanos) {
@@ -316,7 +370,7 @@ public final class HttpServer implements AutoCloseable {
     @Override
     public void close() {
         serverContext.startDraining();
-        tcp.close().awaitUninterruptibly();
+        closePort();
         tcpConnections.forEach(each -> ClientConnection.aborting(each, STOPPING));
         quicConnections.forEach(each -> ClientConnection.aborting(each, STOPPING));
         tcpConnections.forEach(HttpServer::closeNow);

@@ -323,6 +323,14 @@ abstract class RequestStream extends DeadlineCheck {
         }
     }
 
+    void inspect(Inspection inspection) {
+        if (exchange != null) {
+            inspection.exchanges().accept(exchange);
+        } else if (!done) {
+            inspection.transfers().accept(startNanos);
+        }
+    }
+
     void closed() {
         done = true;
         waiting = null;

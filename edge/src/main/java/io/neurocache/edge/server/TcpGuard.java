@@ -49,6 +49,7 @@ final class TcpGuard extends ChannelDuplexHandler {
     private final ServerContext serverContext;
     private final DeadlineCheck deadlineCheck = DeadlineCheck.of(this::sweep);
     private final Channel channel;
+    private final long openedNanos = System.nanoTime();
     private LongSupplier protocolBytes = () -> 0;
     private LongConsumer protocolDeadlines = _ -> {};
     private boolean isStalled;
@@ -141,6 +142,14 @@ final class TcpGuard extends ChannelDuplexHandler {
     public void channelWritabilityChanged(ChannelHandlerContext ctx) {
         hasDrained |= channel.isWritable();
         ctx.fireChannelWritabilityChanged();
+    }
+
+    @Override
+    public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
+        if (event instanceof Inspection inspection) {
+            inspection.addIfNew(openedNanos);
+        }
+        ctx.fireUserEventTriggered(event);
     }
 
     private void afterRead() {

@@ -162,7 +162,9 @@ final class TcpTurns extends ChannelDuplexHandler implements Runnable {
 
     @Override
     public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
-        if (input.isEmpty() || event instanceof ServerContext.Drain) {
+        if (input.isEmpty()
+                || event instanceof ServerContext.Drain
+                || event instanceof Inspection) {
             ctx.fireUserEventTriggered(event);
         } else {
             input.add(event);

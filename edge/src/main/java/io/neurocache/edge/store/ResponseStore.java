@@ -462,6 +462,11 @@ public final class ResponseStore implements AutoCloseable {
                 && length <= slab.maxBodyBytes();
     }
 
+    /** Writes all changes to disk, and blocks until the disks have finished. */
+    public void flush() {
+        slab.volumes().forEach(Volume::force);
+    }
+
     @Override
     public void close() throws IOException {
         if (evictor.disks != null) {

@@ -29,6 +29,7 @@ import java.util.concurrent.atomic.AtomicLong;
  *   <li>{@code GET /begun}: sends a head and part of a body, and ends it after {@link #release}
  *   <li>{@code GET /unfinished}: sends a head and, without {@code ?head}, part of a body after
  *       {@link #release}
+ *   <li>{@code /events}: an event stream that never ends
  *   <li>{@code GET /cookie}: the first Cookie line of the request
  *   <li>{@code GET /length}: the length of the request body as known from the head
  *   <li>{@code /over}, {@code /under}: a body longer or shorter than its Content-Length
@@ -101,6 +102,10 @@ public final class EchoHandler implements ExchangeHandler {
             held.add(exchange);
             exchange.respond(new ResponseHead(200, Fields.EMPTY), Unpooled.EMPTY_BUFFER, true);
             exchange.writeBody(Unpooled.copiedBuffer("begun", StandardCharsets.ISO_8859_1));
+        } else if (target.equals("/events")) {
+            var head = new ResponseHead(200, Fields.of("Content-Type", "text/event-stream"));
+            exchange.respond(head, Unpooled.EMPTY_BUFFER, true);
+            exchange.writeBody(Unpooled.copiedBuffer("data: 1", StandardCharsets.ISO_8859_1));
         } else if (target.equals("/over") || target.equals("/under")) {
             wrongLength(exchange, target.equals("/over") ? 12 : 8);
         } else if (target.equals("/cookie")) {

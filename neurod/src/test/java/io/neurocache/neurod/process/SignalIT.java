@@ -66,7 +66,7 @@ class SignalIT {
     @Test
     void sigtermCompletesResponsesInProgress() throws Exception {
         try (FakeOrigin origin = FakeOrigin.start(FakeOrigin.each(this::respond));
-                NeurodProcess node = start(origin, List.of(), "--drain-delay", "1s");
+                NeurodProcess node = start(origin, List.of());
                 ExecutorService clients = Executors.newVirtualThreadPerTaskExecutor()) {
             node.upload("/cache/hit", BODY, 201);
             List<Future<HttpResponse<byte[]>>> slow = new ArrayList<>();
@@ -84,7 +84,9 @@ class SignalIT {
                 reader.readHead();
                 node.await(() -> answered.get() > 50, "there is load");
                 node.signal("TERM");
-                node.await(() -> quick.stream().allMatch(Future::isDone), "clients are refused");
+                awaitDraining(node);
+                int before = answered.get();
+                node.await(() -> answered.get() > before + 50, "clients are still served");
                 signalled.countDown();
                 assertArrayEquals(BODY, reader.read(BODY.length), "a slow reader");
             }
@@ -101,6 +103,62 @@ class SignalIT {
                     SLOW, answered.get(), failures);
             assertTrue(failures.stream().allMatch(SignalIT::isRefusal), failures.toString());
             assertEquals(List.of(), node.complaints());
+        }
+    }
+
+    @Test
+    void aLoneNodeEndsEventStreamsAndClosesItsPortsLast() throws Exception {
+        try (FakeOrigin origin = FakeOrigin.start(FakeOrigin.each(this::respond));
+                NeurodProcess node = start(origin, List.of());
+                RawConnection download = open(node, "/slow");
+                RawConnection events = open(node, "/events")) {
+            node.signal("TERM");
+            assertThat(events.readToEnd()).as("a normal end").isEqualTo("0\r\n\r\n");
+            try (RawConnection reconnected = open(node, "/events")) {
+                node.upload("/cache/hit", BODY, 201);
+                assertArrayEquals(BODY, node.get("/cache/hit").body());
+                assertEquals(200, node.post("/purge", "{\"tags\":[\"a\"]}").statusCode());
+                signalled.countDown();
+                assertArrayEquals(BODY, download.read(BODY.length));
+                assertThat(reconnected.readToEnd()).isEqualTo("0\r\n\r\n");
+            }
+            assertEquals(0, node.exitCode());
+            assertEquals(List.of(), node.complaints());
+        }
+    }
+
+    @Test
+    void aNodeWithPeersClosesItsPortsFirst() throws Exception {
+        try (FakeOrigin origin = FakeOrigin.start(FakeOrigin.each(this::respond));
+                NeurodCluster cluster =
+                        NeurodCluster.start(
+                                folder,
+                                2,
+                                "--origins",
+                                NeurodProcess.origins(folder, origin.address()).toString());
+                RawConnection download = open(cluster.node(0), "/slow")) {
+            NeurodProcess node = cluster.node(0);
+            node.signal("TERM");
+            node.await(() -> isClosed(node), "clients are refused");
+            signalled.countDown();
+            assertArrayEquals(BODY, download.read(BODY.length));
+            assertEquals(0, node.exitCode());
+        }
+    }
+
+    /** Sends a request, and returns its connection once the response's headers have arrived. */
+    private static RawConnection open(NeurodProcess node, String path) throws IOException {
+        RawConnection connection = new RawConnection(node.address(), 16 << 10);
+        connection.send("GET " + path + " HTTP/1.1", "Host: localhost", "Connection: close", "");
+        assertThat(connection.readHead()).startsWith("HTTP/1.1 200");
+        return connection;
+    }
+
+    private static boolean isClosed(NeurodProcess node) {
+        try (var _ = new RawConnection(node.address(), 16 << 10)) {
+            return false;
+        } catch (IOException _) {
+            return true;
         }
     }
 
@@ -129,6 +187,11 @@ class SignalIT {
 
     private void respond(Conversation.Request request, Conversation with)
             throws IOException, InterruptedException {
+        if (request.target().equals("/events")) {
+            with.send("HTTP/1.1 200 OK\r\nContent-Type: text/event-stream\r\n\r\n");
+            with.awaitEnd();
+            return;
+        }
         with.send(
                 "HTTP/1.1 200 OK\r\nCache-Control: max-age=600\r\nContent-Length: "
                         + BODY.length

@@ -343,7 +343,7 @@ public final class Storability {
      * Returns whether a response is a live stream, such as server-sent events or MJPEG, which would
      * be useless to replay later.
      */
-    static boolean isStream(Fields fields) {
+    public static boolean isStream(Fields fields) {
         String type = Tokens.lower(Objects.requireNonNullElse(fields.first("Content-Type"), ""));
         return type.startsWith(EVENT_STREAM) || type.startsWith("multipart/x-mixed-replace");
     }

@@ -360,6 +360,7 @@ class WebSocketIT {
                 Socket client = plain(rig)) {
             open(client);
             assertEquals("hello ", read(client, 6));
+            Await.until(() -> rig.edge().openRequests().isEmpty(), () -> "a request is open");
             assertTrue(rig.edge().drain(Duration.ofSeconds(20)));
             assertEquals(-1, client.getInputStream().read());
         }
