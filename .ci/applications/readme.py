@@ -18,7 +18,7 @@ class Shop(BaseHTTPRequestHandler):
     """The site in the README's examples. Its home page has no lifetime, so the node prints advice about it."""
 
     HEADERS = {
-        "/": {"ETag": '"1"'},
+        "/": {"Content-Type": "text/html"},
         "/cart": {"Set-Cookie": "cart=1", "Cache-Control": "max-age=600"},
         "/product": {"Cache-Tag": "product-17", "Cache-Control": "max-age=600"},
     }
@@ -67,7 +67,7 @@ def starts(node, command, site):
     node.start(command)
     node.expect_output(f"Site         {site}/ from http://localhost:{ORIGIN_PORT}\n")
     node.expect_output("Dashboard    http://127.0.0.1:8080/ui/#code=")
-    node.expect_output("Home page    Stored")
+    node.expect_output("Home page    Not stored")
     node.expect_output("\n             Cache-Control: max-age=60\n")
     expect(" INFO " not in node.output(), f"the summary is buried in log messages:\n{node.output()}")
     # Skip the log's warnings about the certificate authority, which is unreachable from the test network.
