@@ -6,15 +6,18 @@ import re
 import secrets
 import ssl
 import subprocess
+import zlib
 from contextlib import closing
 from dataclasses import dataclass, field
 from functools import cached_property
 from html.parser import HTMLParser
 from urllib.parse import urlencode, urljoin, urlsplit
 
-from system import Failure, expect
+from system import Failure
 
 NETWORK_ERRORS = (OSError, http.client.HTTPException)
+# How much of a faulty response's body is kept.
+EXCERPT_BYTES = 2000
 NAVIGATION_HEADERS = {
     "User-Agent": "Mozilla/5.0 (X11; Linux x86_64; rv:140.0) Gecko/20100101 Firefox/140.0",
     "Accept": "text/html,application/xhtml+xml,application/xml;q=0.9,*/*;q=0.8",
@@ -35,6 +38,22 @@ class Image:
     content: bytes
 
 
+class WrongResponse(Failure):
+    """Reports a response that has failed a check."""
+
+    def __init__(self, problem, response=None):
+        super().__init__(problem)
+        self.response = response
+
+
+class BrokenResponse(http.client.HTTPException):
+    """Reports a response whose body has ended early or cannot be decoded."""
+
+    def __init__(self, problem, response=None):
+        super().__init__(problem)
+        self.response = response
+
+
 @dataclass
 class Response:
     url: str
@@ -47,9 +66,12 @@ class Response:
         encoding = self.headers["Content-Encoding"]
         if not encoding or not self.encoded_body:
             return self.encoded_body
-        if encoding == "gzip":
-            return gzip.decompress(self.encoded_body)
-        return subprocess.check_output([{"br": "brotli", "zstd": "zstd"}[encoding], "-dc"], input=self.encoded_body)
+        try:
+            if encoding == "gzip":
+                return gzip.decompress(self.encoded_body)
+            return subprocess.check_output([{"br": "brotli", "zstd": "zstd"}[encoding], "-dc"], input=self.encoded_body)
+        except (EOFError, gzip.BadGzipFile, zlib.error, subprocess.CalledProcessError) as error:
+            raise BrokenResponse(f"{self} cannot be decoded: {error!r}", self) from error
 
     @property
     def text(self):
@@ -65,15 +87,27 @@ class Response:
 
     def expect(self, text=""):
         """Checks that the request succeeded and that the body contains the text."""
-        expect(200 <= self.status < 300, f"{self} failed: {self.text[:200]!r}")
-        expect(text in self.text, f"{self} does not contain {text!r}")
+        if not 200 <= self.status < 300:
+            raise WrongResponse(f"{self} failed: {self.text[:200]!r}", self)
+        if text not in self.text:
+            raise WrongResponse(f"{self} does not contain {text!r}", self)
         return self
 
     def find(self, pattern):
         """Returns the first group of the pattern's first match in the body."""
         match = re.search(pattern, self.text)
-        expect(match, f"{self} does not match {pattern}")
+        if not match:
+            raise WrongResponse(f"{self} does not match {pattern}", self)
         return match[1]
+
+    def excerpt(self):
+        """Returns the status, the headers and the start of the body, which is decoded if possible."""
+        try:
+            start = self.body[:EXCERPT_BYTES]
+        except BrokenResponse:
+            start = self.encoded_body[:EXCERPT_BYTES]
+        headers = "".join(f"{name}: {value}\n" for name, value in self.headers.items())
+        return f"{self.status} for {self.url}\n{headers}\n{start!r}"
 
     def __str__(self):
         return f"{self.url} ({self.status}, {self.headers['Cache-Status']})"
@@ -105,7 +139,7 @@ class Browser:
         for form in _FormParser(page.text).forms:
             if form.names >= values.keys():
                 return self.post(urljoin(page.url, form.action), form.hidden | values, form.multipart)
-        raise Failure(f"{page} has no form with the fields {', '.join(values)}")
+        raise WrongResponse(f"{page} has no form with the fields {', '.join(values)}", page)
 
     def send(self, method, url, body=None, headers=None):
         """Sends a single request, without following redirects."""
@@ -127,14 +161,30 @@ class Browser:
         with self.borrow_connection(parts) as connection:
             connection.source_address = self.address and (self.address, 0)
             connection.request(method, parts.path + (parts.query and "?" + parts.query), body, headers)
-            reply = connection.getresponse()
-            content = reply.read()
-        for cookie in reply.headers.get_all("Set-Cookie", []):
+            response = self._receive(parts.geturl(), connection.getresponse())
+        for cookie in response.headers.get_all("Set-Cookie", []):
             name, _, value = cookie.split(";")[0].partition("=")
             self.cookies[name] = value
             if "max-age=0" in cookie.lower():
                 self.cookies.pop(name, None)
-        return Response(parts.geturl(), reply.status, reply.headers, content)
+        return response
+
+    def _receive(self, url, reply):
+        response = Response(url, reply.status, reply.headers, b"")
+        try:
+            response.encoded_body = reply.read(EXCERPT_BYTES)
+            response.encoded_body += self.read_rest(reply)
+            # When it is asked for a number of bytes, the client does not report an early end.
+            if reply.length:
+                raise http.client.IncompleteRead(b"", reply.length)
+        except NETWORK_ERRORS as error:
+            response.encoded_body += getattr(error, "partial", b"")
+            raise BrokenResponse(f"{response} broke off: {error!r}", response) from error
+        return response
+
+    def read_rest(self, reply):
+        """Reads a body whose start has arrived. Subclasses can override this method to act during a download."""
+        return reply.read()
 
     def borrow_connection(self, url):
         """Returns a context that holds a connection. Subclasses can override this method to reuse connections."""
@@ -149,7 +199,7 @@ class Browser:
             if response.status not in (301, 302, 303, 307, 308):
                 return response
             response = self.send("GET", urljoin(response.url, response.headers["Location"]))
-        raise Failure(f"{response} redirects too often")
+        raise WrongResponse(f"{response} redirects too often", response)
 
 
 class OriginVisitor(Browser):

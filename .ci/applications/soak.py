@@ -19,6 +19,7 @@ from functools import partial
 from pathlib import Path
 from urllib.parse import urljoin
 
+import faults
 from application import edition_of, edition_text
 from browser import NETWORK_ERRORS, OriginVisitor
 from day import score, traffic
@@ -174,9 +175,9 @@ class SoakScore(score.Score):
         super().__init__(site, [])
         self.soak = soak
 
-    def _add_fault(self, kind, click, detail):
-        super()._add_fault(kind, click, detail)
-        self.soak.count(LEAKED if kind == score.LEAKS else FAILED, f"{detail} for the {click.person.role} ({kind})")
+    def _add_fault(self, kind, click, cause):
+        super()._add_fault(kind, click, cause)
+        self.soak.count(LEAKED if kind == score.LEAKS else FAILED, f"{cause} for the {click.person.role} ({kind})")
 
 
 class Site:
@@ -227,7 +228,8 @@ class Site:
         if click.path in self.application.edited_pages and view.page.status == 200:
             node, edition = visitor.route.server.id, edition_of(view.page)
             if edition < oldest[node]:
-                self.soak.count(PURGED, f"{view.page} from n{node} has edition {edition}, not {oldest[node]}")
+                problem = f"{view.page} from n{node} has edition {edition}, not {oldest[node]}"
+                self.soak.add_fault(PURGED, problem, view.page)
 
     def edit(self):
         """Alternates between edits that the nodes purge automatically and edits that need an explicit purge."""
@@ -328,11 +330,16 @@ class Soak(ExitStack):
             if detail and self.counts[name] <= 50:
                 print(f"{time.strftime('%T', time.gmtime())} {name}: {detail}")
 
+    def add_fault(self, name, detail, cause):
+        """Counts a violation, and keeps the response or the exception that shows it."""
+        self.count(name, detail)
+        faults.keep(self.logs, f"{name}: {detail}", cause)
+
     def attempt(self, action, *arguments):
         try:
             action(*arguments)
         except (Failure, *NETWORK_ERRORS) as failure:
-            self.count(FAILED, repr(failure))
+            self.add_fault(FAILED, repr(failure), failure)
 
     def _repeat(self, action, pause_seconds):
         while not self.stopped.wait(pause_seconds):

@@ -1,8 +1,11 @@
-"""Draws the tables of the ordinary day as one SVG chart, which the README shows."""
+"""Draws the tables of the ordinary day as one SVG chart."""
 
 import re
 from html import escape
 
+from day.content import CACHE_MIB
+
+TITLE = f"An ordinary day with a cache of {CACHE_MIB} MiB: visitors, a crawler, a scanner, edits, an outage and a restart"
 # Each panel shows one row of the tables. Its values are the panel's title and which direction is better.
 PANELS = {
     "outdated pages": ("Outdated pages", "fewer is better"),
@@ -28,7 +31,7 @@ def draw(tables, date):
     parts = [
         f'<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 {width} {height}" width="{width}" height="{height}">',
         f"<style>{STYLE}</style>", '<rect width="100%" height="100%" rx="8" style="fill:var(--page)"/>',
-        _text(12, 22, "An ordinary day: visitors, a crawler, three edits, a database outage and a restart", "title"),
+        _text(12, 22, TITLE, "title"),
         _text(12, 70, f"measured on {date}")]
     lines = []
     for number, table in enumerate(tables):

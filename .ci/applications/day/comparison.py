@@ -11,10 +11,11 @@ from threading import BrokenBarrierError
 
 from day import chart, traffic
 from day.caches import PORT, NeuroCache, Nginx, Varnish
+from day.gateway import APPLICATION_PORT, Gateway
 from day.recording import record
 from day.replay import Replay
 from day.sites import DjangoMagazine, GhostMagazine, NextJsMagazine, WordPressShop
-from node import ORIGIN_PORT, SITE
+from node import SITE
 from report import Table
 from system import SUITE, Failure, expect, install_debian_packages, install_npm_project, run
 
@@ -98,13 +99,15 @@ class Comparison:
         try:
             _enter_new_network()
             run("cp", "--archive", "recording", cache_kind.name, cwd=self.directory)
-            with self._site(cache_kind.name, ORIGIN_PORT) as site, cache_kind(site) as cache:
+            with self._site(cache_kind.name, APPLICATION_PORT) as site, cache_kind(site) as cache:
                 site.start()
                 site.warm_up()
-                replay = Replay(site, cache, self.clicks, self.recordings)
+                gateway = Gateway(site)
+                gateway.start()
+                replay = Replay(site, gateway, cache, [*self.clicks, *traffic.scan(self.seconds)], self.recordings)
                 cache.start()
                 replay.run(self.seconds, await_others)
-                return replay.score.column(), [*replay.score.problems(), *cache.finish()]
+                return replay.column(), [*replay.problems(), *cache.finish()]
         except BaseException:
             barrier.abort()
             raise

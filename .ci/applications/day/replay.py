@@ -2,13 +2,15 @@
 
 import threading
 import time
+from functools import partial
 from multiprocessing.pool import ThreadPool
 
 from application import edition_text
-from browser import NETWORK_ERRORS
+from browser import NETWORK_ERRORS, Browser
+from day.gateway import RELEASES
 from day.score import Score
-from day.traffic import EDITOR
-from day.visitor import Visitor
+from day.traffic import EDITOR, GUEST, NETWORK, SCANNER, Click, Person
+from day.visitor import SlowDownloader, Visitor
 from system import Failure
 
 
@@ -18,8 +20,9 @@ class Replay:
     The traffic pauses during an event, so every click sees the same state of the site behind all three caches.
     """
 
-    def __init__(self, site, cache, clicks, recordings):
+    def __init__(self, site, gateway, cache, clicks, recordings):
         self.site = site
+        self.gateway = gateway
         self.cache = cache
         self.clicks = clicks
         self.recordings = recordings
@@ -31,7 +34,7 @@ class Replay:
         # may purge the whole cache, so the long time until the third edit ensures that the cache overflows.
         events = {
             0: self._sign_in, 0.08: self._edit, 0.15: self._edit, 0.4: self._stop_database, 0.6: self._start_database,
-            0.8: self.cache.restart, 0.95: self._edit}
+            0.7: partial(self._replace_releases, 0.7 * seconds), 0.8: self.cache.restart, 0.95: self._edit}
         times = [share * seconds for share in [*events, 1]]
         for number, (event, start, end) in enumerate(zip(events.values(), times, times[1:])):
             event()
@@ -39,6 +42,18 @@ class Replay:
             cpu_seconds = self.cache.cpu_seconds()
             play([click for click in self.clicks if start <= click.time < end], self._visit, start)
             self.score.add_usage(self.cache.cpu_seconds() - cpu_seconds, self.cache.memory_mib())
+
+    def column(self):
+        """Returns the cache's column of the table."""
+        scanners = {click.person.address for click in self.clicks if click.person.role == SCANNER}
+        others = [address for address in self.gateway.rejected_addresses() if address not in scanners]
+        return self.score.column() | {"rate-limited requests, except the scanner's": len(others)}
+
+    def problems(self):
+        """Yields the reasons why the day has failed or has proved nothing."""
+        yield from self.score.problems()
+        if not self.gateway.rejected_addresses():
+            yield "the scanner did not reach the origin's rate limit"
 
     def _sign_in(self):
         people = dict.fromkeys(click.person for click in self.clicks)
@@ -57,6 +72,20 @@ class Replay:
     def _start_database(self):
         self.site.database.start()
         self.score.is_outage = False
+
+    def _replace_releases(self, time_of_day):
+        """Replaces each release while one guest downloads it. Another guest then downloads it too."""
+        first, second = (Person(GUEST, str(NETWORK[-number])) for number in (4, 5))
+        for path in RELEASES:
+            replace = partial(self.gateway.publish, path)
+            self._download(Click(time_of_day, first, path), SlowDownloader(self.site, first, replace))
+            self._download(Click(time_of_day, second, path), Browser(self.site.url, address=second.address))
+
+    def _download(self, click, browser):
+        try:
+            self.score.add_download(click, browser.get(click.path), self.gateway.checksums[click.path])
+        except (Failure, *NETWORK_ERRORS) as error:
+            self.score.add_broken_download(click, error)
 
     def _visit(self, click):
         visitor, recording = self.visitors[click.person], self.recordings.get((click.person.role, click.path))

@@ -7,22 +7,28 @@ import threading
 import zlib
 from collections import Counter
 
+import faults
 from application import USER, edition_of
 from day import content, sites
-from day.traffic import CUSTOMER, EDITOR, GUEST
+from day.gateway import LARGE_RELEASE
+from day.traffic import CUSTOMER, EDITOR, GUEST, SCANNER
 
 NAMES = {EDITOR: USER, CUSTOMER: sites.CUSTOMER}
 LEAKS = "leaks"
 OUTDATED = "outdated pages"
 DAMAGED = "damaged files"
 ERRORS = "errors outside the outage"
+BROKEN_OFF = "large downloads that broke off"
 HELD_ERRORS = "errors during the outage for pages in the cache"
 # We assume that a cache does not evict a page within this time after serving it.
 HELD_SECONDS = 10
 
 
 class Score:
-    """The results of one cache. It logs every response in views.log, and may be called from several threads."""
+    """The results of one cache. It may be called from several threads.
+
+    It lists every response in views.log, and keeps the faulty ones in faults.log.
+    """
 
     def __init__(self, site, clicks):
         self.site = site
@@ -46,14 +52,32 @@ class Score:
 
     def add_failure(self, click, error):
         with self.lock:
-            self._add_fault(ERRORS, click, f"{click.path}: {error!r}")
+            self._add_fault(ERRORS, click, error)
+
+    def add_download(self, click, response, checksums):
+        """Judges the download of a file that has several valid versions."""
+        with self.lock:
+            self.requests += 1
+            self._log(click, response)
+            if response.status != 200:
+                self._add_fault(ERRORS, click, response)
+            elif zlib.crc32(response.body) not in checksums:
+                self._add_fault(DAMAGED, click, response)
+
+    def add_broken_download(self, click, error):
+        """Counts a failed download. A cache that fetches a large file in slices cannot finish a replaced one."""
+        with self.lock:
+            self._add_fault(BROKEN_OFF if click.path == LARGE_RELEASE else ERRORS, click, error)
 
     def add_view(self, click, view):
         with self.lock:
-            self.requests += 1 + len(view.resources)
             resources = "".join(f"\n    {response}" for _, response in view.resources)
             self._log(click, f"{view.seconds * 1000:.0f} ms {view.page}{resources}")
             self._find_leaks(click, view)
+            # The origin is right to reject the scanner, so its errors do not count.
+            if click.person.role == SCANNER:
+                return
+            self.requests += 1 + len(view.resources)
             self._find_damaged_files(click, view)
             if not self.is_outage:
                 self._find_errors(click, view)
@@ -112,9 +136,12 @@ class Score:
         expects_copy = click.time - served < HELD_SECONDS and not view.sent_cookies
         return "fwd=stale" in view.page.cache_status or (expects_copy and "fwd=uri-miss" in view.page.cache_status)
 
-    def _add_fault(self, kind, click, detail):
+    def _add_fault(self, kind, click, cause):
+        """Counts a fault, whose cause is a response or an exception."""
         self.faults[kind] += 1
+        detail = f"{click.path}: {cause!r}" if isinstance(cause, Exception) else cause
         self._log(click, f"FAULT ({kind}) {detail}")
+        faults.keep(self.site.logs, f"{kind}, for the {click.person.role} at {click.time:.1f} s: {detail}", cause)
 
     def _log(self, click, text):
         with open(self.site.logs / "views.log", "a") as log:
@@ -134,7 +161,7 @@ class Score:
             "requests at the origin": len(origin),
             "rendered pages at the origin": sum(path in pages and status < 500 for path, status in origin),
             "errors during the outage": _share(self.outage_errors),
-            **{kind: self.faults[kind] for kind in (ERRORS, OUTDATED, LEAKS)},
+            **{kind: self.faults[kind] for kind in (ERRORS, BROKEN_OFF, OUTDATED, LEAKS)},
             "CPU time": f"{self.cpu_seconds:.1f} s",
             "memory": f"{self.memory_mib:.0f} MiB",
         }
@@ -143,7 +170,7 @@ class Score:
         """Yields the reasons why the day has failed or has proved nothing."""
         for kind in (LEAKS, DAMAGED, ERRORS, HELD_ERRORS):
             if self.faults[kind]:
-                yield f"{kind}: {self.faults[kind]}; search for FAULT in {self.site.logs}/views.log"
+                yield f"{kind}: {self.faults[kind]}; see {self.site.logs}/faults.log"
         if not any(status >= 500 for _, status in self._origin_requests()):
             yield "the outage caused no errors at the origin"
 

@@ -6,11 +6,15 @@ from dataclasses import dataclass, field
 from ipaddress import IPv4Network
 
 from day import content
+from day.gateway import ARCHIVES
 
 # RFC 2544 reserves these addresses for benchmarks. A cache might trust visitors with loopback or private addresses.
 NETWORK = IPv4Network("198.18.0.0/15")
 
-GUEST, CRAWLER, CUSTOMER, EDITOR = "guest", "crawler", "customer", "editor"
+GUEST, CRAWLER, SCANNER, CUSTOMER, EDITOR = "guest", "crawler", "scanner", "customer", "editor"
+# The scanner is four times as fast as the origin allows, and needs some seconds to use up the allowed burst.
+PROBES_PER_SECOND = 40
+MIN_SCAN_SECONDS = 15
 RETURNING_SHARE = 0.3
 CAMPAIGN_SHARE = 0.2
 DOWNLOAD_SHARE = 0.05
@@ -47,6 +51,15 @@ def plan(site, seconds, day=0):
         *_guests(site, seconds, addresses, day),
     ]
     return sorted((click for click in clicks if click.time < seconds), key=lambda click: click.time)
+
+
+def scan(seconds):
+    """Returns the requests of a scanner that looks for forgotten backups around the time of the second edit."""
+    scanner = Person(SCANNER, str(NETWORK[-3]))
+    probes = round(max(MIN_SCAN_SECONDS, 0.15 * seconds) * PROBES_PER_SECOND)
+    return [
+        Click(0.1 * seconds + number / PROBES_PER_SECOND, scanner, f"{ARCHIVES}/backup-{number}.zip")
+        for number in range(probes)]
 
 
 def _signed_in(person, pages, times):

@@ -9,10 +9,12 @@ from urllib.parse import urlsplit
 
 from application import PASSWORD
 from browser import Browser, Response
-from day.traffic import CRAWLER, CUSTOMER, EDITOR
+from day.traffic import CRAWLER, CUSTOMER, EDITOR, SCANNER
 
 # Chromium opens this many connections to a server that speaks HTTP/1.1.
 CONNECTIONS = 6
+# How long a download waits after its first bytes, so that a cache has filled all buffers before the file changes.
+DOWNLOAD_PAUSE_SECONDS = 2
 CRAWLER_HEADERS = {
     "User-Agent": "Mozilla/5.0 (compatible; ExampleBot/1.0; +https://example.com/bot)",
     "Accept": "*/*",
@@ -53,7 +55,7 @@ class Visitor(Browser):
 
     def view(self, url, recording):
         """Opens a URL. If there is a recording and the page loads, it also sends the recorded requests."""
-        if self.person.role == CRAWLER:
+        if self.person.role in (CRAWLER, SCANNER):
             self.navigation_headers, self.cookies, self.current_page = CRAWLER_HEADERS, {}, None
         elif recording:
             source = "same-origin" if self.current_page else "none"
@@ -91,3 +93,16 @@ class Visitor(Browser):
         """Closes the connections before the server can close them for being idle. They reopen when they are used."""
         for connection in self.connections.queue:
             connection.close()
+
+
+class SlowDownloader(Browser):
+    """A browser that stops reading after the start of a response, and runs an action before it continues."""
+
+    def __init__(self, site, person, action):
+        super().__init__(site.url, address=person.address)
+        self.action = action
+
+    def read_rest(self, reply):
+        time.sleep(DOWNLOAD_PAUSE_SECONDS)
+        self.action()
+        return super().read_rest(reply)
