@@ -239,6 +239,18 @@ class ApplicationPurgesTest {
     }
 
     @Test
+    void aDegradedGhostPageIsNotStored() throws Exception {
+        start("preset: ghost");
+        String fields = "Cache-Control: public, max-age=0 ++ ETag: \"1\" ++ ";
+        reply = response(200, fields + "X-Ghost-Degraded-Render: aborted-get-helper", "no posts");
+        rig.ask("GET", "www.example.com", "/about/");
+        rig.ask("GET", "www.example.com", "/about/");
+        reply = page("recovered");
+
+        assertThat(rig.ask("GET", "www.example.com", "/about/")).endsWith("recovered");
+    }
+
+    @Test
     void theHostsOfAWildcardAreSeparate() throws Exception {
         start("");
         reply = response(200, INVALIDATES_POSTS + " ++ X-Cache-Invalidate: /*", "");

@@ -350,6 +350,10 @@ public final class Storability {
 
     private static @Nullable Reason forbiddenByLifetime(
             ResponseHead response, CacheControl.Response directives, Freshness freshness) {
+        if (response.fields().contains("X-Ghost-Degraded-Render")) {
+            // Ghost sends a page without its posts, but with status 200, if a query is too slow.
+            return Reason.NOT_REUSABLE;
+        }
         boolean cacheable =
                 (freshness.source() != Freshness.Source.HEURISTIC
                                 && freshness.source() != Freshness.Source.NONE)
