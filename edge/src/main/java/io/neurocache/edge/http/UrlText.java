@@ -67,7 +67,7 @@ public final class UrlText {
      * The number of times that a value must alternate between letters and digits to be considered
      * random.
      */
-    private static final int MIN_RANDOM_CHANGES = 4;
+    static final int MIN_RANDOM_CHANGES = 4;
 
     /**
      * Matches an ordinary word in a path segment, together with the separators around it. A group
@@ -134,7 +134,7 @@ public final class UrlText {
         String plain = TrackingParameters.removeFrom(target);
         String path = plain.substring(0, Tokens.indexOf(plain, '?', 0, plain.length()));
         return !of(plain).equals(plain)
-                || Stream.of(UrlPath.decoded(path).split("/", -1)).anyMatch(UrlText::looksRandom);
+                || Stream.of(UrlPath.decoded(path).split("/", -1)).anyMatch(UrlText::isToken);
     }
 
     /**
@@ -196,7 +196,7 @@ public final class UrlText {
         String decoded = UrlPath.decoded(value);
         return !value.isEmpty()
                 && (namesSecret(UrlPath.decoded(name))
-                        || (!VERSIONS.contains(name) && looksRandom(decoded))
+                        || (!VERSIONS.contains(name) && isToken(decoded))
                         || !withoutUser(decoded).equals(decoded)
                         || (decoded.indexOf('=') >= 0 && namesSecret(decoded)));
     }
@@ -234,6 +234,15 @@ public final class UrlText {
      * letters with digits.
      */
     public static boolean looksRandom(String value) {
+        return value.length() >= MIN_RANDOM_CHARS && countChanges(value) >= MIN_RANDOM_CHANGES;
+    }
+
+    private static boolean isToken(String value) {
+        return looksRandom(value) && !Slugs.matches(value);
+    }
+
+    /** Returns how often a value alternates between letters and digits. */
+    static int countChanges(String value) {
         int changes = 0;
         for (int at = 1; at < value.length(); at++) {
             char before = value.charAt(at - 1);
@@ -244,6 +253,6 @@ public final class UrlText {
                 changes++;
             }
         }
-        return value.length() >= MIN_RANDOM_CHARS && changes >= MIN_RANDOM_CHANGES;
+        return changes;
     }
 }
