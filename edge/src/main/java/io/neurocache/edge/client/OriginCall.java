@@ -37,6 +37,17 @@ public interface OriginCall {
     default void waitForClient() {}
 
     /**
+     * Sets the call's priority in an origin's queue, for a call that is not simply the request of
+     * the client that waits for it. By default, the priority follows from the request itself.
+     */
+    default void prioritize(Priority priority) {}
+
+    /** Returns whether the call is waiting for its turn under {@code max-requests}. */
+    default boolean isQueued() {
+        return false;
+    }
+
+    /**
      * Sends part of the request body and takes ownership of the buffer. The data is accepted even
      * if the call is not {@linkplain #isWritable writable}.
      */
@@ -74,8 +85,8 @@ public interface OriginCall {
 
     /**
      * Cancels the request. The listener receives no further callbacks, and an HTTP/1.1 connection
-     * is not reused. If many requests to the origin were canceled recently, a request that has been
-     * sent in full continues to occupy its slot in the pool until the origin responds.
+     * is not reused. Under {@code max-requests}, or if many requests to the origin were canceled
+     * recently, a request that has been sent in full keeps its slot until the origin responds.
      */
     void cancel();
 }

@@ -40,9 +40,9 @@ public enum Purpose {
 
     /** The ways in which {@code max-requests} applies to a request. */
     public enum Limit {
-        /** The request needs a slot, and competes for it like a visitor's request. */
+        /** The request needs a slot, and waits for one in the order of its {@link Priority}. */
         COUNTS,
-        /** The request takes only a free slot, and loses it to any request that counts. */
+        /** The request takes only a free slot, and fails instead of waiting for one. */
         YIELDS,
         /** The request is sent regardless of the limit. */
         EXEMPT

@@ -33,6 +33,8 @@ import io.neurocache.edge.cache.upstream.UpstreamSelector;
 import io.neurocache.edge.client.OriginFailure;
 import io.neurocache.edge.client.OriginFailure.Kind;
 import io.neurocache.edge.client.OriginListener;
+import io.neurocache.edge.client.Priority;
+import io.neurocache.edge.client.Purpose;
 import io.neurocache.edge.http.ChangeRecord;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.PeerResponseInfo;
@@ -392,6 +394,17 @@ final class Fill implements OriginListener {
         if (state instanceof Starting) {
             send();
         }
+        if (initiator != null) {
+            prioritizeFor(initiator);
+        }
+    }
+
+    /** Lets the fetch queue at a busy origin with the priority of a request that waits for it. */
+    private void prioritizeFor(WaitingRequest waitingRequest) {
+        if (state instanceof AwaitingHead awaiting) {
+            Purpose purpose = waitingRequest.toFetch().purpose();
+            awaiting.call().prioritize(Priority.of(purpose, waitingRequest.head()));
+        }
     }
 
     private void send() {
@@ -544,6 +557,7 @@ final class Fill implements OriginListener {
             waitingRequest.fail(failure, /* isPurged= */ false);
         } else {
             waiting.join(waitingRequest);
+            prioritizeFor(waitingRequest);
             if (validation != null && slowValidationTimer == null) {
                 slowValidationTimer =
                         schedule(this::onSlowValidation, Duration.ofMillis(untilSlowMillis()));
@@ -611,6 +625,7 @@ final class Fill implements OriginListener {
             waitingRequest.cancel();
         } else if (waiting.isDeferring()) {
             waiting.defer(waitingRequest);
+            prioritizeFor(waitingRequest);
             if (isPrefetchFor(waitingRequest)) {
                 waitingRequest.waitsForPrefetch();
                 if (prefetchTimer == null) {
@@ -632,11 +647,19 @@ final class Fill implements OriginListener {
         if (waiting.remove(waitingRequest)) {
             waitingRequest.cancel();
         }
-        if (wasInitiator && (isDetached || !isShared)) {
+        if ((wasInitiator && (isDetached || !isShared)) || isQueuedForNobody()) {
             close(Fill::deliverNothing);
         } else if (wasInitiator) {
             continueUnattended();
         }
+    }
+
+    /** Returns whether the fetch would take a busy origin's time although nobody waits for it. */
+    private boolean isQueuedForNobody() {
+        return state instanceof AwaitingHead awaiting
+                && awaiting.call().isQueued()
+                && waiting.isEmpty()
+                && !request.isPrefetch();
     }
 
     /**

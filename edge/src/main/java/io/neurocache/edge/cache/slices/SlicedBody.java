@@ -508,7 +508,7 @@ public final class SlicedBody implements BodyReader {
 
     /**
      * Returns how many slices may be held concurrently. The limit is at most half of {@code
-     * max-requests}, because a client that used more could have its oldest fetch shed.
+     * max-requests}, so that one download leaves room for other visitors.
      */
     private int maxHeld() {
         int max = request.route() == null ? 0 : request.group().rules().maxRequests();

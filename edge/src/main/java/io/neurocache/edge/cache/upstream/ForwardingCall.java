@@ -1,6 +1,7 @@
 package io.neurocache.edge.cache.upstream;
 
 import io.neurocache.edge.client.OriginCall;
+import io.neurocache.edge.client.Priority;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -12,6 +13,7 @@ abstract class ForwardingCall implements OriginCall {
     private String lastUpstream = "";
     private boolean isPaused;
     private boolean waitsForClient;
+    private @Nullable Priority priority;
 
     /** Sets the call to delegate to, or clears it if {@code next} is null. */
     final void forwardTo(@Nullable OriginCall next) {
@@ -22,6 +24,9 @@ abstract class ForwardingCall implements OriginCall {
         }
         if (next != null && waitsForClient) {
             next.waitForClient();
+        }
+        if (next != null && priority != null) {
+            next.prioritize(priority);
         }
     }
 
@@ -47,6 +52,22 @@ abstract class ForwardingCall implements OriginCall {
         if (target != null) {
             target.waitForClient();
         }
+    }
+
+    /** Keeps the highest priority that it has been given, because clients may share the call. */
+    @Override
+    public final void prioritize(Priority wanted) {
+        if (priority == null || wanted.precedes(priority)) {
+            priority = wanted;
+            if (target != null) {
+                target.prioritize(wanted);
+            }
+        }
+    }
+
+    @Override
+    public final boolean isQueued() {
+        return target != null && target.isQueued();
     }
 
     @Override

@@ -1,11 +1,9 @@
 package io.neurocache.edge.client.pool;
 
 import io.neurocache.edge.client.OriginStats;
-import io.neurocache.edge.client.Purpose;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Tracks the load on one origin address: the requests in progress, the budgets for retries and
@@ -41,12 +39,6 @@ final class AddressLoad {
      */
     private final AtomicLong refilledNanos = new AtomicLong();
 
-    /**
-     * The active transfers that are subject to {@code max-requests}. Access is synchronized on this
-     * object.
-     */
-    private final Slots<Transfer> limited = new Slots<>();
-
     private final AtomicInteger active = new AtomicInteger();
 
     /**
@@ -66,45 +58,10 @@ final class AddressLoad {
         return active.get();
     }
 
-    /** Records the start of a request without checking any limit. */
+    /** Records the start of a request. */
     void start() {
         active.incrementAndGet();
         credit.updateAndGet(old -> Math.min(MAX_CREDIT, old + CREDIT_PER_REQUEST));
-    }
-
-    /**
-     * Tries to admit a transfer under a {@code max-requests} limit. If the limit has been reached,
-     * this method makes room by revoking a transfer that {@linkplain Purpose.Limit#YIELDS yields},
-     * or else a transfer from a client that has far more requests than this transfer's client. A
-     * transfer that yields is admitted only if a slot is already free.
-     *
-     * @param max the limit, which must be positive
-     * @return whether the transfer was admitted, in which case the caller must later call {@link
-     *     #end(Transfer)}
-     */
-    boolean start(Transfer transfer, int max) {
-        synchronized (limited) {
-            if (limited.size() >= max) {
-                Transfer victim = yields(transfer) ? null : victimFor(transfer, max);
-                if (victim == null) {
-                    return false;
-                }
-                limited.remove(victim);
-                victim.revokeLater();
-            }
-            start();
-            limited.add(transfer);
-            return true;
-        }
-    }
-
-    private @Nullable Transfer victimFor(Transfer transfer, int max) {
-        Transfer yielding = limited.oldest(AddressLoad::yields);
-        return yielding != null ? yielding : limited.excess(transfer.client(), max, _ -> true);
-    }
-
-    private static boolean yields(Transfer transfer) {
-        return transfer.caller().purpose().limit() == Purpose.Limit.YIELDS;
     }
 
     /** Records that a call with a {@code max-requests} limit is using this address. */
@@ -119,14 +76,6 @@ final class AddressLoad {
     boolean isLimited(long nowNanos) {
         long last = limitedNanos;
         return last != Long.MIN_VALUE && nowNanos - last < TimeUnit.HOURS.toNanos(1);
-    }
-
-    /** Records the end of a transfer that was admitted by {@link #start(Transfer, int)}. */
-    void end(Transfer transfer) {
-        synchronized (limited) {
-            limited.remove(transfer);
-            end();
-        }
     }
 
     /** Records the end of a request. */

@@ -10,11 +10,9 @@ import io.neurocache.edge.client.pool.PoolPolicy.Relief;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -27,8 +25,8 @@ import org.jspecify.annotations.Nullable;
  * <p>A pool has {@code maxConnections} slots. Each HTTP/1.1 connection occupies a slot, whether it
  * is busy or idle. So does each connection that is being opened for a transfer, and each transfer
  * on a shared HTTP/2 or HTTP/3 connection. A long-lived transfer, such as a WebSocket, gives up its
- * slot and counts as a <i>stream</i> instead. The queue and the streams are each limited by a
- * {@link Budget}.
+ * slot and counts as a <i>stream</i> instead. The streams are limited by a {@link Budget}, and
+ * other transfers wait in a {@link FairQueue}.
  *
  * <p>Any client may take slots as long as some are free. Once transfers have to wait, {@link
  * PoolPolicy} divides the slots fairly among the clients.
@@ -62,9 +60,6 @@ final class ConnectionPool implements ConnectionOwner {
                     false,
                     true);
 
-    /** A queued transfer's account in the queue budget, and the timer that limits its wait. */
-    private record Waiter(Budget.Account place, Future<?> deadline) {}
-
     private final ConnectionContext context;
     private final Pooling limits;
     private final EventLoop loop;
@@ -84,8 +79,7 @@ final class ConnectionPool implements ConnectionOwner {
     /** The transfers that hold slots. Any other occupied slots belong to idle connections. */
     private final Slots<Transfer> slots = new Slots<>();
 
-    private final Budget queuePlaces;
-    private final Map<Transfer, Waiter> waiting = new LinkedHashMap<>();
+    private final FairQueue waiting;
     private final Budget streamPlaces = new Budget(MAX_STREAMS);
     private final Map<Transfer, Budget.Account> streams = new HashMap<>();
     private final Map<Transfer, ConnectAttempt> openings = new HashMap<>();
@@ -116,7 +110,7 @@ final class ConnectionPool implements ConnectionOwner {
         this.connector = connector;
         this.counters = counters;
         this.onUnused = onUnused;
-        this.queuePlaces = new Budget(limits.maxWaiting());
+        this.waiting = new FairQueue(limits);
     }
 
     Connector connector() {
@@ -199,7 +193,7 @@ final class ConnectionPool implements ConnectionOwner {
     }
 
     private void takeSlot(Transfer transfer) {
-        stopWaiting(transfer);
+        waiting.remove(transfer);
         open++;
         slots.add(transfer);
     }
@@ -215,10 +209,10 @@ final class ConnectionPool implements ConnectionOwner {
      * Closes one idle connection to free its slot. Returns false if the transfer still has to wait.
      */
     private boolean evictFor(Transfer transfer) {
-        boolean wasWaiting = waiting.containsKey(transfer);
+        boolean wasWaiting = waiting.contains(transfer);
         idle.getLast().close();
         // Closing a connection starts queued transfers, which may include this one.
-        boolean hasStarted = wasWaiting && !waiting.containsKey(transfer);
+        boolean hasStarted = wasWaiting && !waiting.contains(transfer);
         return hasStarted || tryStart(transfer, /* mayEvict= */ false);
     }
 
@@ -289,7 +283,7 @@ final class ConnectionPool implements ConnectionOwner {
     }
 
     boolean isQueueFull() {
-        return queuePlaces.available() == 0;
+        return waiting.isFull();
     }
 
     /**
@@ -303,7 +297,7 @@ final class ConnectionPool implements ConnectionOwner {
             requestEnded(false);
             return;
         }
-        stopWaiting(transfer);
+        waiting.remove(transfer);
     }
 
     /**
@@ -344,7 +338,7 @@ final class ConnectionPool implements ConnectionOwner {
                 && connection.suits(next)
                 && (connection.isReservedFor(null)
                         || connection.isReservedFor(next.reservation()))) {
-            stopWaiting(next);
+            waiting.remove(next);
             reuse(connection, next);
             return;
         }
@@ -409,8 +403,8 @@ final class ConnectionPool implements ConnectionOwner {
     }
 
     private void failWaiting(FailedAttempt failure, Predicate<Transfer> isAffected) {
-        List<Transfer> failing = waiting.keySet().stream().filter(isAffected).toList();
-        failing.forEach(this::stopWaiting);
+        List<Transfer> failing = waiting.transfers().stream().filter(isAffected).toList();
+        failing.forEach(waiting::remove);
         failing.forEach(transfer -> transfer.owner().onFailure(failure));
     }
 
@@ -520,26 +514,13 @@ final class ConnectionPool implements ConnectionOwner {
         long millis = limits.waitTimeout().toMillis();
         Runnable late =
                 () -> reject(transfer, "no connection became available within " + millis + " ms");
-        Budget.Account place = queuePlaces.open(transfer.client(), full);
-        waiting.put(
-                transfer, new Waiter(place, loop.schedule(late, millis, TimeUnit.MILLISECONDS)));
-        if (!place.charge(1)) {
-            full.run();
-        }
+        waiting.add(transfer, loop, full, late);
         makeRoomLater();
     }
 
     private void reject(Transfer transfer, String detail) {
-        stopWaiting(transfer);
+        waiting.remove(transfer);
         transfer.owner().onFailure(FailedAttempt.unconnected(Kind.OVERLOADED, detail));
-    }
-
-    private void stopWaiting(Transfer transfer) {
-        Waiter waiter = waiting.remove(transfer);
-        if (waiter != null) {
-            waiter.place.close();
-            waiter.deadline.cancel(false);
-        }
     }
 
     private void makeRoomLater() {
@@ -590,6 +571,6 @@ final class ConnectionPool implements ConnectionOwner {
     }
 
     private @Nullable Transfer nextWaiting() {
-        return waiting.isEmpty() ? null : PoolPolicy.nextInLine(waiting.keySet(), slots);
+        return waiting.isEmpty() ? null : PoolPolicy.nextInLine(waiting.transfers(), slots);
     }
 }

@@ -34,6 +34,8 @@ import org.jspecify.annotations.Nullable;
  * already sent, the call moves on only if the method is idempotent (RFC 9110 §9.2.2), no body was
  * sent, and the retry budget in {@link AddressLoad} allows it.
  *
+ * <p>Under {@code max-requests}, each attempt first needs a {@link LimitedSlot}.
+ *
  * <p>If all servers have gone down only recently, they are probably restarting, so the call waits
  * in {@link RestartWaits} and then starts over.
  *
@@ -75,6 +77,9 @@ final class FailoverCall extends PooledCall {
      */
     private @Nullable AddressLoad load;
 
+    /** The current attempt's slot under {@code max-requests}, or null if it has not needed one. */
+    private @Nullable LimitedSlot slot;
+
     /** The time when the first attempt on the current server began. */
     private long startNanos;
 
@@ -113,7 +118,8 @@ final class FailoverCall extends PooledCall {
             TcpConnector.Resources tcp,
             FailureLog failures,
             Map<String, OriginWork> work,
-            RestartWaits restarts) {}
+            RestartWaits restarts,
+            RequestLimits limits) {}
 
     /**
      * Creates a call, which the caller must then start.
@@ -156,24 +162,13 @@ final class FailoverCall extends PooledCall {
             var _ = awaited.firstLookup.thenRunAsync(this::resolved, loop);
             return;
         }
+        if (slot == null && maxRequests() > 0) {
+            acquireSlot();
+            return;
+        }
         if (load == null) {
-            int max = maxRequests();
-            if (max > 0) {
-                context.origins().load(address.withoutPath()).limited(nanoTime());
-            }
-            AddressLoad next = context.origins().load(address);
-            if (max == 0) {
-                next.start();
-            } else if (!next.start(transfer, max)) {
-                String detail =
-                        "the origin has reached its limit of "
-                                + max
-                                + " concurrent requests (max-requests)";
-                servers.removeIf(other -> other.origin.equals(server.origin));
-                reject(Kind.OVERLOADED, detail);
-                return;
-            }
-            load = next;
+            load = context.origins().load(address);
+            load.start();
             server.active.incrementAndGet();
             startNanos = nanoTime();
         }
@@ -207,6 +202,61 @@ final class FailoverCall extends PooledCall {
             next();
             acquire(false);
         }
+    }
+
+    /** Continues the attempt as soon as one of its origins is below {@code max-requests}. */
+    private void acquireSlot() {
+        servers.addFirst(server);
+        // A client whose session lives on one server has to wait for that server.
+        boolean isBound = LoadBalancer.bindsClient(group.rules(), transfer.caller());
+        List<OriginServer> candidates =
+                servers.stream()
+                        .filter(each ->
+                                each.equals(server) || (!isBound && each.rank(nanoTime()) == 0))
+                        .toList();
+        for (OriginServer each : candidates) {
+            context.origins().load(each.origin.address.withoutPath()).limited(nanoTime());
+        }
+        slot = new LimitedSlot(context, loop, transfer, maxRequests(), candidates);
+        OriginServer free = slot.tryAcquire();
+        if (free != null) {
+            continueAt(free);
+        } else if (transfer.caller().purpose().limit() == Purpose.Limit.YIELDS) {
+            rejectAtLimit("this request does not wait");
+        } else {
+            slot.await(granted -> continueAt(bestBeside(granted)), this::rejectAtLimit);
+        }
+    }
+
+    /**
+     * Returns the best untried server of a server's origin. Their load and health may have changed
+     * while the call was waiting.
+     */
+    private OriginServer bestBeside(OriginServer granted) {
+        return selectServers().stream()
+                .filter(each -> each.origin.equals(granted.origin) && servers.contains(each))
+                .findFirst()
+                .orElse(granted);
+    }
+
+    private void continueAt(OriginServer chosen) {
+        servers.remove(chosen);
+        servers.addFirst(chosen);
+        next();
+        acquire(false);
+    }
+
+    private void rejectAtLimit(String reason) {
+        servers.clear();
+        reject(
+                Kind.OVERLOADED,
+                "the origin has reached its limit of %d concurrent requests (max-requests), and %s"
+                        .formatted(maxRequests(), reason));
+    }
+
+    @Override
+    public boolean isQueued() {
+        return slot != null && slot.isWaiting();
     }
 
     private int maxRequests() {
@@ -529,13 +579,13 @@ final class FailoverCall extends PooledCall {
         }
         if (load != null) {
             server.active.decrementAndGet();
-        }
-        if (load != null && maxRequests() > 0) {
-            load.end(transfer);
-        } else if (load != null) {
             load.end();
+            load = null;
         }
-        load = null;
+        if (slot != null) {
+            slot.close();
+            slot = null;
+        }
     }
 
     @Override
@@ -548,7 +598,9 @@ final class FailoverCall extends PooledCall {
 
     @Override
     boolean takeCancellation() {
-        return load == null || load.takeCancellation(nanoTime());
+        // Most origins keep working on a canceled request, so it has to keep counting toward
+        // max-requests.
+        return slot == null && (load == null || load.takeCancellation(nanoTime()));
     }
 
     private OriginStats stats() {

@@ -80,10 +80,15 @@ final class LoadBalancer {
      * requests are balanced by load.
      */
     private static @Nullable String key(OriginRules rules, RequestHead head, Caller caller) {
-        if (caller.login() != null || rules.balance() == OriginRules.Balance.CLIENT) {
+        if (bindsClient(rules, caller)) {
             return caller.client().toString();
         }
         return rules.balance() == OriginRules.Balance.URL ? head.target() : null;
+    }
+
+    /** Returns whether all requests of the caller's client have to go to the same server. */
+    static boolean bindsClient(OriginRules rules, Caller caller) {
+        return caller.login() != null || rules.balance() == OriginRules.Balance.CLIENT;
     }
 
     private static <T> List<T> order(

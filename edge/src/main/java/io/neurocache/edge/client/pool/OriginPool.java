@@ -89,7 +89,8 @@ public final class OriginPool implements OriginClient, AutoCloseable {
                         tcp,
                         new FailureLog(ticker::nanoTime),
                         new ConcurrentHashMap<>(),
-                        new RestartWaits());
+                        new RestartWaits(),
+                        new RequestLimits(options.pooling()));
         this.sweepLoop = group.next();
         this.sweepNanos = rules.probeInterval().toNanos();
     }
@@ -155,6 +156,7 @@ public final class OriginPool implements OriginClient, AutoCloseable {
     public void configure(List<OriginGroup> groups) {
         groups.forEach(this::warnIfUnsigned);
         configured = groups;
+        calls.limits().configure(groups);
         if (hasHealthPaths()) {
             startSweeps();
         }

@@ -1,5 +1,6 @@
 package io.neurocache.edge.client.pool;
 
+import io.neurocache.edge.client.Priority;
 import io.neurocache.edge.client.pool.Connector.Sharing;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
@@ -84,22 +85,25 @@ final class PoolPolicy {
     }
 
     /**
-     * Returns the next request to serve, or null if none is waiting. Clients that hold the fewest
-     * slots have priority, and the oldest of their requests is chosen. This method takes linear
-     * time.
+     * Returns the next request to serve, or null if none is waiting. Among the requests with the
+     * highest priority, it is the oldest one of the clients that hold the fewest slots. This method
+     * takes linear time.
      *
      * @param waiting the waiting requests, oldest first
      */
     static <T extends Slots.Holder> @Nullable T nextInLine(Iterable<T> waiting, Slots<T> slots) {
         T next = null;
+        Priority highest = Priority.CRAWLER;
         int fewest = Integer.MAX_VALUE;
         for (T each : waiting) {
+            Priority priority = each.priority();
             int held = slots.heldBy(each.client());
-            if (held < fewest) {
+            if (priority.precedes(highest) || (priority == highest && held < fewest)) {
                 next = each;
+                highest = priority;
                 fewest = held;
             }
-            if (held == 0) {
+            if (held == 0 && priority == Priority.VISITOR) {
                 break;
             }
         }

@@ -9,6 +9,7 @@ import io.neurocache.edge.client.OriginFailure;
 import io.neurocache.edge.client.OriginFailure.Kind;
 import io.neurocache.edge.client.OriginListener;
 import io.neurocache.edge.client.OriginStats;
+import io.neurocache.edge.client.Priority;
 import io.neurocache.edge.client.message.RequestWriter;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.RequestHead;
@@ -219,6 +220,11 @@ abstract class PooledCall implements OriginCall, Transfer.Owner {
     @Override
     public void waitForClient() {
         transfer.waitForClient();
+    }
+
+    @Override
+    public void prioritize(Priority priority) {
+        transfer.setPriority(priority);
     }
 
     @Override

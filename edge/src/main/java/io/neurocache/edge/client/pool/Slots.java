@@ -1,5 +1,6 @@
 package io.neurocache.edge.client.pool;
 
+import io.neurocache.edge.client.Priority;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
@@ -27,6 +28,12 @@ final class Slots<T extends Slots.Holder> {
          * from any thread.
          */
         Object client();
+
+        /**
+         * Returns the request's priority in a queue. Once the request is queued, this method may be
+         * called from any thread.
+         */
+        Priority priority();
 
         /** Returns whether the request has a connection, and already had it at the given time. */
         boolean wasConnectedAt(long nanos);

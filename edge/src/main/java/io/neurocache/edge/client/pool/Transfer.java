@@ -6,6 +6,7 @@ import io.netty.channel.EventLoop;
 import io.neurocache.edge.client.Caller;
 import io.neurocache.edge.client.OriginFailure;
 import io.neurocache.edge.client.OriginListener;
+import io.neurocache.edge.client.Priority;
 import io.neurocache.edge.client.message.RequestWriter;
 import io.neurocache.edge.client.message.ResponseFraming;
 import io.neurocache.edge.http.Fields;
@@ -158,6 +159,9 @@ final class Transfer implements Slots.Holder {
     /** Whether the current attempt has sent the request headers and can therefore send the body. */
     private boolean sending;
 
+    /** The priority in a queue, or null if it has been neither set nor needed yet. */
+    private volatile @Nullable Priority priority;
+
     private int status;
     private boolean waitsForClient;
     private boolean paused;
@@ -223,6 +227,20 @@ final class Transfer implements Slots.Holder {
     @Override
     public Object client() {
         return caller.client();
+    }
+
+    @Override
+    public Priority priority() {
+        Priority known = priority;
+        if (known == null) {
+            known = Priority.of(caller.purpose(), head);
+            priority = known;
+        }
+        return known;
+    }
+
+    void setPriority(Priority next) {
+        priority = next;
     }
 
     /** Returns whether the request has no side effects and may be retried on another connection. */
@@ -326,6 +344,15 @@ final class Transfer implements Slots.Holder {
      */
     boolean isHeldUp(long nanos) {
         return paused && (waitsForClient || hasLasted(pausedAtNanos + nanos));
+    }
+
+    /**
+     * Returns whether the client decides how long the attempt lasts, so that closing it would
+     * really free the origin. This is true of streams, unfinished uploads, and responses that are
+     * {@linkplain #isHeldUp held up}.
+     */
+    boolean isKeptOpen(long nanos) {
+        return exchange != null && (exchange.isStream || !bodyEnded || isHeldUp(nanos));
     }
 
     long connectedForNanos() {

@@ -17,7 +17,8 @@
  *       PeerConnections} holds the state that the calls to peers share.
  *   <li>A <b>pool</b> ({@link ConnectionPool}) owns the connections from one event loop to one
  *       server. It decides which transfer uses which connection, and when. These decisions are
- *       implemented as pure functions in {@link PoolPolicy}.
+ *       implemented as pure functions in {@link PoolPolicy}. A {@link RequestLimit} applies the
+ *       same queue to all of an origin's pools together.
  *   <li>A <b>connection</b> ({@link OriginConnection}, {@link SharedConnection}) owns a socket and
  *       its streams, and implements one protocol. Connections are opened by a {@link Connector}.
  *   <li>A <b>transfer</b> ({@link Transfer}) owns the request's buffers and the listener. While it

@@ -313,7 +313,7 @@ class AuditTest {
     }
 
     @Test
-    void anExtraRequestGivesUpItsSlotToAVisitor() throws IOException {
+    void aVisitorWaitsForTheSlotOfAnExtraRequest() throws IOException {
         page = AuditTest::greeting;
         renderingTime = Duration.ofSeconds(1);
         start(rule -> rule.with(RouteKey.MAX_REQUESTS, 1).with(RouteKey.OBSERVE, true));
@@ -329,7 +329,7 @@ class AuditTest {
         }
         var call = edge.begin("GET", "/", "", "Cookie", "user=jane");
         edge.pass(Duration.ofMillis(100));
-        assertThat(origin.requests().getLast().field("Cookie")).isEqualTo("user=jane");
+        assertThat(origin.requests().getLast().field("User-Agent")).endsWith("NeuroCache");
         assertThat(call.get().statusCode()).isEqualTo(200);
         // Let the check of the last response finish before the edge is closed.
         edge.pass(Duration.ofSeconds(15));

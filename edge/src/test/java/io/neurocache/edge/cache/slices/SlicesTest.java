@@ -260,7 +260,7 @@ class SlicesTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"25, true", "35, false"})
+    @CsvSource({"35, true", "55, false"})
     void startedDownloadWaitsForAnOriginSlot(int seconds, boolean isCompleted) throws Exception {
         startWithMaxRequests(1);
         assertRange(1, 0, SLICE);

@@ -51,8 +51,8 @@ final class OriginRig implements AutoCloseable {
     private volatile @Nullable SocketChannel lastSocket;
     private volatile boolean hasDescriptors = true;
 
-    private OriginRig(OriginOptions options, boolean epoll, int maxSockets) {
-        group = IoThreads.start(epoll ? Transport.BEST : Transport.NIO, 1).group();
+    private OriginRig(OriginOptions options, boolean epoll, int maxSockets, int loops) {
+        group = IoThreads.start(epoll ? Transport.BEST : Transport.NIO, loops).group();
         try {
             pool = new OriginPool(group, () -> newSocket(epoll), maxSockets, options);
             pool.prepareTls(Set.of(TlsSettings.DEFAULT));
@@ -70,11 +70,16 @@ final class OriginRig implements AutoCloseable {
     }
 
     static OriginRig with(OriginOptions options, int maxSockets) {
-        return new OriginRig(options, EPOLL, maxSockets);
+        return new OriginRig(options, EPOLL, maxSockets, 1);
+    }
+
+    /** Creates a rig whose calls take turns using several event loops. */
+    static OriginRig withLoops(int loops) {
+        return new OriginRig(OriginOptions.defaults(), EPOLL, Integer.MAX_VALUE, loops);
     }
 
     static OriginRig nio() {
-        return new OriginRig(OriginOptions.defaults(), false, Integer.MAX_VALUE);
+        return new OriginRig(OriginOptions.defaults(), false, Integer.MAX_VALUE, 1);
     }
 
     static RequestHead get(String target) {

@@ -7,6 +7,7 @@ import io.neurocache.base.FetchCost;
 import io.neurocache.edge.client.OriginCall;
 import io.neurocache.edge.client.OriginOptions;
 import io.neurocache.edge.client.OriginStats;
+import io.neurocache.edge.http.address.OriginAddress;
 import io.neurocache.edge.model.config.OriginGroup;
 import io.neurocache.edge.model.config.OriginRules;
 import io.neurocache.edge.model.config.OriginSite;
@@ -173,24 +174,56 @@ class OriginSharesIT {
             send("greedy", "/upload");
         }
         awaitArrived(callsWithoutLimit);
+        group = limitedTo(8, origin.address());
+        for (int i = 0; i < 9; i++) {
+            send("greedy", "/upload");
+        }
+        awaitArrived(callsWithoutLimit + 8);
+
+        assertEquals("ok", send("visitor", "/page").await().text());
+        assertEquals(1, overloaded());
+    }
+
+    @Test
+    void maxRequestsHoldsAcrossEventLoops() {
+        var working = new AtomicInteger();
+        var peak = new AtomicInteger();
+        FakeOrigin.Script script =
+                FakeOrigin.each((_, with) -> {
+                    peak.accumulateAndGet(working.incrementAndGet(), Math::max);
+                    finish.acquire();
+                    working.decrementAndGet();
+                    with.send("HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\nok");
+                });
+        try (OriginRig wide = OriginRig.withLoops(4);
+                FakeOrigin busy = FakeOrigin.start(script)) {
+            group = limitedTo(3, busy.address());
+            List<RecordedCall> burst = new ArrayList<>();
+            for (int i = 0; i < 200; i++) {
+                burst.add(wide.call(group).from(i % 7).send(OriginRig.get("/"), 0));
+            }
+            OriginRig.await(
+                    "all calls are running or queued",
+                    () -> wide.counters().holding.sum() == 200 && working.get() >= 3);
+            finish.release(200);
+
+            burst.forEach(call -> assertEquals("ok", call.await().text()));
+            assertEquals(3, peak.get());
+        }
+    }
+
+    private OriginGroup limitedTo(int max, OriginAddress address) {
         OriginRules rules =
                 new OriginRules(
                         OriginRules.Balance.FIRST,
                         List.of(),
-                        8,
+                        max,
                         minute,
                         null,
                         StaticSite.OFF,
                         OriginRules.Http2.OFF,
                         FetchCost.DEFAULT);
-        group = new OriginGroup(group.addresses(), minute, minute, "", rules, OriginSite.NONE);
-        for (int i = 0; i < 9; i++) {
-            send("greedy", "/upload");
-        }
-        OriginRig.await("one call too many", () -> overloaded() == 1);
-
-        assertEquals("ok", send("visitor", "/page").await().text());
-        assertEquals(2, overloaded());
+        return new OriginGroup(List.of(address), minute, minute, "", rules, OriginSite.NONE);
     }
 
     @ParameterizedTest

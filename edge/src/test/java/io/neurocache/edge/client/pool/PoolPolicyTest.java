@@ -2,6 +2,7 @@ package io.neurocache.edge.client.pool;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.neurocache.edge.client.Priority;
 import io.neurocache.edge.client.pool.Connector.Sharing;
 import io.neurocache.edge.client.pool.PoolPolicy.Relief;
 import java.util.List;
@@ -24,6 +25,14 @@ class PoolPolicyTest {
         @Override
         public Object client() {
             return text.substring(0, 1);
+        }
+
+        @Override
+        public Priority priority() {
+            if (text.contains("crawler")) {
+                return Priority.CRAWLER;
+            }
+            return text.contains("background") ? Priority.BACKGROUND : Priority.VISITOR;
         }
 
         @Override
@@ -93,11 +102,14 @@ class PoolPolicyTest {
             delimiter = '|',
             textBlock =
                     """
-                    # holders | waiting | index of the next
-                    a a b b   | a b     | 0
-                    a a a b   | a b b   | 1
-                    a a a b   | a b c d | 2
-                    a a a a   | a a     | 0
+                    # holders | waiting                  | index of the next
+                    a a b b   | a b                      | 0
+                    a a a b   | a b b                    | 1
+                    a a a b   | a b c d                  | 2
+                    a a a a   | a a                      | 0
+                    a a a a   | b:crawler c:background a | 2
+                    a a a a   | b:crawler a:background   | 1
+                    a a a b   | a:crawler b:crawler      | 1
                     """)
     void theClientWithTheFewestSlotsIsNext(String holders, String waiting, int expected) {
         List<Request> queue = requests(waiting);
