@@ -10,7 +10,6 @@ import io.neurocache.edge.model.tls.ServerCertificates;
 import io.neurocache.neurod.cluster.ClusterConfig;
 import io.neurocache.neurod.cluster.ConfigGate;
 import io.neurocache.neurod.cluster.RaftSettings;
-import io.neurocache.neurod.common.config.Acme;
 import io.neurocache.neurod.common.config.CertificateLoader;
 import io.neurocache.neurod.common.config.ConfigException;
 import io.neurocache.neurod.common.config.Nodes;
@@ -467,13 +466,15 @@ final class Reloader {
 
     /**
      * Writes the cluster's ACME certificates for the given sites to local files, and returns
-     * whether any file changed.
+     * whether any file changed. This does not depend on the {@code acme} setting, because a node
+     * that joins after its removal needs the remaining certificates too.
      */
     private boolean copyCertificates(Origins sites) throws IOException, InterruptedException {
-        Acme acme = sites.acme();
-        return acme != null
+        List<String> hosts =
+                sites.routes().sites().hosts().stream().filter(sites::mayUseAcme).toList();
+        return !hosts.isEmpty()
                 && gate.isCaughtUp()
-                && node.certificateManager.copy(acme, node.raft.security().requireSecret());
+                && node.certificateManager.copy(hosts, node.raft.security().requireSecret());
     }
 
     /**

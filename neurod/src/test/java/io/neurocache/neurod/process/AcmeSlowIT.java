@@ -78,6 +78,10 @@ class AcmeSlowIT {
         return node.log().lines().filter(line -> line.contains(ISSUED)).count();
     }
 
+    private static long reloads(NeurodProcess node) {
+        return node.log().lines().filter(line -> line.contains("active configuration")).count();
+    }
+
     /** Whether a visitor who trusts only the authority gets the page. */
     private static boolean isServed(NeurodProcess node, SSLContext trusting) {
         try {
@@ -270,8 +274,16 @@ class AcmeSlowIT {
                         () -> "the order is logged");
                 assertEquals(1, nodes.stream().mapToLong(AcmeSlowIT::issued).sum());
 
+                writeOrigins(listen, "");
+                for (NeurodProcess node : nodes) {
+                    long before = reloads(node);
+                    node.signal("HUP");
+                    node.await(() -> reloads(node) > before, "acme has left the configuration");
+                    assertTrue(isServed(node, trusting), node::log);
+                }
+
                 // A node that has never served its sites waits for their certificates before it
-                // opens their listeners.
+                // opens their listeners, even if they are no longer renewed.
                 int index = nodes.indexOf(follower);
                 Path data = folder.resolve("node-" + (index + 1));
                 follower.kill();

@@ -28,6 +28,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.Base64;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
@@ -168,7 +169,7 @@ public final class CertificateManager implements ChallengeSource, AutoCloseable 
     }
 
     /**
-     * Writes each of the cluster's certificates to its local file, unless the file is already up to
+     * Writes the cluster's certificate for each host to its local file, unless the file is up to
      * date. If a file cannot be written, the error is logged and the remaining files are still
      * written. This method blocks and must not be called concurrently.
      *
@@ -176,10 +177,11 @@ public final class CertificateManager implements ChallengeSource, AutoCloseable 
      * @throws IOException if this node's Raft server does not respond
      * @throws InterruptedException if the thread is interrupted while waiting
      */
-    public boolean copy(Acme acme, SharedSecret secret) throws IOException, InterruptedException {
+    public boolean copy(Collection<String> hosts, SharedSecret secret)
+            throws IOException, InterruptedException {
         store.setSecret(secret);
         boolean hasNew = false;
-        for (String host : acme.hosts()) {
+        for (String host : hosts) {
             hasNew |= copy(host, store.read(CERTIFICATE + host));
         }
         return hasNew;

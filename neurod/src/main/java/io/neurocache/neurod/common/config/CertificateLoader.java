@@ -162,11 +162,7 @@ public final class CertificateLoader {
     private @Nullable ServerCertificate configured(String host, Origins sites) throws IOException {
         CertificateSource.Files files = sites.certificates().findNamed(host);
         if (files == null) {
-            Acme acme = sites.acme();
-            Path issued = Acme.file(directory, host);
-            return acme != null && acme.hosts().contains(host) && !Files.notExists(issued)
-                    ? PemFiles.read(issued, issued)
-                    : null;
+            return issued(host, sites.acme());
         }
         ServerCertificate certificate = loaded.get(files);
         if (certificate == null) {
@@ -178,6 +174,21 @@ public final class CertificateLoader {
             throw new InvalidCertificateException(mismatch);
         }
         return certificate;
+    }
+
+    /**
+     * Returns the certificate that ACME issued for a host, or null if there is none. If ACME is no
+     * longer configured for the host, the certificate is still used until it expires.
+     */
+    private @Nullable ServerCertificate issued(String host, @Nullable Acme acme)
+            throws IOException {
+        Path file = Acme.file(directory, host);
+        boolean isRenewed = acme != null && acme.hosts().contains(host);
+        if (isRenewed ? Files.notExists(file) : !Files.exists(file)) {
+            return null;
+        }
+        ServerCertificate certificate = PemFiles.read(file, file);
+        return isRenewed || clock.instant().isBefore(certificate.expiresAt()) ? certificate : null;
     }
 
     /**

@@ -112,14 +112,28 @@ public record Origins(
     public String describeCertificate(String host, ServerCertificate used) {
         boolean isOwn = isOwn(used);
         String source = certificate(host);
-        if (acme != null && acme.hosts().contains(host) && isOwn) {
+        boolean isRenewed = acme != null && acme.hosts().contains(host);
+        if (isRenewed && isOwn) {
             return "waiting for a certificate "
                     + source
                     + (acme.dns() == null
                             ? ", which checks DNS and port 80 or 443"
                             : ", which checks a TXT record");
         }
+        if (!isOwn && !isRenewed && mayUseAcme(host)) {
+            return "from ACME, until "
+                    + used.expiresAt()
+                    + "; it will not be renewed unless you restore the acme setting";
+        }
         return source + (isOwn ? ", which browsers do not trust" : ", until " + used.expiresAt());
+    }
+
+    /**
+     * Returns whether a host would use a certificate that the cluster has obtained through ACME,
+     * whether or not ACME is still configured.
+     */
+    public boolean mayUseAcme(String host) {
+        return HostMap.isName(host) && certificates.findNamed(host) == null;
     }
 
     /**

@@ -146,7 +146,7 @@ final class CertificateManagerTest {
         Clock clock = Clock.fixed(day(today), ZoneOffset.UTC);
         try (var manager = new CertificateManager(cluster, directory, clock)) {
             for (int i = 0; i < 6; i++) {
-                manager.copy(acme, SharedSecret.of(List.of(OLD)));
+                manager.copy(acme.hosts(), SharedSecret.of(List.of(OLD)));
                 manager.check(acme, HOST);
             }
             return manager.problem();
@@ -238,9 +238,9 @@ final class CertificateManagerTest {
         store.write("certificate/" + HOST, "a certificate");
         store.write("challenge/" + HOST, "token.key");
         try (CertificateManager manager = start(OLD)) {
-            assertTrue(manager.copy(ACME, SharedSecret.of(List.of(OLD))));
+            assertTrue(manager.copy(ACME.hosts(), SharedSecret.of(List.of(OLD))));
             assertEquals("a certificate", Files.readString(Acme.file(directory, HOST)));
-            assertFalse(manager.copy(ACME, SharedSecret.of(List.of(OLD))));
+            assertFalse(manager.copy(ACME.hosts(), SharedSecret.of(List.of(OLD))));
             assertEquals("token.key", manager.find(HOST));
             assertEquals("", manager.find("other.example.com"));
         }
@@ -366,12 +366,12 @@ final class CertificateManagerTest {
         Files.createDirectories(Acme.file(directory, "a.example.com").resolve("obstacle"));
         Path damaged = Acme.file(directory, "b.example.com");
         try (var manager = new CertificateManager(cluster, directory, Clock.systemUTC())) {
-            assertTrue(manager.copy(acme, secret));
+            assertTrue(manager.copy(acme.hosts(), secret));
             assertEquals(
                     "for c.example.com", Files.readString(Acme.file(directory, "c.example.com")));
 
             Files.write(damaged, new byte[] {-1});
-            assertTrue(manager.copy(acme, secret));
+            assertTrue(manager.copy(acme.hosts(), secret));
             assertEquals("for b.example.com", Files.readString(damaged));
         }
     }
