@@ -33,8 +33,7 @@ final class Slugs {
         List<String> parts = List.of(SEPARATOR.split(EXTENSION.matcher(text).replaceFirst(""), -1));
         List<String> last = parts.subList(Math.max(0, parts.size() - CODE_GROUPS), parts.size());
         // A text with capitals could be Base64, which now and then forms a word by chance. It
-        // hardly
-        // ever forms two words and uses only one kind of separator.
+        // hardly ever forms two words and uses only one kind of separator.
         long words = parts.stream().filter(WORD.asMatchPredicate()).count();
         boolean hasWords =
                 text.chars().anyMatch(Character::isUpperCase)

@@ -79,9 +79,9 @@ class SurrogateControlTest {
                     max-age=60                        | Cache-Control: no-cache="ETag"    | private
                     max-age=60                        | Set-Cookie: a=1                   | set-cookie
                     max-age=60                        | Surrogate-Control: no-store       | no-store
-                    max-age=0                         | Cache-Control: max-age=5          | 304
-                    max-age=soon                      | Cache-Control: max-age=5          | 304
-                    max-age=60; private               | Cache-Control: max-age=5          | 304
+                    max-age=0                         | Cache-Control: max-age=5          | no-freshness-no-validator
+                    max-age=soon                      | Cache-Control: max-age=5          | no-freshness-no-validator
+                    max-age=60; private               | Cache-Control: max-age=5          | no-freshness-no-validator
                     no-store, content="BigPipe/1.0"   | Cache-Control: max-age=5          | no-store
                     no-store                          | Cache-Control: must-understand    | no-store
                     no-store-remote, max-age=60       | Cache-Control: max-age=5          | no-store

@@ -108,7 +108,10 @@ final class Slicing {
         if (length > store.maxBodyBytes(limits)) {
             return Storability.Reason.TOO_LARGE;
         }
-        return mayBeSingleUse(request, response) ? Storability.Reason.FIRST_VISIT : null;
+        // A request is replaced only after an earlier one, so its URL has just worked twice.
+        return !request.isSubstitute() && mayBeSingleUse(request, response)
+                ? Storability.Reason.FIRST_VISIT
+                : null;
     }
 
     /**

@@ -449,7 +449,8 @@ class AuditTest {
             assertThat(origin.requests()).hasSizeLessThanOrEqualTo(i + Math.min(maxExtra, i / 4));
         }
         assertThat(report().counts().worst()).isEqualTo(expected);
-        assertThat(report().counts().checked()).isEqualTo(89);
+        // Every visitor has a cookie, so the first two visits would have been misses.
+        assertThat(report().counts().checked()).isEqualTo(88);
         assertThat(origin.requests()).filteredOn(each -> each.field("Cookie") != null).hasSize(90);
         assertThat(origin.requests())
                 .filteredOn(each -> "de".equals(each.field("Accept-Language")))

@@ -146,6 +146,7 @@ class SlicesTest {
         file.fields = file.fields.replace("max-age=60", "public, max-age=0");
         start();
         assertRange(1, 0, 1);
+        assertRange(1, 0, 1);
         answer =
                 (request, with) -> {
                     if (request.field("X-Visitor") == null) {
@@ -814,8 +815,7 @@ class SlicesTest {
             assertWhole(1, "Accept-Language", "en");
             assertWhole(2, "Accept-Language", "de");
         }
-        // The node learns from its first request that the file varies by language.
-        assertEquals(1 + 24, requests());
+        assertEquals(24, requests());
     }
 
     @Test
