@@ -22,6 +22,7 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -53,6 +54,11 @@ class MaxRequestsTest {
         with.send("HTTP/1.1 200 OK\r\nCache-Control: max-age=600\r\nContent-Length: 0\r\n\r\n");
     }
 
+    @BeforeEach
+    void start() throws IOException {
+        edge = VirtualEdge.start(folder, origin);
+    }
+
     @AfterEach
     void stop() throws IOException {
         try (origin;
@@ -67,13 +73,9 @@ class MaxRequestsTest {
                 .with(RouteKey.MAX_REQUESTS, max);
     }
 
-    private static Routes routes(Rule... rules) {
-        return new Routes(
-                new HostMap<>(Map.of()), List.of(rules), List.of(AddressRange.parse("127.0.0.1")));
-    }
-
-    private void start(Rule... rules) throws IOException {
-        edge = VirtualEdge.start(folder, routes(rules));
+    private void configure(Rule... rules) {
+        List<AddressRange> proxies = List.of(AddressRange.parse("127.0.0.1"));
+        edge.edge().activate(new Routes(new HostMap<>(Map.of()), List.of(rules), proxies));
     }
 
     private Call send(int client, String userAgent, String name) {
@@ -118,7 +120,7 @@ class MaxRequestsTest {
     @ParameterizedTest
     @CsvSource({"8, true", "8, false", "2, true"})
     void allImagesOfAPageArrive(int max, boolean isCached) throws IOException {
-        start(limited("**", max).with(RouteKey.CACHE, isCached));
+        configure(limited("**", max).with(RouteKey.CACHE, isCached));
 
         assertThat(countOk(browse(1, "image", 30))).isEqualTo(30);
         assertThat(peak).hasValue(max);
@@ -126,7 +128,7 @@ class MaxRequestsTest {
 
     @Test
     void aSecondVisitorGoesNextWithoutAbortingTheFirst() throws IOException {
-        start(limited("**", 8));
+        configure(limited("**", 8));
         List<Call> images = browse(1, "image", 30);
         Call page = send(2, BROWSER, "page");
 
@@ -138,7 +140,7 @@ class MaxRequestsTest {
 
     @Test
     void aRequestIsRejectedAfterTenSecondsWithoutProgress() throws IOException {
-        start(limited("**", 8));
+        configure(limited("**", 8));
         List<Call> reports = browse(1, "report", 8);
         Call page = send(2, BROWSER, "page");
 
@@ -153,7 +155,7 @@ class MaxRequestsTest {
 
     @Test
     void noRequestWaitsLongerThanThirtySeconds() throws IOException {
-        start(limited("**", 1));
+        configure(limited("**", 1));
 
         assertThat(countOk(browse(1, "image", 50))).isBetween(30, 31);
     }
@@ -162,7 +164,7 @@ class MaxRequestsTest {
     @ParameterizedTest
     @CsvSource({"40, true", "40, false", "1100, false"})
     void crawlersWaitLast(int crawlers, boolean isCached) throws IOException {
-        start(limited("**", 4).with(RouteKey.CACHE, isCached));
+        configure(limited("**", 4).with(RouteKey.CACHE, isCached));
         crawl(crawlers);
         List<Call> images = browse(1, "image", 12);
 
@@ -175,7 +177,7 @@ class MaxRequestsTest {
 
     @Test
     void aCrawlersFetchMovesUpWhenAVisitorJoinsIt() throws IOException {
-        start(limited("**", 1));
+        configure(limited("**", 1));
         crawl(8);
 
         assertThat(send(1, BROWSER, "old7").get().statusCode()).isEqualTo(200);
@@ -184,7 +186,7 @@ class MaxRequestsTest {
 
     @Test
     void prefetchesWaitBetweenVisitorsAndCrawlers() throws IOException {
-        start(limited("**", 1));
+        configure(limited("**", 1));
         List<Call> crawled = crawl(2);
         edge.edge().prefetch(List.of("prefetched"));
         edge.settle();
@@ -198,7 +200,7 @@ class MaxRequestsTest {
     @ValueSource(booleans = {true, false})
     void aClientThatLeavesFreesItsPlacesButNotTheOriginsWorkers(boolean isCached)
             throws IOException {
-        start(limited("**", 2).with(RouteKey.CACHE, isCached));
+        configure(limited("**", 2).with(RouteKey.CACHE, isCached));
         browse(1, "image", 10).forEach(Call::disconnect);
         edge.settle();
 
@@ -210,7 +212,7 @@ class MaxRequestsTest {
 
     @Test
     void aRouteGetsPartOfTheSitesSlotsEvenWhileTheSiteIsBusy() throws IOException {
-        start(limited("search*", 2), limited("**", 4));
+        configure(limited("search*", 2), limited("**", 4));
         List<Call> images = browse(1, "image", 20);
         List<Call> searches = browse(2, "search", 6);
 
@@ -224,11 +226,11 @@ class MaxRequestsTest {
     @ParameterizedTest
     @CsvSource({"2, 2", "8, 8", "0, 16"})
     void aReloadAppliesToRequestsThatAreAlreadyWaiting(int max, int expected) throws IOException {
-        start(limited("**", 4));
+        configure(limited("**", 4));
         List<Call> images = browse(1, "image", 20);
         passMillis(500);
 
-        edge.edge().activate(routes(limited("**", max)));
+        configure(limited("**", max));
         passMillis(700);
 
         assertThat(working).hasValue(expected);
@@ -239,7 +241,7 @@ class MaxRequestsTest {
     @CsvSource({"FIRST, 5", "LEAST_REQUESTS, 5", "CLIENT, 10"})
     void aRequestTakesTheFirstSlotOfAnyOriginUnlessItsClientIsBound(Balance balance, int seconds)
             throws IOException {
-        start(
+        configure(
                 Rules.of(Glob.of("**"), List.of(origin.address(), second.address()))
                         .with(RouteKey.MAX_REQUESTS, 2)
                         .with(RouteKey.BALANCE, balance));
@@ -254,7 +256,7 @@ class MaxRequestsTest {
 
     @Test
     void streamsCountButOneClientCannotHoldAllSlotsWithThem() throws IOException {
-        start(limited("**", 4));
+        configure(limited("**", 4));
         List<Call> streams = browse(1, "events", 4);
         Call page = send(2, BROWSER, "page");
 
