@@ -119,7 +119,7 @@ final class Lookup {
         this.compressor = compressor;
         this.fills = fills;
         this.hints = hints;
-        this.planner = new FetchPlanner(hints, fills);
+        this.planner = new FetchPlanner(clock, hints, fills);
         this.invalidator = invalidator;
         this.origins = origins;
         this.stalePolicy = stalePolicy;
@@ -137,7 +137,7 @@ final class Lookup {
         long seenIndex = cluster.appliedIndex();
         Acquired acquired = stored.tryAcquire(request);
         if (acquired instanceof ObjectRef object && request.mayGet(object.head())) {
-            if (fills.mustFetchWhole(request.head(), object.head())) {
+            if (fills.mustFetchWhole(request.key(), request.head(), object.head())) {
                 object.close();
                 absent(exchange, request, attempt, Miss::start);
             } else {

@@ -153,7 +153,7 @@ final class Miss implements WaitingRequest, SlicedBody.Owner {
         this.stored = stored;
         this.fills = fills;
         this.hints = hints;
-        this.planner = new FetchPlanner(hints, fills);
+        this.planner = new FetchPlanner(clock, hints, fills);
         this.invalidator = invalidator;
         this.uploads = uploads;
         this.backoff = backoff;
@@ -454,7 +454,7 @@ final class Miss implements WaitingRequest, SlicedBody.Owner {
 
     @Override
     public void serve(FillResult result) {
-        if (fills.mustFetchWhole(head(), result.response().head())) {
+        if (fills.mustFetchWhole(key(), head(), result.response().head())) {
             // The fill was started for a range, or by a peer that cannot store the file whole.
             exchange.onLoop(result.response()::release);
             retry();

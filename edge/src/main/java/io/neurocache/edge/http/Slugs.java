@@ -8,8 +8,8 @@ import java.util.regex.Pattern;
  * hyphens. In doubt it decides for a token, because that mistake only costs cache hits.
  */
 final class Slugs {
-    /** The length from which a single part can be a token, as in {@code invite-a8f3k2m9x1}. */
-    private static final int MIN_RANDOM_PART_CHARS = 10;
+    /** The length from which a single part can be a token, as in {@code invite-a8f3k2}. */
+    private static final int MIN_RANDOM_PART_CHARS = 6;
 
     /** The number of equally long parts that mark a code, such as {@code x7k2-qmzp-4rt8-b3n1}. */
     private static final int CODE_GROUPS = 4;

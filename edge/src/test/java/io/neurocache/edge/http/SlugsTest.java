@@ -34,6 +34,9 @@ class SlugsTest {
                 "/reset/MQ/cxyzab-9b2f6c1d7e3a4f589b2f6c1d7e3a4f58/",
                 "/aB3dE9-xyz-Q9f2Lk8-m4Zp",
                 "/your-invite-a8f3k2m9x1",
+                "/invoice-8f3a9c2d1",
+                "/reset_9f3a1c_7b2e4d_5a6f8e",
+                "/k3j9x-abq-2m1p8z7-w4r5t6y",
                 "/gift-card-x7k2-qmzp-4rt8-b3n1",
                 "/k7q2x9-m4t8z1b-3n5w",
                 "/?token=thinkpad-x1-carbon-i7-16gb-512gb"

@@ -70,9 +70,8 @@ record ObstacleAdvice(String title, String remedy) {
                     new ObstacleAdvice(
                             "The origin refuses the node's own request",
                             "This is correct for a page that only some visitors may see. If the"
-                                + " page is for everyone, have the origin and its firewall treat"
-                                + " the address 192.88.99.1 and the user agent NeuroCache like any"
-                                + " other visitor.");
+                                + " page is for everyone, exempt the address 192.88.99.1 and the"
+                                + " user agent NeuroCache from rate limits, bans and bot filters.");
             case RULE ->
                     new ObstacleAdvice(
                             "The rule for " + name + " bypasses the cache",

@@ -151,6 +151,11 @@ class ExplainTest {
                             "200\r\nContent-Type: text/event-stream\r\n" + FRESH,
                             ""),
                     Case.of("vary", "Vary", "200\r\nVary: *\r\n" + FRESH, ""),
+                    Case.of(
+                            "degraded",
+                            "X-Ghost-Degraded-Render",
+                            "200\r\nX-Ghost-Degraded-Render: 1\r\n" + FRESH,
+                            ""),
                     Case.of("status", "", "302\r\nLocation: /", ""),
                     Case.of(
                             "set-cookie",

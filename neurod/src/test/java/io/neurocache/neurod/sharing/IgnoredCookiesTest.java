@@ -119,6 +119,16 @@ class IgnoredCookiesTest {
     }
 
     @Test
+    void aRejectedBotDoesNotKeepAPageOutOfTheCache() throws Exception {
+        start("");
+        head = request -> "bot".equals(request.field("User-Agent")) ? "403 No" : STATED;
+        visit("/p", "s=1");
+        assertThat(rig.get("/p?gclid=1", "User-Agent", "bot").statusCode()).isEqualTo(403);
+        assertThat(visit("/p", "s=2")).isEqualTo("/p s=2");
+        assertThat(visit("/p", "s=3")).isEqualTo("/p null");
+    }
+
+    @Test
     void cookiesAreRemovedAgainOnceThatWorks() throws Exception {
         start("");
         head = request -> request.field("Cookie") == null ? PRIVATE : STATED;

@@ -343,6 +343,31 @@ class OwnRequestsTest {
     }
 
     @Test
+    void visitorsValidateAFileThatIsNeverFreshUntilItChanges() throws IOException {
+        String headers = STYLE + "\r\nCache-Control: public, max-age=0";
+        answer(200, headers);
+        visit(2, "/a.css");
+        toVisitor = response(304, OLD, "");
+        assertThat(visit(2, "/a.css")).isEqualTo("node node");
+        assertThat(senders).containsExactly("visitor", "node", "visitor", "visitor");
+
+        toVisitor = response(200, headers, "new");
+        toNode = response(200, headers, "new copy");
+        assertThat(visit(2, "/a.css")).isEqualTo("new new copy");
+    }
+
+    @Test
+    void aDegradedPageOfGhostNeitherReplacesNorRemovesTheCopy() throws IOException {
+        visit(2, "/p");
+        rig.pass(Duration.ofMinutes(3));
+        answer(200, PAGE + "\r\nX-Ghost-Degraded-Render: aborted-get-helper");
+        assertThat(EdgeRig.status(rig.get("/p"))).endsWith("detail=degraded");
+
+        answer(503, PAGE);
+        assertThat(rig.get("/p").statusCode()).isEqualTo(200);
+    }
+
+    @Test
     void concurrentVisitsInAnOutageCostTwoRequests() throws IOException {
         visit(2, "/p");
         rig.pass(Duration.ofMinutes(3));

@@ -101,7 +101,10 @@ enum PrivacyBug implements SimulatedBug {
     FIRST_VISIT_LOSES_ITS_COOKIES(
             2, "edge/cache/Miss.java", "return [isReplaced()] ? fetch.filtered()", "true"),
     ERROR_FOR_THE_NODE_IS_AN_OUTAGE(
-            2, "edge/cache/fill/ResponseRules.java", "return [request.isSubstitute()] &&", "false"),
+            2,
+            "edge/cache/fill/ResponseRules.java",
+            "return [request.isReplacement()] &&",
+            "false"),
     CACHEABLE_PAGE_IS_FORGOTTEN(
             2,
             "edge/cache/fill/KeyHints.java",

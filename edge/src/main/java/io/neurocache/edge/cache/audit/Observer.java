@@ -99,7 +99,7 @@ public final class Observer {
         this.stored = stored;
         this.fills = fills;
         this.hints = hints;
-        this.planner = new FetchPlanner(hints, fills);
+        this.planner = new FetchPlanner(context.clock(), hints, fills);
         this.invalidator = invalidator;
         this.forwarder = forwarder;
         this.auditor = auditor;

@@ -8,6 +8,7 @@ import io.neurocache.edge.cache.upstream.UpstreamSelector;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.rules.CacheKey;
+import io.neurocache.edge.http.rules.Slices;
 import io.neurocache.edge.http.rules.Storability;
 import io.neurocache.edge.http.rules.VaryKey;
 import io.neurocache.edge.model.coherence.Cluster;
@@ -17,12 +18,14 @@ import io.neurocache.edge.model.environment.EdgeContext;
 import io.neurocache.edge.model.exchange.Outcome;
 import io.neurocache.edge.model.insight.EdgeCounters;
 import io.neurocache.edge.model.insight.RequestHistory;
+import io.neurocache.edge.store.Acquired;
 import io.neurocache.edge.store.ObjectRef;
 import io.neurocache.edge.store.ResponseStore;
 import io.neurocache.edge.store.StoredHead;
 import io.neurocache.edge.store.StoredObjects;
 import io.neurocache.edge.store.Variants;
 import io.neurocache.edge.store.compression.Compressor;
+import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -216,16 +219,31 @@ public final class ActiveFills {
         }
         try (ObjectRef stored =
                 variants.acquire(request.key(), request.routeIdentity(), request.head().fields())) {
-            return stored != null && !mustFetchWhole(request.head(), stored.head());
+            return stored != null && !mustFetchWhole(request.key(), request.head(), stored.head());
         }
     }
 
     /**
-     * Returns whether a request must treat a stored response as absent, because the response is
-     * sliced and the request downloads a file that can be fetched in one piece.
+     * Returns whether a request must treat a stored response as absent, because the request
+     * downloads a file that can be fetched in one piece, and only some of its slices are stored.
      */
-    public boolean mustFetchWhole(RequestHead request, StoredHead stored) {
-        return slicing.mustFetchWhole(request, stored);
+    public boolean mustFetchWhole(String key, RequestHead request, StoredHead stored) {
+        return slicing.mustFetchWhole(request, stored) && !hasAllSlices(key, stored);
+    }
+
+    private boolean hasAllSlices(String key, StoredHead stored) {
+        Slices slices = Objects.requireNonNull(stored.slices());
+        for (long position = 0; position < slices.length(); position += slices.sliceBytes()) {
+            Acquired found =
+                    variants.tryAcquire(
+                            slices.at(position).key(key), stored.routeIdentity(), Fields.EMPTY);
+            if (found instanceof ObjectRef slice) {
+                slice.close();
+            } else if (found != Acquired.Nothing.ON_DISK) {
+                return false;
+            }
+        }
+        return true;
     }
 
     /**

@@ -438,7 +438,7 @@ final class Fill implements OriginListener {
     /** Limits a fetch to the initiator's range, if it has one. */
     private FetchRequest withProbe(FetchRequest fetch) {
         WaitingRequest initiator = waiting.initiator();
-        if (initiator == null || initiator.attempts() >= ActiveFills.MAX_ATTEMPTS) {
+        if (initiator == null || initiator.attempts() > ActiveFills.MAX_ATTEMPTS) {
             return fetch;
         }
         RangeProbe probe = RangeProbe.of(initiator.head());
@@ -805,6 +805,9 @@ final class Fill implements OriginListener {
                 close(() -> delivery.serveStale(head.status()));
             }
             case Pass(var reason, var decision) -> {
+                if (validation != null && request.sender().isAnonymous()) {
+                    hints.add(request.key(), Hint.CHANGED);
+                }
                 learn(head, decision);
                 pass(received, reason);
             }
@@ -849,9 +852,10 @@ final class Fill implements OriginListener {
         if (!stale.isRenewed() && updated != null) {
             fallBack();
         }
-        if (!stale.isRenewed() && received.sender(request).isGuest()) {
+        if (!stale.isRenewed() && received.sender(request).isAnonymous()) {
             hints.expect(request.key(), stale.inDoubt());
             if (updated == null) {
+                hints.add(request.key(), Hint.CHANGED);
                 // The copy is still there, so another lookup could get the same 304.
                 close(() -> waiting.takeAll(WaitingRequest::forward, WaitingRequest::retry));
                 return;
@@ -875,15 +879,15 @@ final class Fill implements OriginListener {
             return;
         }
         hints.responded(request.client(), request.sender(), head, decision);
-        if (request.isSubstitute() && decision.terms() == null) {
-            hints.refused(request, head.status());
+        if (request.isReplacement() && decision.terms() == null) {
+            hints.refused(request, head);
         }
-        if (validation == null || isStored || StaleIfError.isServerTrouble(head.status())) {
+        if (validation == null || isStored || StaleIfError.isServerTrouble(head)) {
             return;
         }
         if (decision.removesCopy()) {
             validation.withdraw();
-        } else if (request.sender().isGuest()) {
+        } else if (request.sender().isAnonymous()) {
             hints.expect(request.key(), validation.inDoubt());
         }
     }
@@ -1284,7 +1288,7 @@ final class Fill implements OriginListener {
             case OVER_ALLOWANCE, NOT_ADMITTED -> true;
             case FIRST_VISIT -> !hints.isReplacingSuspended(request.client());
             // The visitor's request follows, and the others can share its result in an outage.
-            default -> request.isSubstitute() && StaleIfError.isServerTrouble(head.status());
+            default -> request.isReplacement() && StaleIfError.isServerTrouble(head);
         };
     }
 
@@ -1348,7 +1352,7 @@ final class Fill implements OriginListener {
 
     /** Returns whether the initiator's own request must follow a response that cannot be stored. */
     private boolean needsFallback(WaitingRequest initiator) {
-        return request.isSubstitute() && !call().isForUpload() && initiator.isReplaced();
+        return request.isReplacement() && !call().isForUpload() && initiator.isReplaced();
     }
 
     /** Closes the fill once the client has received the part of the response that it requested. */
@@ -1421,7 +1425,7 @@ final class Fill implements OriginListener {
      */
     private boolean fallBack() {
         WaitingRequest initiator = waiting.initiator();
-        if (initiator == null || !request.isSubstitute() || !initiator.isReplaced()) {
+        if (initiator == null || !request.isReplacement() || !initiator.isReplaced()) {
             return false;
         }
         waiting.remove(initiator);

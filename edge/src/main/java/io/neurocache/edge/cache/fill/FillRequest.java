@@ -132,7 +132,7 @@ public record FillRequest(
      * Returns whether the origin gets a different request from any that a visitor has sent. Its
      * answer then reaches visitors only if it may be stored.
      */
-    boolean isSubstitute() {
+    boolean isReplacement() {
         Sender sender = sender();
         return sender == Sender.NODE || (isFiltered && sender != Sender.IRRELEVANT);
     }

@@ -12,6 +12,7 @@ import io.neurocache.edge.http.rules.Sender;
 import io.neurocache.edge.http.rules.SharingRules;
 import io.neurocache.edge.http.rules.SharingTerms;
 import io.neurocache.edge.http.rules.Slice;
+import io.neurocache.edge.http.rules.StaleIfError;
 import io.neurocache.edge.http.rules.Storability.Reason;
 import io.neurocache.edge.model.config.Route;
 import io.neurocache.edge.model.environment.SteadyClock;
@@ -89,6 +90,8 @@ public final class KeyHints {
          * the {@link Refusal}, until a cacheable response to a visitor lets the node try again.
          */
         REFUSED,
+        /** A visitor's request has not confirmed the stored copy. */
+        CHANGED,
         /** A body of unknown length turned out to be too large to store. */
         TOO_LARGE,
         /** A fill was stopped because no client read its body. */
@@ -113,7 +116,11 @@ public final class KeyHints {
      * @param visit the {@linkplain Visitor#id ID} of the request that was replaced
      * @param answer what the origin did, or an empty string if the origin is not to blame
      */
-    private record Refusal(long retryNanos, boolean isLasting, long visit, String answer) {}
+    private record Refusal(long retryNanos, boolean isLasting, long visit, String answer) {
+        Refusal until(long nanos) {
+            return new Refusal(nanos, isLasting, visit, answer);
+        }
+    }
 
     private final SteadyClock clock;
     private final ResponseStore store;
@@ -238,10 +245,10 @@ public final class KeyHints {
             refusals.accepted(route.site(), request.key());
             return;
         }
-        allowRetry(request.key());
+        settleFiltering(request);
         if (decision.notStored() != null) {
             String variant = variant(request, route, outlook);
-            if (sender.isGuest() && response.status() < 300) {
+            if (sender.isAnonymous() && response.status() < 300) {
                 reportRefusal(request, route, variant);
             }
             allowRetry(variant);
@@ -254,6 +261,24 @@ public final class KeyHints {
                 && refusal.visit() == served.visitor().id()
                 && !refusal.answer().isEmpty()) {
             refusals.add(route.site(), served.key(), refusal.answer());
+        }
+    }
+
+    /**
+     * Decides whether the origin needs the cookies that a filtered request lacked. That request
+     * still had its visitor's address and headers, so only a success for the same visit shows it.
+     */
+    private void settleFiltering(ClientRequest served) {
+        if (get(served.key(), Hint.REFUSED) instanceof Refusal refusal
+                && refusal.isLasting()
+                && refusal.visit() == served.visitor().id()) {
+            put(
+                    served.key(),
+                    Hint.REFUSED,
+                    refusal.until(clock.nanoTime() + BRIEF.toNanos()),
+                    OF_REFUSALS);
+        } else {
+            allowRetry(served.key());
         }
     }
 
@@ -290,10 +315,13 @@ public final class KeyHints {
         }
     }
 
-    /** Records that a replacement got a response with the given status that cannot be stored. */
-    void refused(FillRequest replacement, int status) {
+    /** Records that a replacement got a response that cannot be stored. */
+    void refused(FillRequest replacement, ResponseHead response) {
+        int status = response.status();
+        // A rate limit needs time to recover, whereas an origin that fails should be spared soon.
+        boolean isLasting = status == 429 || !StaleIfError.isServerTrouble(response);
         String answer = status < 300 ? "a response that cannot be cached" : "status " + status;
-        refused(replacement, answer, /* isLasting= */ status < 500);
+        refused(replacement, answer, isLasting);
     }
 
     /** Records that the origin closed the connection instead of answering a replacement. */
@@ -303,14 +331,17 @@ public final class KeyHints {
 
     /** Stops replacing requests like the given one for a while, because the cache has no room. */
     void suspendReplacing(FillRequest request) {
-        if (request.isSubstitute()) {
+        if (request.isReplacement()) {
             refused(request, "", /* isLasting= */ true);
         }
     }
 
     private void refused(FillRequest replacement, String answer, boolean isLasting) {
         String key = replacement.key();
-        long retryNanos = clock.nanoTime() + (isLasting ? BRIEF : AFTER_ERROR).toNanos();
+        // The refusal of a filtered request may be meant for one visitor; see settleFiltering.
+        Duration pause =
+                !isLasting ? AFTER_ERROR : replacement.own() == null ? Duration.ZERO : BRIEF;
+        long retryNanos = clock.nanoTime() + pause.toNanos();
         long visit = replacement.client().visitor().id();
         put(
                 replacement.own() == null ? key : variant(key, replacement.head().fields()),

@@ -24,7 +24,7 @@ import java.util.regex.Pattern;
 public record Outlook(
         SharingTerms terms, List<String> varied, boolean isHtml, boolean isJson, boolean isApi) {
     /** What the node assumes about an object in a bucket that it has not seen yet. */
-    public static final Outlook NEW_FILE =
+    public static final Outlook NEW_BUCKET_OBJECT =
             new Outlook(
                     new SharingTerms(Sender.NODE, true),
                     List.of(),

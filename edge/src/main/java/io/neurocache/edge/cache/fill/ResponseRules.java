@@ -98,7 +98,7 @@ final class ResponseRules {
         }
         if (facts.mayServeStale(head.status())) {
             // Only an error that a visitor's request has received shows that there is an outage.
-            return request.isSubstitute() && !received.isCopy()
+            return request.isReplacement() && !received.isCopy()
                     ? never(Reason.STATUS, /* removesCopy= */ false)
                     : new ServeStale();
         }
@@ -109,9 +109,7 @@ final class ResponseRules {
         ResponseHead head = received.head();
         Route route = request.client().route();
         if (route != null && route.isForOneClient(head.fields())) {
-            return never(
-                    Reason.VARY,
-                    request.own() != null && !StaleIfError.isServerTrouble(head.status()));
+            return never(Reason.VARY, request.own() != null && !StaleIfError.isServerTrouble(head));
         }
         SharingRules.Decision decision =
                 SharingRules.decide(

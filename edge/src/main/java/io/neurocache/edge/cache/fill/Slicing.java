@@ -109,7 +109,7 @@ final class Slicing {
             return Storability.Reason.TOO_LARGE;
         }
         // A request is replaced only after an earlier one, so its URL has just worked twice.
-        return !request.isSubstitute() && mayBeSingleUse(request, response)
+        return !request.isReplacement() && mayBeSingleUse(request, response)
                 ? Storability.Reason.FIRST_VISIT
                 : null;
     }

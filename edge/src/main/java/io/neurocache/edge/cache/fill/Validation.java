@@ -175,7 +175,7 @@ final class Validation implements AutoCloseable {
         if (!Freshening.validates(notModified, stored)
                 || (route != null && route.isForOneClient(fields))
                 || purgeGuard.tags().length > CacheTag.MAX_TAGS) {
-            if (!received.sender(request).isGuest()) {
+            if (!received.sender(request).isAnonymous()) {
                 stale.discard();
             }
             return null;

@@ -14,7 +14,9 @@ import io.neurocache.edge.http.rules.CacheControl;
 import io.neurocache.edge.http.rules.Sender;
 import io.neurocache.edge.http.rules.SharingRules;
 import io.neurocache.edge.http.rules.Storability;
+import io.neurocache.edge.model.environment.SteadyClock;
 import io.neurocache.edge.store.StoredHead;
+import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,11 +38,19 @@ import org.jspecify.annotations.Nullable;
  * arrives. This class is thread-safe.
  */
 public final class FetchPlanner {
+    /**
+     * How often the node itself validates a copy that is never fresh, which keeps the copy usable
+     * for an outage.
+     */
+    private static final long RENEWAL_MILLIS = Duration.ofHours(1).toMillis();
+
+    private final SteadyClock clock;
     private final KeyHints hints;
     private final ActiveFills fills;
 
     /** Creates a planner that bases its expectations on the given hints and running fills. */
-    public FetchPlanner(KeyHints hints, ActiveFills fills) {
+    public FetchPlanner(SteadyClock clock, KeyHints hints, ActiveFills fills) {
+        this.clock = clock;
         this.fills = fills;
         this.hints = hints;
     }
@@ -61,9 +71,12 @@ public final class FetchPlanner {
         Outlook outlook = outlook(request, stale);
         if (request.isForBucket()) {
             return request.asOwn(
-                    (outlook == null ? Outlook.NEW_FILE : outlook).request(Purpose.REPLACEMENT));
+                    (outlook == null ? Outlook.NEW_BUCKET_OBJECT : outlook)
+                            .request(Purpose.REPLACEMENT));
         }
-        if (outlook == null || !isExpectedToSuit(outlook, request)) {
+        if (outlook == null
+                || !isExpectedToSuit(outlook, request)
+                || onlyNeedsConfirming(request, stale)) {
             return null;
         }
         if (outlook.terms().allowStoringFrom(request.sender())) {
@@ -72,6 +85,18 @@ public final class FetchPlanner {
         CacheRequest own = request.asOwn(outlook.request(Purpose.REPLACEMENT));
         // If the response varies by the visitor's credentials, no anonymous request can stand in.
         return own.isSignedIn() || hints.isRefused(own.key(), own.head().fields()) ? null : own;
+    }
+
+    /**
+     * Returns whether a copy has to be validated on every visit, and has probably not changed. The
+     * visitor's request does that equally well, and does not use up the node's rate limit.
+     */
+    private boolean onlyNeedsConfirming(CacheRequest request, @Nullable StoredHead stale) {
+        return stale != null
+                && !Storability.isEverFresh(stale.freshness())
+                && !stale.freshness().isSoftPurged()
+                && stale.freshness().currentAgeMillis(clock.millis()) < RENEWAL_MILLIS
+                && !hints.has(request.key(), Hint.CHANGED);
     }
 
     private static boolean isExpectedToSuit(Outlook outlook, CacheRequest request) {

@@ -7,6 +7,7 @@ import io.neurocache.edge.cache.purging.Invalidator;
 import io.neurocache.edge.cache.request.CacheRequest;
 import io.neurocache.edge.cache.request.StoredResponses;
 import io.neurocache.edge.cache.request.Throttle;
+import io.neurocache.edge.cache.upstream.ClientRequest;
 import io.neurocache.edge.cache.upstream.SliceTranslator;
 import io.neurocache.edge.cache.upstream.UpstreamSelector;
 import io.neurocache.edge.client.Caller;
@@ -127,7 +128,15 @@ public final class SliceSource {
 
         Visitor visitor =
                 request.own() == null ? exchange.visitor() : exchange.visitor().asStranger();
-        RequestHead shared = upstreams.requests().shared(request.ofSlice(slice).client(visitor));
+        // The response is not stored, so it answers the visitor's request with all of its cookies.
+        ClientRequest complete = request.unfiltered(exchange.request(), visitor);
+        RequestHead shared =
+                upstreams
+                        .requests()
+                        .shared(
+                                complete == null
+                                        ? request.ofSlice(slice).client(visitor)
+                                        : complete);
         SliceTranslator translator = new SliceTranslator(slice, shared, listener);
         RequestHead head = translator.toOrigin();
         Caller caller =

@@ -3,7 +3,7 @@ package io.neurocache.edge.client.pool;
 import io.netty.channel.EventLoop;
 import io.neurocache.edge.client.OriginOptions.Pooling;
 import io.neurocache.edge.client.Priority;
-import java.util.Comparator;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -147,16 +147,15 @@ final class RequestLimit {
     }
 
     /**
-     * Applies a new configuration to the running and waiting transfers. Each of them adopts the
-     * configured limit that is closest to its own, or is freed from its limit if there is none.
+     * Applies a new configuration to the running and waiting transfers. A transfer whose limit no
+     * longer exists adopts the highest one, or is freed from its limit if there is none.
      */
     synchronized void configure(Set<Integer> limits) {
         heldByLimit.clear();
         claims.forEach((transfer, claim) -> {
-            claim.max =
-                    limits.stream()
-                            .min(Comparator.comparingInt(max -> Math.abs(max - claim.max)))
-                            .orElse(Integer.MAX_VALUE);
+            if (!limits.contains(claim.max)) {
+                claim.max = limits.isEmpty() ? Integer.MAX_VALUE : Collections.max(limits);
+            }
             if (!queue.contains(transfer)) {
                 count(claim.max, 1);
             }

@@ -29,11 +29,11 @@ public enum Sender {
     IRRELEVANT;
 
     /** Returns whether the sender is a visitor without credentials. */
-    public boolean isGuest() {
+    public boolean isAnonymous() {
         return this == UNFILTERED || this == ANONYMOUS;
     }
 
     boolean isVisitor() {
-        return this == SIGNED_IN || isGuest();
+        return this == SIGNED_IN || isAnonymous();
     }
 }

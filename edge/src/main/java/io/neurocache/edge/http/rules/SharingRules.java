@@ -76,7 +76,7 @@ public final class SharingRules {
             ResponseTimes times,
             StorePolicy policy) {
         Storability.Decision allowed = Storability.decide(request, response, times, policy);
-        boolean mayRemove = !sender.isVisitor() && !StaleIfError.isServerTrouble(response.status());
+        boolean mayRemove = !sender.isVisitor() && !StaleIfError.isServerTrouble(response);
         if (!(allowed instanceof Storability.Store storable)) {
             return new Decision(allowed, null, Fields.EMPTY, mayRemove);
         }
@@ -170,14 +170,8 @@ public final class SharingRules {
      */
     private static boolean isLive(Storability.Store storable) {
         Fields fields = storable.head().fields();
-        if (Storability.isEverFresh(storable.freshness())) {
-            return false;
-        }
-        CacheControl.Response directives = CacheControl.ofResponse(fields);
-        boolean invitesStaleUse =
-                !storable.freshness().staleForbidden()
-                        && (directives.staleWhileRevalidate() > 0 || directives.staleIfError() > 0);
-        return MediaTypes.isJson(fields) || (MediaTypes.isHtml(fields) && !invitesStaleUse);
+        return !Storability.isEverFresh(storable.freshness())
+                && (MediaTypes.isJson(fields) || MediaTypes.isHtml(fields));
     }
 
     /**

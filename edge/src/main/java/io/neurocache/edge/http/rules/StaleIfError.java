@@ -1,6 +1,7 @@
 package io.neurocache.edge.http.rules;
 
 import io.neurocache.base.Check;
+import io.neurocache.edge.http.ResponseHead;
 
 /**
  * Decides whether an expired response may be served during an outage of the origin (RFC 5861 §4,
@@ -23,11 +24,13 @@ public record StaleIfError(long seconds, boolean isExplicit) {
     }
 
     /**
-     * Returns whether a status reports on the state of the server instead of the resource. Such a
+     * Returns whether a response reports on the state of the server instead of the resource. Such a
      * response is no reason to remove a stored one.
      */
-    public static boolean isServerTrouble(int status) {
-        return status == 429 || status >= 500;
+    public static boolean isServerTrouble(ResponseHead response) {
+        return response.status() == 429
+                || response.status() >= 500
+                || response.fields().contains(Storability.Reason.DEGRADED.field());
     }
 
     /** Returns whether a status means that the origin is failing or overloaded. */

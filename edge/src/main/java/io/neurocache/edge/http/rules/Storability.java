@@ -119,6 +119,8 @@ public final class Storability {
          * The response is never fresh, and either has no validator or is not worth revalidating.
          */
         NOT_REUSABLE("no-freshness-no-validator", ""),
+        /** Ghost has sent a page without its posts, because a query was too slow. */
+        DEGRADED("degraded", "X-Ghost-Degraded-Render"),
         /** The response exceeds the maximum object size. */
         TOO_LARGE("too-large", "Content-Length"),
         NO_ROOM("no-room", ""),
@@ -350,9 +352,8 @@ public final class Storability {
 
     private static @Nullable Reason forbiddenByLifetime(
             ResponseHead response, CacheControl.Response directives, Freshness freshness) {
-        if (response.fields().contains("X-Ghost-Degraded-Render")) {
-            // Ghost sends a page without its posts, but with status 200, if a query is too slow.
-            return Reason.NOT_REUSABLE;
+        if (response.fields().contains(Reason.DEGRADED.field())) {
+            return Reason.DEGRADED;
         }
         boolean cacheable =
                 (freshness.source() != Freshness.Source.HEURISTIC

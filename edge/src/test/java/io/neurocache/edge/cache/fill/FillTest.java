@@ -85,7 +85,7 @@ class FillTest {
     }
 
     @Test
-    void theCookieOfA304ToTheNodeReachesNoVisitor() throws Exception {
+    void onlyTheInitiatorGetsTheCookieOfA304() throws Exception {
         AtomicInteger visits = new AtomicInteger();
         CountDownLatch bothWait = new CountDownLatch(1);
         FakeOrigin.Script script =
@@ -111,9 +111,8 @@ class FillTest {
             var second = rig.begin("/page");
             assertEquals(1, rig.edge().counters().collapsed.sum());
             bothWait.countDown();
-            assertThat(first.get().headers().allValues("Set-Cookie")).isEmpty();
+            assertThat(first.get().headers().allValues("Set-Cookie")).containsExactly("id=3");
             assertThat(second.get().headers().allValues("Set-Cookie")).isEmpty();
-            assertEquals("x", first.get().body());
         }
     }
 

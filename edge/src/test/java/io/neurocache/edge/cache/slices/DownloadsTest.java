@@ -195,6 +195,24 @@ class DownloadsTest {
     }
 
     @Test
+    void aDownloadUsesSlicesThatCoverTheWholeFile() throws IOException {
+        start();
+        assertWhole(1, rig.begin("GET", FILE, "", "Range", "bytes=0-"));
+        int requests = origin.requests().size();
+
+        assertWhole(1, rig.begin(FILE));
+        assertThat(origin.requests()).hasSize(requests);
+    }
+
+    @Test
+    void theRestOfAResponseIsRequestedWithAllCookies() throws IOException {
+        startWithFirstSlice();
+        refuse(request -> request.field("Cookie") == null, 403, "");
+
+        assertWhole(1, rig.begin("GET", FILE, "", "Cookie", "_ga=1"));
+    }
+
+    @Test
     void headAndPreconditionsNeedOnlyTheMetadata() throws IOException {
         start();
         for (int i = 0; i < 2; i++) {
@@ -249,6 +267,7 @@ class DownloadsTest {
         file.beforeBody = (_, _) -> {};
 
         assertRange(LENGTH - 10);
+        assertThat(ranges()).containsOnlyOnce("none");
         hasSought.countDown();
 
         assertWhole(1, download);

@@ -237,6 +237,19 @@ class MaxRequestsTest {
         assertThat(countOk(images)).isEqualTo(20);
     }
 
+    @Test
+    void aRaisedLimitIsNotConfusedWithThatOfAnotherRoute() throws IOException {
+        configure(limited("search*", 2), limited("**", 4));
+        List<Call> images = browse(1, "image", 20);
+        passMillis(500);
+
+        configure(limited("search*", 2), limited("**", 8));
+        passMillis(700);
+
+        assertThat(working).hasValue(8);
+        assertThat(countOk(images)).isEqualTo(20);
+    }
+
     @ParameterizedTest
     @CsvSource({"FIRST, 5", "LEAST_REQUESTS, 5", "CLIENT, 10"})
     void aRequestTakesTheFirstSlotOfAnyOriginUnlessItsClientIsBound(Balance balance, int seconds)

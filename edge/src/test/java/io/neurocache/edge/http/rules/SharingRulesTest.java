@@ -71,7 +71,7 @@ final class SharingRulesTest {
                     ANONYMOUS  | /a.css                  | 200 | css  |                      | old                | first-visit
                     ANONYMOUS  | /a                      | 200 | html |                      | etag               | no-freshness-no-validator
                     ANONYMOUS  | /a                      | 200 | html | public, max-age=0    | old                | no-freshness-no-validator
-                    ANONYMOUS  | /a                      | 200 | html | max-age=0, stale-while-revalidate=9 | etag | first-visit
+                    ANONYMOUS  | /a                      | 200 | html | max-age=0, stale-if-error=9 | etag        | no-freshness-no-validator
                     ANONYMOUS  | /a.css                  | 200 | css  |                      | etag               | first-visit
                     ANONYMOUS  | /a                      | 200 | html | no-cache, max-age=60 | etag               | no-freshness-no-validator
                     ANONYMOUS  | /a                      | 200 | html | s-maxage=60          | next               | first-visit

@@ -112,7 +112,7 @@ final class TrafficCheck {
                 refusal.site(),
                 "The origin of %s serves visitors but refuses the node's own requests from %s, so some of its responses are not cached."
                         .formatted(HostMap.inWords(refusal.site()), address),
-                "The node got %s for %s. Exempt the address %s and the user agent NeuroCache from rate limits, bans and bot filters, but never put them on an allow list. If only some visitors may see this URL, set cache: off for it instead."
+                "The node got %s for %s. Exempt the address %s and the user agent NeuroCache from rate limits, bans and bot filters, but do not give them access to restricted pages. If only some visitors may see this URL, set cache: off for it instead."
                         .formatted(refusal.answer(), refusal.url(), address));
     }
 

@@ -14,6 +14,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -119,7 +120,10 @@ public final class EchoSite implements AutoCloseable {
      * the request has something that the cache ignores.
      */
     public void store(String target, String... requestFields) throws IOException {
-        if (get(target, requestFields).text().contains("detail=first-visit")) {
+        boolean mayBeFiltered =
+                target.contains("?")
+                        || Stream.of(requestFields).anyMatch(field -> field.startsWith("Cookie:"));
+        if (!get(target, requestFields).isHit() && mayBeFiltered) {
             get(target, requestFields);
         }
         Response second = get(target, requestFields);
