@@ -354,6 +354,8 @@ class OwnRequestsTest {
         toVisitor = response(200, headers, "new");
         toNode = response(200, headers, "new copy");
         assertThat(visit(2, "/a.css")).isEqualTo("new new copy");
+        visit(1, "/a.css");
+        assertThat(senders).endsWith("visitor", "node", "visitor");
     }
 
     @Test

@@ -153,7 +153,14 @@ public final class ActiveFills {
      */
     public void fetch(WaitingRequest request, VaryKey vary) {
         FillRequest toFetch = request.toFetch();
-        String key = request.attempts() >= MAX_ATTEMPTS ? EXCLUSIVE : sharedKey(toFetch, vary);
+        // A visitor's validation of a copy that is never fresh is of no use to other requests.
+        StaleResponse stale = request.stale();
+        boolean isAlone =
+                stale != null && stale.head().freshness().isNeverFresh() && toFetch.own() == null;
+        String key =
+                isAlone || request.attempts() >= MAX_ATTEMPTS
+                        ? EXCLUSIVE
+                        : sharedKey(toFetch, vary);
         if (key.equals(EXCLUSIVE)) {
             Fill own = factory.create(key, toFetch, request.eventLoop(), request.stale(), null);
             request.whenGone(() -> own.leave(request));

@@ -242,6 +242,7 @@ public final class KeyHints {
         expect(request.key(), outlook);
         expectOfSequence(request.key(), route, response.status(), outlook);
         if (sender == Sender.NODE) {
+            table.remove(hash(request.key(), Hint.CHANGED));
             refusals.accepted(route.site(), request.key());
             return;
         }

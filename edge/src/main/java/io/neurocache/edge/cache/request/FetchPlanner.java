@@ -93,8 +93,7 @@ public final class FetchPlanner {
      */
     private boolean onlyNeedsConfirming(CacheRequest request, @Nullable StoredHead stale) {
         return stale != null
-                && !Storability.isEverFresh(stale.freshness())
-                && !stale.freshness().isSoftPurged()
+                && stale.freshness().isNeverFresh()
                 && stale.freshness().currentAgeMillis(clock.millis()) < RENEWAL_MILLIS
                 && !hints.has(request.key(), Hint.CHANGED);
     }

@@ -436,6 +436,11 @@ public record Freshness(
         return !alwaysValidate && freshnessLifetimeMillis > ageMillis;
     }
 
+    /** Returns whether the origin wants the response to be validated before every use. */
+    public boolean isNeverFresh() {
+        return !Storability.isEverFresh(this) && !isSoftPurged;
+    }
+
     /**
      * Returns whether the edge may decide for itself how long to serve this response stale. This is
      * not allowed if the response has no lifetime, forbids stale use, already has a {@code

@@ -170,8 +170,12 @@ public final class SharingRules {
      */
     private static boolean isLive(Storability.Store storable) {
         Fields fields = storable.head().fields();
-        return !Storability.isEverFresh(storable.freshness())
-                && (MediaTypes.isJson(fields) || MediaTypes.isHtml(fields));
+        Freshness freshness = storable.freshness();
+        // "max-age=0, stale-while-revalidate=600" spares visitors the wait for a page.
+        boolean isServedStale =
+                freshness.source().isExplicit() && freshness.staleWhileRevalidateSeconds() > 0;
+        return !Storability.isEverFresh(freshness)
+                && (MediaTypes.isJson(fields) || (MediaTypes.isHtml(fields) && !isServedStale));
     }
 
     /**

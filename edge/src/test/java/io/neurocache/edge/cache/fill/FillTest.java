@@ -85,7 +85,7 @@ class FillTest {
     }
 
     @Test
-    void onlyTheInitiatorGetsTheCookieOfA304() throws Exception {
+    void concurrentValidationsGetTheirOwnCookies() throws Exception {
         AtomicInteger visits = new AtomicInteger();
         CountDownLatch bothWait = new CountDownLatch(1);
         FakeOrigin.Script script =
@@ -109,10 +109,10 @@ class FillTest {
 
             var first = rig.begin("/page");
             var second = rig.begin("/page");
-            assertEquals(1, rig.edge().counters().collapsed.sum());
+            assertEquals(4, origin.requests().size());
             bothWait.countDown();
             assertThat(first.get().headers().allValues("Set-Cookie")).containsExactly("id=3");
-            assertThat(second.get().headers().allValues("Set-Cookie")).isEmpty();
+            assertThat(second.get().headers().allValues("Set-Cookie")).containsExactly("id=4");
         }
     }
 

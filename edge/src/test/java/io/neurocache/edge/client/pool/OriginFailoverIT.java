@@ -38,6 +38,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -333,19 +334,26 @@ class OriginFailoverIT {
                         StaticSite.OFF,
                         OriginRules.Http2.AUTO,
                         FetchCost.DEFAULT);
-        try (FakeOrigin first = FakeOrigin.start(this::silent);
+        var mayRespond = new CountDownLatch(1);
+        FakeOrigin.Script slow =
+                FakeOrigin.each((_, with) -> {
+                    with.await(mayRespond);
+                    with.send("HTTP/1.1 200 OK\r\nContent-Length: 5\r\n\r\nfirst");
+                });
+        try (FakeOrigin first = FakeOrigin.start(slow);
                 FakeOrigin second = FakeOrigin.start(FakeOrigin.ok("second"))) {
             OriginGroup both = group(one, first.address(), second.address());
             RecordedCall busy = rig.send(both, GET);
             OriginRig.await("the first request", () -> !first.requests().isEmpty());
             assertEquals("second", rig.send(both, GET).await().text());
-            RecordedCall rejected = rig.send(group(one, first.address()), GET).await();
-            assertEquals(Kind.OVERLOADED, rejected.kind());
+
+            // A canceled request keeps its slot until the origin has responded to it.
             busy.with(OriginCall::cancel);
-            OriginRig.await("the slot", () -> first.openConnections() == 0);
-            RecordedCall next = rig.send(group(one, first.address()), GET);
-            OriginRig.await("another request", () -> first.requests().size() == 2);
-            next.with(OriginCall::cancel);
+            RecordedCall queued = rig.send(group(one, first.address()), GET);
+            assertEquals("second", rig.send(both, GET).await().text());
+            assertEquals(1, first.requests().size());
+            mayRespond.countDown();
+            assertEquals("first", queued.await().text());
         }
     }
 

@@ -88,6 +88,7 @@ final class SharingRulesTest {
                     ANONYMOUS  | /a                      | 200 | json |                      | etag               | no-freshness-no-validator
                     ANONYMOUS  | /a.css                  | 200 | css  |                      | preset             | no-freshness-no-validator
                     IRRELEVANT | /1a2b3c4d5e6f7a8b       | 200 | pdf  |                      | old                | for anonymous
+                    ANONYMOUS  | /a                      | 200 | html | max-age=0, stale-while-revalidate=9 | etag | first-visit
                     # Rule 4
                     ANONYMOUS  | /a.css                  | 200 | css  | max-age=60           |                    | for everyone
                     ANONYMOUS  | /a.css                  | 200 | html | max-age=60           |                    | for anonymous

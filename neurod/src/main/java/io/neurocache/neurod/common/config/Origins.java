@@ -113,7 +113,7 @@ public record Origins(
         boolean isOwn = isOwn(used);
         String source = certificate(host);
         boolean isRenewed = acme != null && acme.hosts().contains(host);
-        if (isRenewed && isOwn) {
+        if (acme != null && isRenewed && isOwn) {
             return "waiting for a certificate "
                     + source
                     + (acme.dns() == null
