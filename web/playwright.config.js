@@ -29,7 +29,7 @@ export default defineConfig({
             testMatch: "*.spec.mjs",
             use: { contextOptions: { reducedMotion: "reduce" } },
         },
-        { name: "benchmarks", testMatch: "*benchmarks.mjs", workers: 1 },
+        { name: "benchmarks", testMatch: "benchmarks.mjs", workers: 1 },
         { name: "screenshots", testMatch: "screenshots.mjs" },
     ],
 });

@@ -77,7 +77,6 @@ const MECHANISMS = [
     ["stale", "Stale (fixed window)", "Serves an expired copy within stale-while-revalidate."],
     ["zones", "Zones", "Copies popular objects from other nodes."],
     ["read_ahead", "Read-ahead", "Fetches the next URLs of a numbered sequence."],
-    ["links", "Links", "Sends a cached page as the visitor presses its link."],
 ] as const;
 
 /** The avoided waits and the origin requests since the nodes started. */

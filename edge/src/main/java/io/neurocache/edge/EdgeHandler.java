@@ -18,7 +18,6 @@ import io.neurocache.edge.http.Tokens;
 import io.neurocache.edge.http.UploadStep;
 import io.neurocache.edge.http.UrlPath;
 import io.neurocache.edge.http.rules.CacheKey;
-import io.neurocache.edge.http.rules.SpeculationRules;
 import io.neurocache.edge.model.config.Route;
 import io.neurocache.edge.model.config.Routes;
 import io.neurocache.edge.model.config.Site;
@@ -28,8 +27,6 @@ import io.neurocache.edge.model.exchange.Outcome;
 import io.neurocache.edge.model.exchange.SyntheticResponses;
 import io.neurocache.edge.model.exchange.Visitor;
 import io.neurocache.edge.model.insight.EdgeCounters;
-import io.neurocache.edge.model.insight.Mechanism;
-import java.nio.charset.StandardCharsets;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -436,50 +433,6 @@ final class EdgeHandler implements ExchangeHandler {
         CacheRequest cacheRequest =
                 CacheRequest.ofPage(active, request, scheme, path, fills.lastNumber(), peer);
         exchange.routed(cacheRequest.route(), cacheRequest.key());
-        if (peer == null && SpeculationRules.haveCaused(request.fields())) {
-            servePressedLink(exchange, cacheRequest);
-        } else if (request.target().equals(SpeculationRules.PATH)
-                && request.isRead()
-                && active.prefetchesLinks(request.authority())) {
-            sendSpeculationRules(exchange);
-        } else {
-            dispatchPage(exchange, cacheRequest, path, active);
-        }
-    }
-
-    /**
-     * Answers a request that the {@link SpeculationRules} have caused, without contacting any other
-     * server. This applies even if the site no longer has {@code prefetch: links}, because open
-     * pages keep their rules.
-     */
-    private void servePressedLink(Exchange exchange, CacheRequest request) {
-        Route route = request.route();
-        if (route != null
-                && route.servesPressedLinks()
-                && !bypassesCache(exchange, request)
-                && cache.tryServeFreshPage(
-                        exchange, request, () -> gate.tryEnter(exchange, request, route))) {
-            counters.mechanisms.avoided(Mechanism.LINKS, 1);
-        } else {
-            // Browsers discard any error and then navigate as usual. The status is not 503, because
-            // a load balancer would take that for a failure of this node.
-            exchange.describe(Outcome.DECLINED, "");
-            responses.empty(exchange, 412, Fields.of("Cache-Control", "no-store"));
-        }
-    }
-
-    private void sendSpeculationRules(Exchange exchange) {
-        Fields.Builder fields =
-                responses
-                        .dated()
-                        .add("Content-Type", SpeculationRules.MEDIA_TYPE)
-                        .add("Cache-Control", "max-age=86400");
-        exchange.send(200, fields, SpeculationRules.JSON.getBytes(StandardCharsets.UTF_8));
-    }
-
-    private void dispatchPage(
-            Exchange exchange, CacheRequest cacheRequest, UrlPath path, Routes active) {
-        RequestHead request = exchange.request();
         Route route = cacheRequest.route();
         if (upstreams.requests().hasLooped(request)) {
             responses.text(
@@ -567,14 +520,10 @@ final class EdgeHandler implements ExchangeHandler {
         }
     }
 
-    private boolean bypassesCache(Exchange exchange, CacheRequest cacheRequest) {
-        Route route = cacheRequest.route();
-        return (route != null && !(route.isCached() && isCacheable(exchange, cacheRequest)))
-                || cacheRequest.isPersonal(exchange.request(), exchange.visitor());
-    }
-
     private void serve(Exchange exchange, CacheRequest cacheRequest) {
-        if (bypassesCache(exchange, cacheRequest)) {
+        Route route = cacheRequest.route();
+        if ((route != null && !(route.isCached() && isCacheable(exchange, cacheRequest)))
+                || cacheRequest.isPersonal(exchange.request(), exchange.visitor())) {
             cache.forward(exchange, cacheRequest);
         } else {
             cache.serve(exchange, cacheRequest);

@@ -1,6 +1,5 @@
 package io.neurocache.edge;
 
-import io.neurocache.base.Check;
 import io.neurocache.edge.cache.request.CacheRequest;
 import io.neurocache.edge.cache.upstream.UpstreamSelector;
 import io.neurocache.edge.handler.access.PasswordCheck;
@@ -122,23 +121,6 @@ final class RouteGate implements AutoCloseable {
                         ? () -> respond(exchange, cacheRequest.target(), route)
                         : next;
         admit(exchange, route, () -> askServices(exchange, cacheRequest.key(), services, serve));
-    }
-
-    /**
-     * Applies the rules of a route that is not {@linkplain AccessRules#isRestricted restricted} to
-     * a request without a body. Unlike {@link #enter}, this method never responds.
-     *
-     * @return whether the request may be served
-     */
-    boolean tryEnter(Exchange exchange, CacheRequest cacheRequest, Route route) {
-        AccessRules access = route.access();
-        Check.argument(!access.isRestricted(), "the route must not be restricted");
-        InetAddress client = exchange.visitor().address();
-        if (!access.permits(client) || waitNanos(access.rateLimits(), client) > 0) {
-            return false;
-        }
-        changeHeaders(exchange, cacheRequest, route, /* isPrivate= */ false);
-        return true;
     }
 
     private static void changeHeaders(

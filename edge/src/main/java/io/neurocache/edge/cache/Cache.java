@@ -44,7 +44,6 @@ import io.neurocache.edge.store.StoredObjects;
 import io.neurocache.edge.store.compression.Compressor;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /**
@@ -290,19 +289,6 @@ public final class Cache {
                 serveSlice(exchange, request.forPeer(peer), slice);
             }
         }
-    }
-
-    /**
-     * Serves a client's request if a fresh HTML page for it is in memory. This never causes a
-     * request to an origin or a peer. Must be called on the exchange's event loop.
-     *
-     * @param admission called only if such a page exists, and returns whether the client may have
-     *     it
-     * @return false if nothing was sent, in which case no miss has been counted either
-     */
-    public boolean tryServeFreshPage(
-            Exchange exchange, CacheRequest request, BooleanSupplier admission) {
-        return lookup.tryServeFreshPage(exchange, withTrust(exchange, request), admission);
     }
 
     private CacheRequest withTrust(Exchange exchange, CacheRequest request) {

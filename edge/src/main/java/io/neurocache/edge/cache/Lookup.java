@@ -28,7 +28,6 @@ import io.neurocache.edge.http.rules.CacheControl;
 import io.neurocache.edge.http.rules.CacheStatus;
 import io.neurocache.edge.http.rules.Freshness;
 import io.neurocache.edge.http.rules.Reuse;
-import io.neurocache.edge.http.rules.SpeculationRules;
 import io.neurocache.edge.model.coherence.ActivePurges.Verdict;
 import io.neurocache.edge.model.coherence.Cluster;
 import io.neurocache.edge.model.config.Route;
@@ -49,7 +48,6 @@ import io.neurocache.edge.store.SelectedResponse;
 import io.neurocache.edge.store.StoredHead;
 import io.neurocache.edge.store.compression.Compressor;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -151,34 +149,6 @@ final class Lookup {
         } else {
             absent(exchange, request, attempt, Miss::start);
         }
-    }
-
-    /**
-     * Implements {@link Cache#tryServeFreshPage} with the same four steps as any other lookup. A
-     * stale page is left to the visitor's ordinary request, which may revalidate it.
-     */
-    boolean tryServeFreshPage(Exchange exchange, CacheRequest request, BooleanSupplier admission) {
-        long seenIndex = cluster.appliedIndex();
-        if (!(stored.tryAcquire(request) instanceof ObjectRef object)) {
-            return false;
-        }
-        StoredHead head = object.head();
-        CacheControl.Request directives = CacheControl.ofRequest(request.head().fields());
-        boolean isUsable =
-                request.mayGet(head)
-                        && SpeculationRules.isEligiblePage(head.response())
-                        && !head.isSliced()
-                        && Reuse.decide(directives, head.freshness(), clock.millis()) == Reuse.FRESH
-                        && head.verdict(cluster.activePurges(), request.key()) == Verdict.CURRENT
-                        && cluster.isLeased(seenIndex)
-                        && !isSwept(object);
-        if (!isUsable || !admission.getAsBoolean()) {
-            object.close();
-            return false;
-        }
-        scrubber.served(object);
-        hit(exchange, request, Attempt.FIRST, Action.SERVE, object, "");
-        return true;
     }
 
     /** Handles a request for which nothing is stored that its sender may get. */

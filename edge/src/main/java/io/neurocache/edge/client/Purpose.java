@@ -57,7 +57,7 @@ public enum Purpose {
             case AUTO -> Optional.of(AUTO_REVALIDATION);
             case STALE -> Optional.of(REVALIDATION);
             case READ_AHEAD -> Optional.of(READ_AHEAD);
-            case ZONES, LINKS -> Optional.empty();
+            case ZONES -> Optional.empty();
         };
     }
 

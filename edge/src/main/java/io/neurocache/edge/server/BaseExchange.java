@@ -341,7 +341,7 @@ abstract class BaseExchange extends RoutedExchange implements RequestBodyReader.
             body = new RequestBodyReader(this, null, client.server().counters);
         }
         sendHead(
-                withSpeculationRules(withCookies(head), storedFields),
+                withCookies(head),
                 storedFields,
                 tunnel ? BodyKind.TUNNEL : kind(bodyless, bodyFollows, length));
         if (!bodyFollows && phase == Phase.STREAMING) {

@@ -228,9 +228,6 @@ final class EdgeWarmer implements WarmedCache {
      * Sec-Fetch-Dest} only over HTTPS, so the role is guessed if that header is missing.
      */
     private static Role role(Event event) {
-        if (event.isPressedLink) {
-            return Role.PRESSED_LINK;
-        }
         return switch (event.destination) {
             case null -> Role.guess(event.key, event.hasReferrer);
             case "document" -> Role.PAGE;
@@ -265,7 +262,7 @@ final class EdgeWarmer implements WarmedCache {
             case STALE -> Source.STALE;
             case PEER -> Source.PEER;
             case MISS, REVALIDATED -> Source.ORIGIN;
-            case PASS, ERROR, LOCAL, DECLINED, TO_PEER, OPERATOR -> Source.UNCACHEABLE;
+            case PASS, ERROR, LOCAL, TO_PEER, OPERATOR -> Source.UNCACHEABLE;
         };
     }
 

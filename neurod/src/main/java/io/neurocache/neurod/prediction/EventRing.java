@@ -83,7 +83,6 @@ final class EventRing {
         @Nullable String destination;
 
         boolean hasReferrer;
-        boolean isPressedLink;
         Outcome outcome = Outcome.HIT;
         boolean isCacheable;
         long freshMillis;

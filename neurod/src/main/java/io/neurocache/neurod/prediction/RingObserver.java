@@ -4,7 +4,6 @@ import io.neurocache.base.Hashes;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.rules.CacheControl;
-import io.neurocache.edge.http.rules.SpeculationRules;
 import io.neurocache.edge.model.coherence.Purge;
 import io.neurocache.edge.model.config.Route;
 import io.neurocache.edge.model.exchange.Outcome;
@@ -262,7 +261,6 @@ public final class RingObserver implements CacheObserver {
         event.userAgent = shortened(fields.first("User-Agent"));
         event.destination = shortened(fields.first("Sec-Fetch-Dest"));
         event.hasReferrer = fields.contains("Referer");
-        event.isPressedLink = SpeculationRules.haveCaused(fields);
     }
 
     private static @Nullable String shortened(@Nullable String value) {

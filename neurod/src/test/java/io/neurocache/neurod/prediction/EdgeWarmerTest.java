@@ -620,32 +620,6 @@ class EdgeWarmerTest implements PredictionListener {
         assertCounted(Mechanism.PAGE_FILES, 1);
     }
 
-    @ParameterizedTest
-    @CsvSource({"'\"neurocache\"', 0", "'\"application\"', 1"})
-    void aPressedLinkDoesNotPrefetchSubresources(String tags, int expected) throws IOException {
-        special =
-                request ->
-                        request.target().equals("/page")
-                                ? "200 OK\r\n"
-                                        + "Content-Type: text/html\r\n"
-                                        + "Cache-Control: max-age=86400"
-                                : null;
-        viewRarely("/a.css", "style");
-        assertTrue(isHit(begin(2_000, "/page", "Sec-Speculation-Tags", tags).get()));
-        runOnce();
-        assertEquals(expected, prefetches().size());
-    }
-
-    @Test
-    void aPageThatIsReachedOnlyByPressedLinksStaysFresh() throws IOException {
-        fields = "Content-Type: text/html\r\nCache-Control: max-age=10";
-        makePopular("/");
-        for (int i = 0; i < 80; i++) {
-            assertEquals(200, get("/", "Sec-Speculation-Tags", "\"neurocache\"").statusCode());
-            pass(2.5);
-        }
-    }
-
     /** Serves pages without a lifetime on a site with the given settings. */
     private void serveGuessedPages(Path folder, String settings)
             throws IOException, ConfigException {

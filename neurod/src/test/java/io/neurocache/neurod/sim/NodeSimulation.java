@@ -87,7 +87,6 @@ final class NodeSimulation implements Edges {
     private boolean hasChecks;
     private boolean hasCopies;
     private boolean hasCompression;
-    private boolean hasLinks;
     private @Nullable Routes scriptedRoutes;
     private @Nullable Function<RequestHead, Origin.Response> scriptedOrigin;
     private boolean isStalled;
@@ -165,17 +164,6 @@ final class NodeSimulation implements Edges {
     static void liveWithCopies(
             long seed, Map<String, Long> counts, @Nullable Consumer<String> tracer) {
         live(seed, seed % 2 != 0, counts, NodeSimulation::withCopies, tracer);
-    }
-
-    /**
-     * Runs a simulation in which some requests come from {@link PressedLinks}. Odd seeds include
-     * {@link SiteVisitors}.
-     *
-     * @param counts receives the number of times that each kind of event occurred
-     */
-    static void liveWithLinks(
-            long seed, Map<String, Long> counts, @Nullable Consumer<String> tracer) {
-        live(seed, seed % 2 != 0, counts, NodeSimulation::withLinks, tracer);
     }
 
     /**
@@ -606,17 +594,6 @@ origins:
 
     boolean hasCopies() {
         return hasCopies;
-    }
-
-    private NodeSimulation withLinks() {
-        hasLinks = true;
-        origin.serveHtml();
-        return this;
-    }
-
-    /** Returns whether browsers currently prefetch links. */
-    boolean hasLinks() {
-        return hasLinks && !isCalm;
     }
 
     private NodeSimulation withDownloads() {

@@ -36,7 +36,6 @@ final class Origin {
     private final boolean hasGuesses;
     private int filmResponses;
     private boolean isDown;
-    private String pageType = "text/plain";
 
     /** The page whose responses are delayed in transit, or -1 if there is none. */
     private int heldPage = -1;
@@ -93,10 +92,6 @@ final class Origin {
         return key.number() < versions.length ? versions[key.number()] : 0;
     }
 
-    void serveHtml() {
-        pageType = "text/html";
-    }
-
     void hold(int page) {
         heldPage = page;
     }
@@ -149,7 +144,7 @@ final class Origin {
             return film(request, version, fields.add("Content-Type", "application/wasm"));
         }
         String body = body(key, version);
-        fields.add("Content-Type", pageType);
+        fields.add("Content-Type", "text/plain");
         if (key.number() % 3 != 2) {
             fields.add("Content-Length", String.valueOf(body.length()));
         }

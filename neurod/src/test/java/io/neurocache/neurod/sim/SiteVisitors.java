@@ -201,7 +201,8 @@ final class SiteVisitors {
                 random.between(1, 2_000 * simulation.plan().originMillis()) * World.MICRO, action);
     }
 
-    private RequestHead request(String method, Page page, Person person) {
+    private @Nullable SimExchange visit(
+            int node, String method, Page page, Person person, Consumer<ResponseHead> then) {
         Fields fields =
                 Fields.builder()
                         .add(Application.VISIT, String.valueOf(++visits))
@@ -213,34 +214,19 @@ final class SiteVisitors {
                         .build();
         var request = new RequestHead(method, "https", Application.HOST, page.target(), fields);
         rules.sent(request);
-        return request;
-    }
-
-    private @Nullable SimExchange visit(
-            int node, String method, Page page, Person person, Consumer<ResponseHead> then) {
-        var visit = new PrivacyRules.Visit(request(method, page, person), person.isSignedIn());
         return simulation
                 .traffic()
                 .send(
                         node,
-                        visit.request(),
+                        request,
                         "",
                         (head, body, _) -> {
-                            rules.served(visit, head, body);
-                            if (simulation.hasLinks()) {
-                                pressLink(node, page, Application.any(random, people));
-                            }
+                            rules.served(
+                                    new PrivacyRules.Visit(request, person.isSignedIn()),
+                                    head,
+                                    body);
                             then.accept(head);
                         });
-    }
-
-    private void pressLink(int node, Page page, Person person) {
-        var visit = new PrivacyRules.Visit(request("GET", page, person), person.isSignedIn());
-        PressedLinks.send(
-                simulation,
-                node,
-                visit.request(),
-                (head, body, _) -> rules.served(visit, head, body));
     }
 
     // ---- After the faults have stopped.

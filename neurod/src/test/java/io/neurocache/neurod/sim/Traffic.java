@@ -180,28 +180,12 @@ final class Traffic {
                 random.between(1, 1_000 * millis) * World.MICRO, () -> read(node, key, _ -> {}));
     }
 
-    private void pressLinkSometimes(int node, Key key) {
-        if (!simulation.hasLinks() || key.isUpload() || random.nextBoolean()) {
-            return;
-        }
-        long startNanos = world.nowNanos();
-        PressedLinks.send(
-                simulation,
-                node,
-                new RequestHead(
-                        "GET", "https", Key.HOST, key.path(), Fields.of("Accept-Language", "en")),
-                (head, body, causeIndex) ->
-                        purges.served(
-                                new PurgeRule.Read(node, key, startNanos, causeIndex, head), body));
-    }
-
     /** Reads a key, and checks the response. */
     void read(int node, Key key, Consumer<ResponseHead> then) {
         if (simulation.edge(node) == null) {
             return;
         }
         simulation.checkEdge(node);
-        pressLinkSometimes(node, key);
         long startNanos = world.nowNanos();
         int operation = key.isUpload() ? puts.read(key) : -1;
         UploadsStay.Put confirmed = key.isUpload() ? upload(key).lastConfirmed() : null;

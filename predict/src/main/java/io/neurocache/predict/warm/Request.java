@@ -21,8 +21,6 @@ public record Request(
     public enum Role {
         /** A document that a person navigates to. */
         PAGE,
-        /** A page that a browser requests early, which must not trigger requests for its assets. */
-        PRESSED_LINK,
         /** An asset that a browser loads for a page, such as an image, script or style sheet. */
         FILE,
         /** A request that is neither a page navigation nor an asset load. */

@@ -215,8 +215,7 @@ public final class Warmer {
      */
     public void requested(Request request, double time) {
         setTime(time);
-        boolean isPage = request.role() == Request.Role.PAGE;
-        if (!(isPage || request.role() == Request.Role.PRESSED_LINK)
+        if (request.role() != Request.Role.PAGE
                 || request.isCrawler()
                 || request.key().length() > Request.MAX_KEY_CHARS) {
             return;
@@ -231,9 +230,7 @@ public final class Warmer {
         KnownObject page = objects.get(request.key());
         PageFiles files = page == null ? null : page.files;
         if (files != null) {
-            if (isPage) {
-                fetchFiles(files, view);
-            }
+            fetchFiles(files, view);
             watch(view.page(), files);
             bytes -= files.bytes();
             if (!files.add(view)) {

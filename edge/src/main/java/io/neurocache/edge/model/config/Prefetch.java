@@ -10,9 +10,7 @@ public enum Prefetch {
     /** The node refreshes stored objects, including pages whose lifetime is a guess. */
     ON,
     /** The node fetches the next URLs of a numbered sequence that a client is reading. */
-    READ_AHEAD,
-    /** Browsers fetch a cached page as soon as a visitor presses a link to it. */
-    LINKS;
+    READ_AHEAD;
 
     /** Returns whether the setting says {@code on} or {@code off}, or null if it says neither. */
     static @Nullable Boolean readOnOrOff(Mapping from, String key) {
@@ -26,11 +24,9 @@ public enum Prefetch {
         return false;
     }
 
-    /** Returns the values other than {@code on} and {@code off}, or null if there are none. */
+    /** Returns a list of just {@code read-ahead} if the setting names it, or null otherwise. */
     static @Nullable List<Prefetch> readExtras(Mapping from, String key) {
-        List<Prefetch> extras =
-                read(from, key).stream().filter(each -> each != ON && each != OFF).toList();
-        return extras.isEmpty() ? null : extras;
+        return read(from, key).contains(READ_AHEAD) ? List.of(READ_AHEAD) : null;
     }
 
     private static List<Prefetch> read(Mapping from, String key) {

@@ -17,7 +17,6 @@ import io.neurocache.edge.http.rules.StorePolicy.Caching;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -73,7 +72,7 @@ public final class Route {
     private final List<String> personalVariables;
     private final boolean isConditional;
     private final long identity;
-    private final Set<Prefetch> extraPrefetch;
+    private final boolean asksForReadAhead;
     private final String cacheRule;
     private final List<String> wildcardTags;
 
@@ -152,7 +151,7 @@ public final class Route {
         List<String> distinctions = rules.distinctions();
         isConditional = !distinctions.isEmpty();
         identity = hashSettings(distinctions, hosts);
-        extraPrefetch = extraPrefetch(applied);
+        asksForReadAhead = asksForReadAhead(applied);
         cacheRule =
                 applied.stream()
                         .filter(each -> each.keys.contains(RouteKey.CACHE))
@@ -166,18 +165,17 @@ public final class Route {
                         .toList();
     }
 
-    /** Adds up the values of the rules that take precedence over any {@code prefetch: off}. */
-    private static Set<Prefetch> extraPrefetch(List<Applied> applied) {
-        Set<Prefetch> extras = EnumSet.noneOf(Prefetch.class);
+    /** Returns whether a rule asks for read-ahead, and no {@code prefetch: off} overrides it. */
+    private static boolean asksForReadAhead(List<Applied> applied) {
         for (Applied each : applied) {
             if (each.keys.contains(RouteKey.PREFETCH) && !each.rule.get(RouteKey.PREFETCH, true)) {
-                break;
+                return false;
             }
             if (each.keys.contains(RouteKey.EXTRA_PREFETCH)) {
-                extras.addAll(each.rule.get(RouteKey.EXTRA_PREFETCH, List.of()));
+                return true;
             }
         }
-        return extras;
+        return false;
     }
 
     private OriginRules newOriginRules() {
@@ -591,7 +589,7 @@ public final class Route {
      * restrictions. So are observed sites, whose visitors would gain nothing.
      */
     public boolean mayPrefetch() {
-        return get(RouteKey.PREFETCH) && isOpenToPrefetch();
+        return get(RouteKey.PREFETCH) && servesFromCache() && !access.isRestricted();
     }
 
     /**
@@ -600,26 +598,7 @@ public final class Route {
      * next URLs.
      */
     public boolean readsAhead() {
-        return extraPrefetch.contains(Prefetch.READ_AHEAD)
-                && servesFromCache()
-                && !access.identifiesClient();
-    }
-
-    /**
-     * Returns whether this route's pages ask browsers to prefetch their links. The pages themselves
-     * need not be cached.
-     */
-    public boolean prefetchesLinks() {
-        return extraPrefetch.contains(Prefetch.LINKS) && !isObserved() && !access.isRestricted();
-    }
-
-    /** Returns whether a browser may prefetch this route's pages when a link to one is pressed. */
-    public boolean servesPressedLinks() {
-        return (get(RouteKey.PREFETCH) || prefetchesLinks()) && isOpenToPrefetch();
-    }
-
-    private boolean isOpenToPrefetch() {
-        return servesFromCache() && !access.isRestricted();
+        return asksForReadAhead && servesFromCache() && !access.identifiesClient();
     }
 
     private boolean servesFromCache() {

@@ -371,7 +371,7 @@ public final class RouteKey<T> {
                     .opensUnless(isOn -> !isOn);
 
     /**
-     * The other values of {@code prefetch}. They have their own key so that naming one leaves
+     * The value {@code read-ahead} of {@code prefetch}. It has its own key so that naming it leaves
      * {@link #PREFETCH} to a broader rule, a preset or the default.
      */
     public static final RouteKey<List<Prefetch>> EXTRA_PREFETCH =

@@ -359,16 +359,6 @@ public final class Routes {
         return isOwn ? plain : request;
     }
 
-    /** Returns whether any of the rules for a host has {@code prefetch: links}. */
-    public boolean prefetchesLinks(String host) {
-        Site site = sites().find(host);
-        return (site == null ? list() : site.rules())
-                .stream()
-                        .anyMatch(rule ->
-                                rule.get(RouteKey.EXTRA_PREFETCH, List.of())
-                                        .contains(Prefetch.LINKS));
-    }
-
     /**
      * Returns whether a client that has access to a route may also write to the Destination of its
      * WebDAV COPY or MOVE request (RFC 4918 §10.3). The destination's host is not considered,

@@ -41,11 +41,6 @@ public enum Outcome {
      */
     LOCAL("local"),
     /**
-     * A browser asked for a page early under {@code prefetch: links}, but the cache could not serve
-     * it. Only the ordinary request that follows counts as the visitor's.
-     */
-    DECLINED(""),
-    /**
      * The response was sent to another edge, which counts the original client request in its own
      * statistics.
      */

@@ -1,14 +1,11 @@
 package io.neurocache.edge.model.exchange;
 
 import io.netty.buffer.ByteBuf;
-import io.neurocache.edge.http.Credentials;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.FolderToken;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.ResponseHead;
 import io.neurocache.edge.http.rules.AbsoluteUrl;
-import io.neurocache.edge.http.rules.CacheKey;
-import io.neurocache.edge.http.rules.SpeculationRules;
 import io.neurocache.edge.model.config.ErrorPage;
 import io.neurocache.edge.model.config.FieldChanges;
 import io.neurocache.edge.model.config.Route;
@@ -67,39 +64,14 @@ public abstract class RoutedExchange extends RequestRecord implements Exchange {
     /**
      * Returns the custom error page for a response with this status, or null if the response should
      * be sent unchanged. Errors from an origin are replaced only if the route sets {@code
-     * intercept-errors}. Responses that no visitor sees are never replaced.
+     * intercept-errors}. Responses to peers are never replaced.
      */
     protected final @Nullable ErrorPage errorPage(int responseStatus) {
-        if (responseStatus < 400 || route == null || !source.isFromEndClient()) {
+        if (responseStatus < 400 || route == null || source == Outcome.TO_PEER) {
             return null;
         }
         boolean mayReplace = source == Outcome.LOCAL || route.get(RouteKey.INTERCEPT_ERRORS);
         return mayReplace ? route.errorPage(responseStatus) : null;
-    }
-
-    /**
-     * Adds the header of {@code prefetch: links} to a response if it applies. A 304 response never
-     * gets the header, because it would replace any that the browser has stored from the
-     * application.
-     *
-     * @param storedFields the response's pre-encoded headers, which this method only reads
-     */
-    protected final ResponseHead withSpeculationRules(ResponseHead head, ByteBuf storedFields) {
-        if (route == null
-                || !route.prefetchesLinks()
-                || source == Outcome.TO_PEER
-                || !CacheKey.isPage(key)
-                || !SpeculationRules.isNavigation(request().fields())) {
-            return head;
-        }
-        if (source == Outcome.PASS
-                && Credentials.find(route.filterCookies(request().fields())) != null) {
-            // This visitor's next page will not come from the cache either, so asking for it early
-            // would only delay the click.
-            return head;
-        }
-        return SpeculationRules.addTo(
-                head, Fields.ofLines(storedFields.toString(StandardCharsets.ISO_8859_1)));
     }
 
     /**

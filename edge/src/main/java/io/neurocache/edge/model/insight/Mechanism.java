@@ -15,7 +15,5 @@ public enum Mechanism {
     /** A popular object is copied from another node before a visitor requests it here. */
     ZONES,
     /** The next URLs of a numbered sequence are fetched. */
-    READ_AHEAD,
-    /** A browser fetches a cached page when its visitor is about to follow a link. */
-    LINKS
+    READ_AHEAD
 }

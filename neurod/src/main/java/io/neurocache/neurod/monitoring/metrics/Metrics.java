@@ -333,7 +333,7 @@ final class Metrics {
         predict.counter(
                 "waits_avoided{mechanism}",
                 "Requests that did not have to wait, by the mechanism that spared them: refresh,"
-                        + " page_files, refill, auto, stale, zones, read_ahead or links.",
+                        + " page_files, refill, auto, stale, zones or read_ahead.",
                 s -> Sample.byName(Mechanism.values(), s.edge.counters().mechanisms::waitsAvoided));
         predict.counter(
                 "waits_caused{mechanism}",

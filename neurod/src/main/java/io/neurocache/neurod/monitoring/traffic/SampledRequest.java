@@ -79,7 +79,7 @@ public record SampledRequest(
                 case HIT, PEER, STALE -> CACHE;
                 case REVALIDATED, MISS, PASS -> ORIGIN;
                 case ERROR -> ERROR;
-                case LOCAL, DECLINED, TO_PEER, OPERATOR -> LOCAL;
+                case LOCAL, TO_PEER, OPERATOR -> LOCAL;
             };
         }
     }

@@ -433,19 +433,18 @@ final class RulesAddUpTest {
             delimiter = '|',
             textBlock =
                     """
-                    # site            | route               | on    | read-ahead | links
-                    compress: on      | links               |       | false      | true
-                    preset: django    | read-ahead          |       | true       | false
-                    preset: wordpress | [links, read-ahead] | true  | true       | true
-                    preset: django    | [on, links]         | true  | false      | true
-                    prefetch: links   | read-ahead          |       | true       | true
-                    prefetch: links   | on                  | true  | false      | true
-                    prefetch: links   | off                 | false | false      | false
-                    prefetch: off     | read-ahead          | false | true       | false
-                    observe: on       | [links, read-ahead] |       | false      | false
+                    # site               | route            | on    | read-ahead
+                    preset: django       | read-ahead       |       | true
+                    preset: wordpress    | read-ahead       | true  | true
+                    preset: django       | on               | true  | false
+                    preset: django       | [on, read-ahead] | true  | true
+                    prefetch: read-ahead | on               | true  | true
+                    prefetch: read-ahead | off              | false | false
+                    prefetch: off        | read-ahead       | false | true
+                    observe: on          | read-ahead       |       | false
                     """)
     void kindsOfPrefetchingAddUp(
-            String site, String value, @Nullable Boolean isOn, boolean readsAhead, boolean links)
+            String site, String value, @Nullable Boolean isOn, boolean readsAhead)
             throws Exception {
         String file =
                 "sites: [{ hosts: '*', origin: 3000, %s, routes: [{ path: /a, prefetch: %s }] }]"
@@ -454,6 +453,5 @@ final class RulesAddUpTest {
 
         assertEquals(isOn, route.find(RouteKey.PREFETCH));
         assertEquals(readsAhead, route.readsAhead());
-        assertEquals(links, route.prefetchesLinks());
     }
 }
