@@ -93,6 +93,8 @@ class CheckedApplication(Application):
     edit_seconds = 0
     # Whether any form, even a failed login, may be an edit and therefore makes the cached pages expire.
     forms_expire_pages = False
+    # The ways to take a page down, if the class has the methods `publish` and `withdraw` (see wordpress.py).
+    withdrawals = []
 
     @abstractmethod
     def send_form(self, visitor, message):

@@ -38,6 +38,8 @@ def check_application(application, record):
         record("explain", checks.explain_matches_responses)
         record("strangers cannot purge", checks.strangers_cannot_purge)
         record("time from edit to new page", checks.edit_appears)
+        if application.withdrawals:
+            record("withdrawn pages disappear", checks.withdrawn_pages_disappear)
         record("form", checks.form_works)
         record("upload", checks.upload_works)
         record("findings", checks.findings_are_right)
@@ -137,6 +139,23 @@ class Checks:
         for response in fill_cache(self.application.edited_pages):
             response.expect(NEW_TEXT)
         return f"{seconds:.2f} s"
+
+    def withdrawn_pages_disappear(self):
+        """Checks that no guest sees a cached page after it was taken down, and that the node drops its copy."""
+        for way in self.application.withdrawals:
+            secret = secrets.token_hex(8)
+            number, page = self.application.publish(self.editor, f"To {way}", secret)
+            pages = [page, "/", "/feed/"]
+            for response in fill_cache(pages):
+                response.expect(secret)
+            self.application.withdraw(self.editor, number, way)
+            for each in pages * 3:
+                response = anonymous_visitor().get(each)
+                expect(secret not in response.text, f"a guest can still read the post in {response}")
+            # A password form may be cacheable, and then replaces the copy.
+            if self._explain(page).get("stored"):
+                response = anonymous_visitor().get(page)
+                expect(response.is_hit and secret not in response.text, f"the node has kept {page} for an outage")
 
     def form_works(self):
         # The second visitor would be rejected if the cache gave them the first visitor's CSRF token.

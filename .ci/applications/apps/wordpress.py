@@ -1,5 +1,6 @@
 """Debian's WordPress with MariaDB, a default theme and no caching plugin."""
 
+import html
 import json
 import shutil
 
@@ -20,6 +21,7 @@ class WordPress(PhpApplication):
     login_page = "/wp-login.php"
     form_page = "/hello-world/"
     planted_page = "/sample-page/?planted={}"
+    withdrawals = ["delete", "protect", "trash"]
 
     def start(self):
         self.database = Database(self)
@@ -48,8 +50,24 @@ class WordPress(PhpApplication):
         expect(editor.get(url).body == image.content, f"{url} differs from the uploaded image")
 
     def edit(self, editor, text=NEW_TEXT):
-        nonce = editor.get("/wp-admin/admin-ajax.php?action=rest-nonce").expect().text
-        self._save_post(editor, nonce, text).expect(text)
+        self._save_post(editor, self._nonce(editor), text).expect(text)
+
+    def publish(self, editor, title, text):
+        """Publishes a post, and returns its number and its path."""
+        # The owner is the author, because the editor's name must not appear on a public page.
+        fields = {"title": title, "content": text, "status": "publish", "author": 1}
+        post = json.loads(self._call(editor, self._nonce(editor), "POST", "posts", fields).expect().text)
+        return post["id"], post["link"].removeprefix(self.url)
+
+    def withdraw(self, editor, number, way):
+        """Deletes or protects a post as the block editor does, or follows its Trash link in the list of posts."""
+        if way == "delete":
+            self._call(editor, self._nonce(editor), "DELETE", f"posts/{number}", {"force": True}).expect("deleted")
+        elif way == "protect":
+            self._call(editor, self._nonce(editor), "PUT", f"posts/{number}", {"password": PASSWORD}).expect()
+        else:
+            link = editor.get("/wp-admin/edit.php").find(rf'href="([^"]*post={number}&amp;action=trash[^"]*)"')
+            editor.get(html.unescape(link)).expect("moved to the Trash")
 
     def forge_edit(self, stranger):
         self._save_post(stranger, "0123456789", NEW_TEXT)
@@ -61,5 +79,11 @@ class WordPress(PhpApplication):
 
     def _save_post(self, browser, nonce, text):
         """Sends the request with which the block editor saves a post."""
-        headers = {"Content-Type": "application/json", "X-WP-Nonce": nonce, "X-HTTP-Method-Override": "PUT"}
-        return browser.send("POST", "/wp-json/wp/v2/posts/1?_locale=user", json.dumps({"content": text}), headers)
+        return self._call(browser, nonce, "PUT", "posts/1", {"content": text})
+
+    def _nonce(self, editor):
+        return editor.get("/wp-admin/admin-ajax.php?action=rest-nonce").expect().text
+
+    def _call(self, browser, nonce, method, route, fields):
+        headers = {"Content-Type": "application/json", "X-WP-Nonce": nonce, "X-HTTP-Method-Override": method}
+        return browser.send("POST", f"/wp-json/wp/v2/{route}?_locale=user", json.dumps(fields), headers)

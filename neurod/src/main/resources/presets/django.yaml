@@ -2,7 +2,7 @@ application: Django
 summary: >-
   Pages without a lifetime are cached for 10 seconds for anonymous visitors, unless they set a
   cookie, and served for 20 more while they are refreshed. Admin pages bypass the cache. Changes in
-  the admin site purge the pages.
+  the admin site expire the pages.
 # Django does not identify itself. Other software may send the same security headers as Django's
 # default middleware, so the first signature also requires a Python server.
 recognize:
@@ -35,6 +35,3 @@ purge-after:
     status: 302
     response-header: "Set-Cookie=messages=*"
     unless: { response-header: ["Location=*[?&]next=*", "Set-Cookie=messages=*Max-Age=0*"] }
-    # Any change may unpublish a page, and a cleared checkbox does not even appear in the form.
-    then: purge-pages
-    cases: [{ path: "**/add/", then: expire }]

@@ -25,6 +25,14 @@ routes:
 # such as de or pt-br.
 purge-after:
   - path:
+      - "{,??/,??-??/,zh-han?/}media/*/{edit,delete}"
+      - "{,??/,??-??/,zh-han?/}admin/{modules,appearance,config/development}{,/**}"
+    cookie: "{SESS*,SSESS*}"
+    status: 303
+    unless:
+      response-header: ["Location=*/user/login*", "Set-Cookie={SESS,SSESS}*"]
+    then: expire-site
+  - path:
       - "{,??/,??-??/,zh-han?/}admin/**"
       - "{,??/,??-??/,zh-han?/}{node,media,block}/add/*"
       - "{,??/,??-??/,zh-han?/}{node,media,block,taxonomy/term}/*/{edit,delete,latest,layout}"
@@ -34,13 +42,3 @@ purge-after:
     status: 303
     unless:
       response-header: ["Location=*/{user/login,node/preview}*", "Set-Cookie={SESS,SSESS}*"]
-    then: purge-pages
-    cases:
-      - path: ["**/media/*/{edit,delete}", "**/admin/{modules,appearance,config/development}{,/**}"]
-        then: purge-site
-      - { path: "**/{{node,media,block}/add/*,layout,comment/*/delete}", then: expire }
-      # A save is a plain edit only if its form can be read and leaves the page published.
-      - path: "**/edit"
-        body: ['status\[value\]=1', "moderation_state*=published"]
-        unless: { body: "*password*=?*" }
-        then: expire

@@ -18,22 +18,13 @@ routes:
   # Anyone can replace a page's logo and description with this header, which Ghost omits from Vary.
   - { header: X-Ghost-Preview, cache: off }
 
-# Ghost announces each edit that affects the whole site, but not whether it took something down.
+# Ghost announces every edit as a change to the whole site, but only a theme or a setting affects the
+# files. A private site protects them, for example.
 purge-after:
+  - path: "{,*/}ghost/api/**/{themes,settings}{,/**}"
+    status: [200, 201, 204]
+    response-header: 'X-Cache-Invalidate=/\*'
+    then: expire-site
   - path: "{,*/}ghost/api/**"
     status: [200, 201, 204]
     response-header: 'X-Cache-Invalidate=/\*'
-    then: purge-pages
-    cases:
-      - { path: "**/themes/**", then: purge-site }
-      # A private site also protects its files.
-      - { path: "**/settings{,/}", body: "settings.key={is_private,password}", then: purge-site }
-      - { method: DELETE, then: purge-pages }
-      - body:
-          - "{posts,pages}.status={draft,scheduled,sent}"
-          - "{posts,pages}.visibility={members,paid,tiers,filter}"
-          - "{posts,pages}.{lexical,mobiledoc,html}=*{paywall,members-only}*"
-          - tags.visibility=internal
-          - bulk.action
-        then: purge-pages
-      - { path: "**/{posts,pages,tags,settings,custom_theme_settings}{,/**}", then: expire }

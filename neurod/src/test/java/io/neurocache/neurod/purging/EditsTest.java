@@ -10,10 +10,8 @@ import io.neurocache.edge.testing.FakeCluster;
 import io.neurocache.edge.testing.FakeOrigin;
 import io.neurocache.edge.testing.VirtualEdge;
 import io.neurocache.neurod.common.config.OriginsFile;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.http.HttpResponse;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -22,7 +20,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
-import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -104,33 +101,19 @@ class EditsTest {
                 body);
     }
 
-    private static String gzip(String text) throws IOException {
-        var bytes = new ByteArrayOutputStream();
-        try (var out = new GZIPOutputStream(bytes)) {
-            out.write(text.getBytes(StandardCharsets.UTF_8));
-        }
-        return bytes.toString(StandardCharsets.ISO_8859_1);
-    }
-
     @ParameterizedTest
     @CsvFileSource(resources = "preset-edits.csv", delimiter = '|')
     void aWriteHasTheEffectThatItsEvidenceJustifies(
             String preset, String effect, String request, int status, String answer)
             throws Exception {
         start(preset, "/page-1", "/page-2", "/a.css");
-        String[] sent =
-                (answer.replace("REST", REST).replace("LONG", LONG) + " => ").split(" => ", -1);
-        boolean isCompressed = answer.contains("gzip");
-        reply = response(status, sent[0], isCompressed ? gzip(sent[1]) : sent[1]);
+        reply = response(status, answer.replace("REST", REST), "");
         String[] parts = (request.replace("LONG", LONG) + "  ").split(" ", -1);
 
         HttpResponse<String> response =
                 rig.send(parts[0], parts[1], parts[2], headers(parts[2], parts[3]));
 
         assertThat(response.statusCode()).isEqualTo(status);
-        if (!isCompressed) {
-            assertThat(response.body()).isEqualTo(sent[1]);
-        }
         assertThat(observedEffect()).as(request).isEqualTo(effect);
     }
 
@@ -155,7 +138,7 @@ class EditsTest {
             case "old page, old file, old" -> "nothing";
             case "new page, old file, old" -> "expire";
             case "new page, old file, down" -> "purge-pages";
-            case "new page, new file, down" -> "purge-site";
+            case "new page, new file, old" -> "expire-site";
             default -> seen;
         };
     }

@@ -9,6 +9,7 @@ import io.neurocache.edge.model.coherence.Purge;
 import io.neurocache.edge.model.config.Routes;
 import io.neurocache.edge.model.insight.CopyChanges;
 import io.neurocache.edge.model.insight.UrlReport;
+import io.neurocache.edge.testing.FakeCluster;
 import io.neurocache.edge.testing.FakeOrigin;
 import io.neurocache.edge.testing.Unobserved;
 import io.neurocache.edge.testing.VirtualEdge;
@@ -351,6 +352,33 @@ class AutoStaleTest {
         assertThat(get()).contains(STALE);
         assertThat(get()).contains("gone");
         assertThat(outdated()).isEqualTo(1);
+    }
+
+    /**
+     * The first guest's response casts doubt on the copy, and the node's own request on behalf of
+     * the second guest removes it.
+     */
+    @ParameterizedTest
+    @CsvSource({"auto, 404", "auto, 200", "1h, 404", "1h, 200"})
+    void aPageThatAnEditWithdrawsIsNotServedStaleAndThenRemoved(String window, int newStatus)
+            throws Exception {
+        String edits = "purge-after: [{ path: /edit, status: 200 }]";
+        rig.close();
+        rig = VirtualEdge.start(folder, Routes.NONE, edge -> new FakeCluster(edge::apply));
+        start("stale-while-revalidate: " + window + ", " + edits);
+        assertThat(get()).contains("; hit").contains("old");
+        rig.pass(pastExpiry);
+
+        assertThat(rig.ask("POST", "example.com", "/edit", "Cookie: session=1"))
+                .contains("detail=purged");
+        status = newStatus;
+        headers = "Cache-Control: no-store, private";
+        body = "gone";
+
+        assertThat(get()).contains("gone");
+        assertThat(report().copy()).isNotNull();
+        assertThat(get()).contains("gone");
+        assertThat(report().copy()).isNull();
     }
 
     private void restart() throws Exception {

@@ -42,7 +42,6 @@ import io.neurocache.edge.model.exchange.Outcome;
 import io.neurocache.edge.model.insight.EdgeCounters;
 import io.neurocache.edge.store.compression.GzipStream;
 import java.net.InetAddress;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -118,9 +117,6 @@ public final class PassThrough implements OriginListener {
 
     /** The request body, if {@code purge-after} may examine it and it is short enough. */
     private @Nullable String requestBody;
-
-    /** The response whose body is being collected for {@code purge-after}, if any. */
-    private @Nullable Examined examined;
 
     /**
      * The origin callbacks to run once the purges have completed, or null if the response is not
@@ -257,50 +253,18 @@ public final class PassThrough implements OriginListener {
 
     @Override
     public void head(ResponseHead head, long bodyLength) {
-        if (bodyLength != 0 && WritePurges.needsBody(request, head)) {
-            examined = new Examined(head, bodyLength, new StringBuilder());
-            postponed = new ArrayList<>();
-        } else {
-            purgeAndRespond(head, bodyLength, null);
-        }
-    }
-
-    /** A response with the part of its body that has arrived, as one character for each byte. */
-    private record Examined(ResponseHead head, long bodyLength, StringBuilder body) {}
-
-    private void examine(ByteBuf data) {
-        if (examined != null) {
-            examined.body.append(data.toString(StandardCharsets.ISO_8859_1));
-            if (examined.body.length() > EditPattern.MAX_BODY_BYTES) {
-                stopExamining();
-            }
-        }
-    }
-
-    /** Continues with the part of the response's body that has been collected, if any. */
-    private void stopExamining() {
-        Examined response = examined;
-        examined = null;
-        if (response != null) {
-            purgeAndRespond(response.head, response.bodyLength, response.body.toString());
-        }
-    }
-
-    private void purgeAndRespond(ResponseHead head, long bodyLength, @Nullable String body) {
-        var write = new EditPattern.Write(exchange.request(), requestBody, head, body);
+        var write = new EditPattern.Write(exchange.request(), requestBody, head);
         List<PurgeTicket> tickets = purges.responded(exchange, request, write);
         if (ended) {
-            runPostponed();
             giveUp.run();
             return;
         }
         if (tickets.isEmpty()) {
             respond(head, bodyLength);
-            runPostponed();
             return;
         }
         OriginCall origin = Objects.requireNonNull(call);
-        postponed = Objects.requireNonNullElseGet(postponed, ArrayList::new);
+        postponed = new ArrayList<>();
         origin.pause();
         stopWaiting =
                 purges.await(
@@ -511,7 +475,6 @@ public final class PassThrough implements OriginListener {
 
     @Override
     public void data(ByteBuf data) {
-        examine(data);
         if (ended) {
             data.release();
             return;
@@ -548,7 +511,6 @@ public final class PassThrough implements OriginListener {
 
     @Override
     public void end(Fields trailers) {
-        stopExamining();
         if (postponed != null) {
             postponed.add(() -> end(trailers));
         } else if (!ended) {
@@ -566,7 +528,6 @@ public final class PassThrough implements OriginListener {
 
     @Override
     public void failed(OriginFailure failure) {
-        stopExamining();
         if (postponed != null) {
             postponed.add(() -> failed(failure));
             return;
@@ -621,7 +582,6 @@ public final class PassThrough implements OriginListener {
                 throttle.abandoned(exchange, receivedBytes, bodyLength);
             }
             ended = true;
-            stopExamining();
             stopWaiting.run();
             // Now that the response has ended, the callbacks only release their buffers.
             runPostponed();

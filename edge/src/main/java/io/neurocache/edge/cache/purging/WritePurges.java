@@ -50,10 +50,10 @@ import org.slf4j.LoggerFactory;
  *
  * <p>An origin may announce changes that anyone can make, such as comments, and anyone can make up
  * a cookie. Copies are therefore kept for an outage, unless a signed-in visitor has sent a DELETE
- * or made an edit that {@code purge-after} says to purge. Repeated purges of the same key, prefix
- * or tag are merged and delayed, but never skipped. Anonymous visitors have a separate {@link
- * PurgeBackoff} that grows to minutes, so that they can neither keep the pages expired nor delay an
- * editor's purge. A client that makes changes too often gets that backoff too.
+ * that {@code purge-after} does not cover. Repeated purges of the same key, prefix or tag are
+ * merged and delayed, but never skipped. Anonymous visitors have a separate {@link PurgeBackoff}
+ * that grows to minutes, so that they can neither keep the pages expired nor delay an editor's
+ * purge. A client that makes changes too often gets that backoff too.
  *
  * <p>This class is thread-safe.
  */
@@ -124,16 +124,6 @@ public final class WritePurges {
         return editPatterns(request).stream().anyMatch(edit -> edit.matchesRequest(request.head()));
     }
 
-    /** Returns whether {@link #responded} needs the body of the given response. */
-    public static boolean needsBody(CacheRequest request, ResponseHead response) {
-        for (EditPattern edit : editPatterns(request)) {
-            if (edit.needsBody(request.head(), response)) {
-                return true;
-            }
-        }
-        return false;
-    }
-
     private static List<EditPattern> editPatterns(CacheRequest request) {
         Route route = request.route();
         return route == null ? List.of() : route.get(RouteKey.PURGE_AFTER);
@@ -159,12 +149,12 @@ public final class WritePurges {
         Effect effect = effectOf(exchange, request, write);
         List<String> paths =
                 switch (effect) {
-                    case NOTHING -> Invalidation.announcedPaths(head, response);
-                    case PURGE_SITE -> List.of("/*");
-                    case EXPIRE_SOON, EXPIRE, PURGE_PAGES -> List.of();
+                    case null -> Invalidation.announcedPaths(head, response);
+                    case EXPIRE_SITE -> List.of("/*");
+                    case EXPIRE, EXPIRE_SOON -> List.of();
                 };
         List<String> groups = new ArrayList<>(Invalidation.announcedGroups(head, response));
-        if (effect != Effect.NOTHING && effect != Effect.PURGE_SITE) {
+        if (effect == Effect.EXPIRE || effect == Effect.EXPIRE_SOON) {
             groups.add(CacheGroups.PAGES);
         }
         if (paths.isEmpty() && groups.isEmpty()) {
@@ -177,8 +167,8 @@ public final class WritePurges {
                 .toList();
     }
 
-    /** Returns the effect of the first entry of {@code purge-after} that matches. */
-    private static Effect effectOf(
+    /** Returns the effect of the first entry of {@code purge-after} that matches, if any. */
+    private static @Nullable Effect effectOf(
             Exchange exchange, CacheRequest request, EditPattern.Write write) {
         for (EditPattern edit : editPatterns(request)) {
             Effect effect = edit.effectOf(write);
@@ -188,7 +178,7 @@ public final class WritePurges {
                 return effect;
             }
         }
-        return Effect.NOTHING;
+        return null;
     }
 
     /**
@@ -247,16 +237,11 @@ public final class WritePurges {
     private Set<Change> changes(
             Exchange exchange,
             CacheRequest request,
-            Effect effect,
+            @Nullable Effect effect,
             List<String> paths,
             List<String> groups) {
         boolean isSignedIn = isSignedIn(exchange, request);
-        boolean removes =
-                switch (effect) {
-                    case NOTHING -> exchange.request().method().equals("DELETE");
-                    case EXPIRE_SOON, EXPIRE -> false;
-                    case PURGE_PAGES, PURGE_SITE -> true;
-                };
+        boolean removes = effect == null && exchange.request().method().equals("DELETE");
         Purge.Mode mode = isSignedIn && removes ? Purge.Mode.HARD : Purge.Mode.INVALIDATE;
         boolean isEditor =
                 isSignedIn

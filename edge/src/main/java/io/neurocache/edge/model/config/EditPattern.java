@@ -8,9 +8,9 @@ import io.neurocache.edge.http.UrlPath;
 import io.neurocache.edge.http.glob.Glob;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,15 +19,11 @@ import org.jspecify.annotations.Nullable;
  * anything in the request.
  *
  * <p>An entry must match for certain, so that a visitor cannot pass for an editor. Its exceptions
- * and its cases, which choose another effect, apply if they may match. A body that cannot be read
- * may contain anything.
+ * apply if they may match. A body that cannot be read may contain anything.
  *
  * <p>Instances are immutable and thread-safe.
  */
 public final class EditPattern {
-    /** The size of the largest body that is examined. */
-    public static final int MAX_BODY_BYTES = 128 << 10;
-
     private static final String METHOD = "method";
     private static final String PATH = "path";
     private static final String QUERY = "query";
@@ -37,15 +33,21 @@ public final class EditPattern {
     private static final String STATUS = "status";
     private static final String RESPONSE_HEADER = "response-header";
     private static final String UNLESS = "unless";
-    private static final String RESPONSE_BODY = "response-body";
     private static final String THEN = "then";
-    private static final String CASES = "cases";
     private static final List<String> EXCEPTION_KEYS =
             List.of(PATH, QUERY, HEADER, BODY, RESPONSE_HEADER);
-    private static final List<String> CASE_KEYS =
-            List.of(METHOD, PATH, QUERY, HEADER, BODY, STATUS, RESPONSE_HEADER, UNLESS, THEN);
     private static final List<String> KEYS =
-            Stream.concat(CASE_KEYS.stream(), Stream.of(COOKIE, RESPONSE_BODY, CASES)).toList();
+            List.of(
+                    METHOD,
+                    PATH,
+                    QUERY,
+                    HEADER,
+                    COOKIE,
+                    BODY,
+                    STATUS,
+                    RESPONSE_HEADER,
+                    UNLESS,
+                    THEN);
     private static final int MAX_ENTRIES = 64;
 
     /** The ways in which a POST can ask to be treated as a DELETE. */
@@ -57,28 +59,22 @@ public final class EditPattern {
     /** Matches encoded slashes and brackets, which mean the same in a query as plain ones. */
     private static final Pattern NEEDLESS_ESCAPE = Pattern.compile("(?i)%(2F|5B|5D)");
 
-    /** What an edit does to the site's cached responses. */
+    /** What an edit does to the site's cached responses, which are kept for an outage. */
     public enum Effect {
-        NOTHING,
+        /** Expires the pages, and leaves the static files alone. */
+        EXPIRE,
         /** Works like {@link #EXPIRE}, at the slower pace for changes that any visitor can make. */
         EXPIRE_SOON,
-        /** Expires the pages, and keeps them for an outage. */
-        EXPIRE,
-        /** Removes the pages, and leaves the static files alone. */
-        PURGE_PAGES,
-        /** Removes the pages and the static files. */
-        PURGE_SITE
+        /** Expires the pages and the static files. */
+        EXPIRE_SITE
     }
 
     /**
-     * A request and its response. Each body has one character for each byte, or is null if it was
-     * not read.
+     * A request and its response.
+     *
+     * @param requestBody one character for each byte, or null if the body was not read
      */
-    public record Write(
-            RequestHead request,
-            @Nullable String requestBody,
-            ResponseHead response,
-            @Nullable String responseBody) {}
+    public record Write(RequestHead request, @Nullable String requestBody, ResponseHead response) {}
 
     private final List<String> methods;
     private final List<Glob> paths;
@@ -88,10 +84,8 @@ public final class EditPattern {
     private final List<NamedPattern> bodyFields;
     private final List<Integer> statuses;
     private final List<NamedPattern> responseHeaders;
-    private final List<NamedPattern> responseFields;
     private final @Nullable EditPattern exceptions;
     private final Effect effect;
-    private final List<EditPattern> cases;
 
     private EditPattern(Mapping from) {
         methods = from.list(METHOD, MAX_ENTRIES, Conditions::method);
@@ -102,14 +96,9 @@ public final class EditPattern {
         bodyFields = patterns(from, BODY, NamedPattern.Place.QUERY);
         statuses = from.list(STATUS, MAX_ENTRIES, EditPattern::status);
         responseHeaders = patterns(from, RESPONSE_HEADER, NamedPattern.Place.HEADER);
-        responseFields = patterns(from, RESPONSE_BODY, NamedPattern.Place.QUERY);
         Mapping unless = from.mapping(UNLESS, EXCEPTION_KEYS);
         exceptions = unless == null ? null : new EditPattern(unless);
-        effect = from.string(THEN, Units.choices(Effect.class), Effect.PURGE_PAGES);
-        cases =
-                from.atMost(CASES, MAX_ENTRIES, from.mappings(CASES, CASE_KEYS)).stream()
-                        .map(EditPattern::new)
-                        .toList();
+        effect = from.string(THEN, Units.choices(Effect.class), Effect.EXPIRE);
     }
 
     static List<EditPattern> read(Mapping from, String key) {
@@ -135,51 +124,38 @@ public final class EditPattern {
         return Integer.valueOf(text);
     }
 
-    /** Returns whether {@link #effectOf} needs the body of the given response. */
-    public boolean needsBody(RequestHead request, ResponseHead response) {
-        return !responseFields.isEmpty() && matchesHeads(request, response, Match.CERTAIN);
-    }
-
     /** Returns the effect of a write, or null if this entry does not match it. */
     public @Nullable Effect effectOf(Write write) {
-        if (!matchesHeads(write.request, write.response, Match.CERTAIN)) {
+        if (!statuses.contains(write.response.status())
+                || !matchesRequest(write.request)
+                || !hasAllHeaders(write.request.withFields(write.response.fields()))) {
             return null;
         }
-        RequestHead body = fieldsOf(write.request, write.requestBody);
-        RequestHead answer =
-                fieldsOf(write.request.withFields(write.response.fields()), write.responseBody);
-        if (!matchesRest(write, body, Match.CERTAIN)
-                || !allows(responseFields, answer, Match.LITERAL)) {
-            return null;
-        }
-        for (EditPattern each : cases) {
-            if (each.matchesHeads(write.request, write.response, Match.POSSIBLE)
-                    && each.matchesRest(write, body, Match.POSSIBLE)) {
-                return each.effect;
-            }
-        }
-        return effect;
+        RequestHead form = formAsQuery(write.request, write.requestBody);
+        boolean isEdit =
+                allows(bodyFields, form, Match.CERTAIN)
+                        && (exceptions == null || !exceptions.matchesAnyPart(write, form));
+        return isEdit ? effect : null;
     }
 
-    /** Returns a message whose query holds the body's fields, or null if they cannot be read. */
-    private static @Nullable RequestHead fieldsOf(RequestHead message, @Nullable String body) {
-        String query = BodyFields.asQuery(message.fields(), body);
-        return query == null ? null : message.withTarget("/?" + unescaped(query));
+    /**
+     * Returns a request whose query holds the fields of a URL-encoded body, or null if the body was
+     * not read or has another type.
+     */
+    private static @Nullable RequestHead formAsQuery(RequestHead request, @Nullable String body) {
+        if (body == null) {
+            return null;
+        }
+        String declared = Objects.requireNonNullElse(request.fields().first("Content-Type"), "");
+        String type = Tokens.lower(Tokens.trim(declared.split(";", 2)[0]));
+        boolean isForm =
+                (type.isEmpty() || type.equals("application/x-www-form-urlencoded"))
+                        && !request.fields().contains("Content-Encoding");
+        return isForm || body.isEmpty() ? request.withTarget("/?" + unescaped(body)) : null;
     }
 
     private static String unescaped(String text) {
         return NEEDLESS_ESCAPE.matcher(text).replaceAll(escape -> UrlPath.decoded(escape.group()));
-    }
-
-    private boolean matchesHeads(RequestHead request, ResponseHead response, Match needed) {
-        return (statuses.isEmpty() || statuses.contains(response.status()))
-                && matchesRequest(request, needed)
-                && hasAllHeaders(request.withFields(response.fields()));
-    }
-
-    private boolean matchesRest(Write write, @Nullable RequestHead body, Match needed) {
-        return allows(bodyFields, body, needed)
-                && (exceptions == null || !exceptions.matchesAnyPart(write, body));
     }
 
     /** Returns whether each listed response header matches one of the patterns for its name. */
@@ -196,20 +172,15 @@ public final class EditPattern {
      * response.
      */
     public boolean matchesRequest(RequestHead request) {
-        return matchesRequest(request, Match.CERTAIN);
-    }
-
-    private boolean matchesRequest(RequestHead request, Match needed) {
-        // A case without methods accepts those of its entry.
         boolean hasMethod =
                 methods.isEmpty()
-                        ? needed == Match.POSSIBLE || !request.isSafe()
+                        ? !request.isSafe()
                         : methods.contains(request.method()) || isListedOverride(request);
         return hasMethod
-                && (paths.isEmpty() || matchesPath(request, needed))
+                && (paths.isEmpty() || matchesPath(request, Match.CERTAIN))
                 && !UrlPath.of(request.target()).isAmbiguous()
-                && allows(queries, request.withTarget(unescaped(request.target())), needed)
-                && allows(headers, request, needed)
+                && allows(queries, request.withTarget(unescaped(request.target())), Match.CERTAIN)
+                && allows(headers, request, Match.CERTAIN)
                 && allows(cookies, request, Match.LITERAL);
     }
 

@@ -206,8 +206,8 @@ public final class RouteKey<T> {
                     .opensUnless(_ -> false);
 
     /**
-     * The patterns that identify an edit by its request and response. A match expires or purges the
-     * site's pages.
+     * The patterns that identify an edit by its request and response. A match expires the site's
+     * pages, or the whole site.
      */
     public static final RouteKey<List<EditPattern>> PURGE_AFTER =
             of("purge-after", EditPattern::read)
