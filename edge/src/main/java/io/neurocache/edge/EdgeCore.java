@@ -5,6 +5,8 @@ import io.netty.channel.EventLoopGroup;
 import io.neurocache.base.Check;
 import io.neurocache.edge.cache.Cache;
 import io.neurocache.edge.cache.Uploads;
+import io.neurocache.edge.cache.audit.Auditor;
+import io.neurocache.edge.cache.audit.Observer;
 import io.neurocache.edge.cache.fill.ActiveFills;
 import io.neurocache.edge.cache.fill.ChangeTracker;
 import io.neurocache.edge.cache.fill.KeyHints;
@@ -14,6 +16,7 @@ import io.neurocache.edge.cache.prefetch.ReadAhead;
 import io.neurocache.edge.cache.prefetch.Refresher;
 import io.neurocache.edge.cache.purging.BuildWatcher;
 import io.neurocache.edge.cache.purging.Invalidator;
+import io.neurocache.edge.cache.purging.WritePurges;
 import io.neurocache.edge.cache.request.CacheRequest;
 import io.neurocache.edge.cache.upstream.OriginProbe;
 import io.neurocache.edge.cache.upstream.PeerSet;
@@ -252,6 +255,19 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
                         allowance,
                         upstreams.origins(),
                         routes::get);
+        var features =
+                new Cache.Features(
+                        new WritePurges(context.clock(), invalidator, routes::get),
+                        (stored, forwarder) ->
+                                new Observer(
+                                        context,
+                                        stored,
+                                        fills,
+                                        hints,
+                                        invalidator,
+                                        forwarder,
+                                        new Auditor(context, stored, upstreams, inspections)),
+                        List.of(readAhead::requested));
         cache =
                 new Cache(
                         context,
@@ -263,11 +279,10 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
                         hints,
                         allowance,
                         invalidator,
-                        readAhead,
                         uploads,
                         history,
                         responses,
-                        inspections,
+                        features,
                         routes::get);
         gate = new RouteGate(responses, upstreams, cache::trust, environment);
         // The history must see a stale hit before the observer does. Otherwise, the observer's

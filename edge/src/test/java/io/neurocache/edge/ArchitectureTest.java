@@ -93,6 +93,48 @@ class ArchitectureTest {
         }
     }
 
+    /** Matches prefetching, checks and the detection of edits and deployments. */
+    private static final String OPTIONAL =
+            ".*\\.cache\\.((prefetch|audit)\\..*|purging\\.(WritePurges|PurgeBackoff|Build).*)";
+
+    @ArchTest
+    static final ArchRule theCoreDoesNotDependOnOptionalFeatures =
+            noClasses()
+                    .that()
+                    .resideInAPackage(ROOT + ".cache..")
+                    .and()
+                    .haveNameNotMatching(OPTIONAL)
+                    .should()
+                    .dependOnClassesThat()
+                    .haveNameMatching(OPTIONAL)
+                    .because("a feature observes the core or starts fills; see architecture.md");
+
+    @ArchTest
+    static final ArchRule aFillDoesNotKnowWhyItRuns =
+            noClasses()
+                    .that()
+                    .haveNameMatching(".*\\.fill\\.Fill(\\$.*)?")
+                    .should()
+                    .dependOnClassesThat()
+                    .haveNameMatching(
+                            ".*\\.(Purpose|Sender|KeyHints|FillReports|RangeProbe)(\\$.*)?")
+                    .orShould()
+                    .accessTargetWhere(
+                            matches(
+                                    Pattern.compile(
+                                            ".*\\.FillRequest\\.(purpose|sender|isPrefetch|isForPeer)")))
+                    .because("FillTerms and ResponseRules decide, and observers learn");
+
+    /** The purge guarantee depends on the order of a lookup's steps, so they exist only once. */
+    @ArchTest
+    static void thereIsOnePathForHits(JavaClasses classes) {
+        assertThat(classes.get(ROOT + ".http.rules.Reuse").getMethodCallsToSelf())
+                .filteredOn(call -> call.getName().equals("decide"))
+                .extracting(call ->
+                        call.getOriginOwner().getSimpleName() + "." + call.getOrigin().getName())
+                .containsExactly("Lookup.found");
+    }
+
     /** The package's documentation explains these tiers. */
     @ArchTest
     static final ArchRule ownershipInThePoolPointsDownwards =

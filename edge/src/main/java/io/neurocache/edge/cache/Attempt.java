@@ -6,8 +6,8 @@ package io.neurocache.edge.cache;
  * @param earlier how many times the request has already waited, either for a fill (a shared
  *     upstream fetch) or for a backoff delay
  * @param hasWaitedForPrefetch whether the request has already waited for a prefetch
- * @param mayBeChecked whether the {@code Auditor} may select the request for a check. Retries are
- *     not selected, so that checks never send a request's credentials twice.
+ * @param mayBeChecked whether the {@code HitChecker} may select the request for a check. Retries
+ *     are not selected, so that checks never send a request's credentials twice.
  */
 record Attempt(int earlier, boolean hasWaitedForPrefetch, boolean mayBeChecked) {
     static final Attempt FIRST = new Attempt(0, false, /* mayBeChecked= */ true);

@@ -1,15 +1,13 @@
 package io.neurocache.edge.cache;
 
-import io.neurocache.edge.cache.audit.Auditor;
-import io.neurocache.edge.cache.audit.Observer;
 import io.neurocache.edge.cache.fill.ActiveFills;
 import io.neurocache.edge.cache.fill.ChangeTracker;
 import io.neurocache.edge.cache.fill.KeyHints;
 import io.neurocache.edge.cache.fill.OriginAllowance;
+import io.neurocache.edge.cache.forwarding.ChangeDetector;
 import io.neurocache.edge.cache.forwarding.Forwarder;
-import io.neurocache.edge.cache.prefetch.ReadAhead;
+import io.neurocache.edge.cache.forwarding.HitChecker;
 import io.neurocache.edge.cache.purging.Invalidator;
-import io.neurocache.edge.cache.purging.WritePurges;
 import io.neurocache.edge.cache.request.CacheRequest;
 import io.neurocache.edge.cache.request.OriginLog;
 import io.neurocache.edge.cache.request.StoredResponses;
@@ -32,7 +30,6 @@ import io.neurocache.edge.model.config.Route;
 import io.neurocache.edge.model.config.Routes;
 import io.neurocache.edge.model.environment.EdgeContext;
 import io.neurocache.edge.model.environment.SteadyClock;
-import io.neurocache.edge.model.environment.Worker;
 import io.neurocache.edge.model.exchange.Exchange;
 import io.neurocache.edge.model.exchange.MissReason;
 import io.neurocache.edge.model.exchange.SyntheticResponses;
@@ -42,8 +39,11 @@ import io.neurocache.edge.store.ObjectRef;
 import io.neurocache.edge.store.SelectedResponse;
 import io.neurocache.edge.store.StoredObjects;
 import io.neurocache.edge.store.compression.Compressor;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
+import java.util.function.BiFunction;
 import java.util.function.Supplier;
 
 /**
@@ -146,10 +146,21 @@ public final class Cache {
     private final Responder responder;
     private final Forwarder forwarder;
     private final SliceSource sliceSource;
-    private final Auditor auditor;
-    private final Observer observer;
+    private final HitChecker checker;
     private final Lookup lookup;
-    private final ReadAhead readAhead;
+    private final List<BiConsumer<Exchange, CacheRequest>> requestObservers;
+
+    /**
+     * The optional features, which the cache knows only through these interfaces.
+     *
+     * @param checker creates the checker from the cache's own view of the store and its forwarder
+     * @param requestObservers see each request of a client after its lookup has started. They run
+     *     on the exchange's event loop, and must not block.
+     */
+    public record Features(
+            ChangeDetector changeDetector,
+            BiFunction<StoredResponses, Forwarder, HitChecker> checker,
+            List<BiConsumer<Exchange, CacheRequest>> requestObservers) {}
 
     /**
      * Creates a cache from the given components. The caller remains responsible for closing them.
@@ -164,17 +175,16 @@ public final class Cache {
             KeyHints hints,
             OriginAllowance allowance,
             Invalidator invalidator,
-            ReadAhead readAhead,
             Uploads uploads,
             RequestHistory history,
             SyntheticResponses responses,
-            Worker comparisons,
+            Features features,
             Supplier<Routes> routes) {
         this.cluster = context.cluster();
         this.counters = context.counters();
         this.uploads = uploads;
         this.hints = hints;
-        this.readAhead = readAhead;
+        this.requestObservers = List.copyOf(features.requestObservers());
 
         SteadyClock clock = context.clock();
         var stored = new StoredResponses(objects.store(), objects.variants());
@@ -188,7 +198,7 @@ public final class Cache {
                 new Forwarder(
                         context,
                         upstreams,
-                        new WritePurges(clock, invalidator, routes),
+                        features.changeDetector(),
                         hints,
                         throttle,
                         originLog,
@@ -239,9 +249,7 @@ public final class Cache {
                                 exchange,
                                 request,
                                 attempt);
-        this.auditor = new Auditor(context, stored, upstreams, comparisons);
-        this.observer =
-                new Observer(context, stored, fills, hints, invalidator, forwarder, auditor);
+        this.checker = features.checker().apply(stored, forwarder);
         this.lookup =
                 new Lookup(
                         context,
@@ -256,8 +264,7 @@ public final class Cache {
                         responder,
                         slicedBodies,
                         errors,
-                        auditor,
-                        observer,
+                        checker,
                         misses);
     }
 
@@ -267,7 +274,7 @@ public final class Cache {
      */
     public void routesReplaced() {
         hints.routesReplaced();
-        auditor.routesReplaced();
+        checker.routesReplaced();
     }
 
     /**
@@ -279,7 +286,9 @@ public final class Cache {
         CacheRequest request = withTrust(exchange, received);
         if (peer == null) {
             lookup.start(exchange, request, Attempt.FIRST);
-            readAhead.requested(exchange, request);
+            for (int i = 0; i < requestObservers.size(); i++) {
+                requestObservers.get(i).accept(exchange, request);
+            }
         } else {
             counters.peerRequests.increment();
             Slice slice = Slice.ofPeer(exchange.request().fields());
@@ -350,7 +359,7 @@ public final class Cache {
                                 : CacheStatus.Reason.METHOD;
         exchange.missed(MissReason.UNCACHEABLE);
         if (request.isObserved()) {
-            observer.bypassed(exchange, request, reason);
+            checker.bypassed(exchange, request, reason);
         } else {
             forwarder.forward(exchange, request, reason);
         }

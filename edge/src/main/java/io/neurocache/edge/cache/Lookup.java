@@ -7,16 +7,15 @@ import io.neurocache.edge.cache.RequestRules.Mode;
 import io.neurocache.edge.cache.RequestRules.OriginState;
 import io.neurocache.edge.cache.RequestRules.Requester;
 import io.neurocache.edge.cache.RequestRules.Source;
-import io.neurocache.edge.cache.audit.Auditor;
-import io.neurocache.edge.cache.audit.Observer;
 import io.neurocache.edge.cache.fill.ActiveFills;
 import io.neurocache.edge.cache.fill.KeyHints;
 import io.neurocache.edge.cache.fill.KeyHints.Hint;
 import io.neurocache.edge.cache.fill.StaleResponse;
 import io.neurocache.edge.cache.fill.StaleResponse.Fallback;
-import io.neurocache.edge.cache.prefetch.Refresher;
+import io.neurocache.edge.cache.forwarding.HitChecker;
 import io.neurocache.edge.cache.purging.Invalidator;
 import io.neurocache.edge.cache.request.CacheRequest;
+import io.neurocache.edge.cache.request.Expiry;
 import io.neurocache.edge.cache.request.FetchPlanner;
 import io.neurocache.edge.cache.request.StoredResponses;
 import io.neurocache.edge.cache.response.CacheErrors;
@@ -88,8 +87,7 @@ final class Lookup {
     private final Responder responder;
     private final SlicedBody.Factory slicedBodies;
     private final CacheErrors errors;
-    private final Auditor auditor;
-    private final Observer observer;
+    private final HitChecker checker;
     private final Miss.Factory misses;
 
     Lookup(
@@ -105,8 +103,7 @@ final class Lookup {
             Responder responder,
             SlicedBody.Factory slicedBodies,
             CacheErrors errors,
-            Auditor auditor,
-            Observer observer,
+            HitChecker checker,
             Miss.Factory misses) {
         this.clock = context.clock();
         this.cluster = context.cluster();
@@ -124,8 +121,7 @@ final class Lookup {
         this.responder = responder;
         this.slicedBodies = slicedBodies;
         this.errors = errors;
-        this.auditor = auditor;
-        this.observer = observer;
+        this.checker = checker;
         this.misses = misses;
     }
 
@@ -155,7 +151,7 @@ final class Lookup {
     private void absent(
             Exchange exchange, CacheRequest request, Attempt attempt, Consumer<Miss> start) {
         if (request.isObserved()) {
-            observer.miss(exchange, request);
+            checker.miss(exchange, request);
             return;
         }
         if (attempt.isFirst()) {
@@ -252,7 +248,7 @@ final class Lookup {
         if (request.isObserved()) {
             return Mode.OBSERVING;
         }
-        return attempt.mayBeChecked() && auditor.isDue(exchange, request, object)
+        return attempt.mayBeChecked() && checker.isDue(exchange, request, object)
                 ? Mode.CHECKING
                 : Mode.SERVING;
     }
@@ -271,7 +267,7 @@ final class Lookup {
         Action action = RequestRules.forMode(base, auto, mode);
         return switch (action) {
             case CHECK ->
-                    auditor.tryClaim(exchange, request)
+                    checker.tryClaim(exchange, request)
                             ? action
                             : decide(exchange, request, object, base, auto, Mode.SERVING);
             case SERVE_AUTO_STALE, OBSERVE_AUTO_STALE ->
@@ -301,16 +297,16 @@ final class Lookup {
             case SERVE_AUTO_STALE -> hit(exchange, request, attempt, action, object, AUTO_STALE);
             // The fallback repeats the lookup, because the response may be purged in the meantime.
             case CHECK ->
-                    observer.check(
+                    checker.check(
                             exchange,
                             request,
                             object,
                             () -> start(exchange, request, Attempt.AFTER_FAILED_CHECK));
-            case OBSERVE_HIT -> observer.hit(exchange, request, object);
-            case OBSERVE_STALE, OBSERVE_AUTO_STALE -> observer.staleHit(exchange, request, object);
+            case OBSERVE_HIT -> checker.hit(exchange, request, object);
+            case OBSERVE_STALE, OBSERVE_AUTO_STALE -> checker.staleHit(exchange, request, object);
             case OBSERVE_MISS -> {
                 object.close();
-                observer.miss(exchange, request);
+                checker.miss(exchange, request);
             }
             case VALIDATE, REFETCH, REMOVE, REJECT, GATEWAY_TIMEOUT, BAD_GATEWAY -> {
                 countMiss(exchange, request, attempt, whyUnusable(verdict));
@@ -386,7 +382,7 @@ final class Lookup {
         boolean isDueRefresh =
                 request.isRefresh(exchange.visitor())
                         && attempt.isFirst()
-                        && !Refresher.isYoung(freshness, nowMillis);
+                        && !Expiry.isYoung(freshness, nowMillis);
         return new RequestRules.Peer(
                 sourceOf(request, head), request.isOnlyIfCached(), isDueRefresh, acceptsStale);
     }

@@ -67,7 +67,7 @@ final class RequestRules {
     /** Whether a request's hit is served or compared with the origin. */
     enum Mode {
         SERVING,
-        /** The {@code Auditor} would like to check this request. */
+        /** The {@code HitChecker} would like to check this request. */
         CHECKING,
         /** The site has {@code observe: on}. */
         OBSERVING

@@ -54,8 +54,8 @@ enum NodeBug implements SimulatedBug {
             38,
             NodeBug::hasOneZone,
             "edge/cache/fill/Fill.java",
-            "usesPeers = [isShared] &&",
-            "isShared && validation == null"),
+            "usesPeers = [isShared()] &&",
+            "isShared() && validation == null"),
     OWNER_IS_IN_ANY_ZONE(
             2,
             plan -> !hasOneZone(plan),

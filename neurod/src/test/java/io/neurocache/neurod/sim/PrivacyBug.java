@@ -49,9 +49,9 @@ enum PrivacyBug implements SimulatedBug {
             "peer != null"),
     VISITOR_COMPLETES_A_PEERS_COPY(
             858,
-            "edge/cache/fill/Fill.java",
-            "if ([!terms.allowStoringFrom(request.sender())]) {",
-            "false"),
+            "edge/cache/fill/ResponseRules.java",
+            "mayResume = [terms.allowStoringFrom(request.sender())];",
+            "true"),
     TOKEN_GETS_A_GUESS(
             241, "edge/http/rules/SharingRules.java", "isGuess && [hasToken(target)]", "false"),
 
@@ -93,8 +93,8 @@ enum PrivacyBug implements SimulatedBug {
             "null"),
     UNSTORABLE_SUCCESS_STANDS_IN(
             38,
-            "edge/cache/fill/Fill.java",
-            "[reason != Reason.NOT_ADMITTED] && needsFallback",
+            "edge/cache/fill/ResponseRules.java",
+            "FALL_BACK && [reason != Reason.NOT_ADMITTED]",
             "head.status() >= 300"),
     COOKIES_DO_NOT_FOLLOW(
             2, "edge/cache/fill/FillRequest.java", "([isFiltered] && sender", "false"),
@@ -111,7 +111,7 @@ enum PrivacyBug implements SimulatedBug {
             "[put(key, Hint.CACHEABLE, outlook, OF_OUTLOOKS);]",
             ""),
     RANGE_REQUEST_IS_REPEATED(
-            94, "edge/cache/fill/Fill.java", "wantsPart && [excerpt == null]", "true");
+            94, "edge/cache/fill/ResponseRules.java", "wantsPart && [excerpt == null]", "true");
 
     private final long seed;
     private final List<Place> places;

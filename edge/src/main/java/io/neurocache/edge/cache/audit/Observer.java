@@ -10,6 +10,7 @@ import io.neurocache.edge.cache.fill.KeyHints.Hint;
 import io.neurocache.edge.cache.fill.Outlook;
 import io.neurocache.edge.cache.fill.StaleResponse;
 import io.neurocache.edge.cache.forwarding.Forwarder;
+import io.neurocache.edge.cache.forwarding.HitChecker;
 import io.neurocache.edge.cache.forwarding.PassThrough;
 import io.neurocache.edge.cache.purging.Invalidator;
 import io.neurocache.edge.cache.request.CacheRequest;
@@ -54,7 +55,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>This class is thread-safe. Each request is handled on its exchange's event loop.
  */
-public final class Observer {
+public final class Observer implements HitChecker {
     /**
      * How much of an HTML page counts toward the waiting time. Some applications send the headers
      * before they render the page, so the body must count too. Beyond this size, the time depends
@@ -105,30 +106,38 @@ public final class Observer {
         this.auditor = auditor;
     }
 
-    /**
-     * Forwards an observed request that would have been a hit, and takes ownership of the
-     * reference.
-     */
+    @Override
+    public boolean isDue(Exchange exchange, CacheRequest request, ObjectRef copy) {
+        return auditor.isDue(exchange, request, copy);
+    }
+
+    @Override
+    public boolean tryClaim(Exchange exchange, CacheRequest request) {
+        return auditor.tryClaim(exchange, request);
+    }
+
+    @Override
+    public void routesReplaced() {
+        auditor.routesReplaced();
+    }
+
+    @Override
     public void hit(Exchange exchange, CacheRequest request, ObjectRef object) {
         forward(exchange, request, Plan.HIT, release(object));
     }
 
-    /** Works like {@link #hit} for a stale hit that would have started a revalidation. */
+    @Override
     public void staleHit(Exchange exchange, CacheRequest request, ObjectRef object) {
         forward(exchange, request, Plan.HIT_AND_FETCH, release(object));
     }
 
-    /** Forwards an observed request that would have missed the cache. */
+    @Override
     public void miss(Exchange exchange, CacheRequest request) {
         forward(exchange, request, Plan.FETCH, OptionalInt.empty());
     }
 
-    /**
-     * Forwards a hit that the auditor has selected, and takes ownership of the reference. The
-     * request's validators are left out, because a 304 response cannot be compared.
-     *
-     * @param fallback serves the request if the origin fails or is slow to respond
-     */
+    /** Leaves out the request's validators, because a 304 response cannot be compared. */
+    @Override
     public void check(
             Exchange exchange, CacheRequest request, ObjectRef object, Runnable fallback) {
         OptionalInt checksum = release(object);
@@ -140,9 +149,7 @@ public final class Observer {
                 fallback);
     }
 
-    /**
-     * Forwards an observed request that is not cacheable, and counts it toward the site's traffic.
-     */
+    @Override
     public void bypassed(Exchange exchange, CacheRequest request, CacheStatus.Reason reason) {
         forwarder.forward(
                 exchange,

@@ -25,6 +25,7 @@ import io.neurocache.edge.store.StoredHead;
 import io.neurocache.edge.store.StoredObjects;
 import io.neurocache.edge.store.Variants;
 import io.neurocache.edge.store.compression.Compressor;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -76,23 +77,13 @@ public final class ActiveFills {
     private final KeyHints hints;
     private final Slicing slicing;
     private final FillBudget budget;
-    private final FillFactory factory;
+    private final FillServices services;
 
     private final RecentFills recent = new RecentFills();
     private final AtomicInteger waiting = new AtomicInteger();
     private final ConcurrentHashMap<String, Fill> joinable = new ConcurrentHashMap<>();
 
     private final AtomicLong lastNumber = new AtomicLong();
-
-    /** Creates a fill, given the key under which other requests can find it. */
-    private interface FillFactory {
-        Fill create(
-                String key,
-                FillRequest request,
-                EventLoop loop,
-                @Nullable StaleResponse stale,
-                @Nullable RecordedResponse recorded);
-    }
 
     /**
      * Creates an instance with no running fills.
@@ -119,27 +110,33 @@ public final class ActiveFills {
         this.slicing = new Slicing(context, store, hints);
         var reports = new FillReports(context, history);
 
-        this.factory =
-                (key, request, loop, stale, recorded) ->
-                        new Fill(
-                                context,
-                                upstreams,
-                                store,
-                                fillStore,
-                                slicing,
-                                changes,
-                                hints,
-                                budget,
-                                reports,
-                                fill -> joinable.remove(key, fill),
-                                new WaitingRequests(waiting),
-                                new FetchCharge(allowance, request),
-                                !key.equals(EXCLUSIVE),
-                                request,
-                                loop,
-                                lastNumber.incrementAndGet(),
-                                stale,
-                                recorded);
+        this.services =
+                new FillServices(
+                        context,
+                        upstreams,
+                        store,
+                        fillStore,
+                        slicing,
+                        changes,
+                        hints,
+                        budget,
+                        allowance,
+                        reports,
+                        List.of(reports, new HintLearner(hints)),
+                        waiting);
+    }
+
+    /** Creates a fill, given the key under which other requests can find it. */
+    private Fill create(
+            String key,
+            FillRequest request,
+            EventLoop loop,
+            @Nullable StaleResponse stale,
+            @Nullable RecordedResponse recorded) {
+        Consumer<Fill> onDetached =
+                key.equals(EXCLUSIVE) ? null : fill -> joinable.remove(key, fill);
+        return new Fill(
+                services, request, loop, lastNumber.incrementAndGet(), onDetached, stale, recorded);
     }
 
     /** Lets a request join a running fill, or starts one. Call this on the request's event loop. */
@@ -162,7 +159,7 @@ public final class ActiveFills {
                         ? EXCLUSIVE
                         : sharedKey(toFetch, vary);
         if (key.equals(EXCLUSIVE)) {
-            Fill own = factory.create(key, toFetch, request.eventLoop(), request.stale(), null);
+            Fill own = create(key, toFetch, request.eventLoop(), request.stale(), null);
             request.whenGone(() -> own.leave(request));
             own.start(request);
             return;
@@ -185,7 +182,7 @@ public final class ActiveFills {
                         () ->
                                 isStoredMeanwhile(request)
                                         ? null
-                                        : factory.create(
+                                        : create(
                                                 key,
                                                 toFetch,
                                                 request.eventLoop(),
@@ -318,12 +315,12 @@ public final class ActiveFills {
             Consumer<FillState.Closed> whenClosed) {
         String key = sharedKey(request, variants.vary(request.key()));
         Predicate<Fill> isSuitable =
-                running -> running.isJoinable(!request.isPrefetch(), request.firstHop());
+                running -> running.isJoinable(!request.terms().isSpeculative(), request.firstHop());
         Supplier<@Nullable Fill> newFill =
                 () ->
                         isStoredMeanwhile(request, stale)
                                 ? null
-                                : factory.create(key, request, loop, stale, recorded);
+                                : create(key, request, loop, stale, recorded);
         Joined joined =
                 key.equals(EXCLUSIVE)
                         ? new Joined(newFill.get(), true)

@@ -34,12 +34,12 @@ final class Admission {
 
     /**
      * Returns whether the response is rejected. The first call with a known length asks the policy,
-     * and later calls return the same result. A read-ahead is never rejected here.
+     * and later calls return the same result. A tentative response is never rejected here.
      *
      * @param bodyLength the length of the body in bytes, or -1 if it is unknown
      */
     boolean rejects(long bodyLength) {
-        if (!isDecided && bodyLength >= 0 && !request.isReadAhead()) {
+        if (!isDecided && bodyLength >= 0 && !request.terms().isTentative()) {
             isDecided = true;
             // The origin's cost applies even to a response from a peer, because the peer may evict
             // the object before the next request.
@@ -56,7 +56,7 @@ final class Admission {
         if (rejects(bodyLength)) {
             return false;
         }
-        if (request.isReadAhead()) {
+        if (request.terms().isTentative()) {
             store.postponeAdmission(key, meta, bodyLength, request.cost());
         } else {
             store.evictFor(key, meta, bodyLength);

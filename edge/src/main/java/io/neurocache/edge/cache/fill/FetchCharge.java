@@ -41,7 +41,7 @@ final class FetchCharge {
         this.allowance = allowance;
         this.client = request.client().visitor().address();
         this.key = request.key();
-        this.isFree = request.isPrefetch() && !request.isReadAhead();
+        this.isFree = !request.terms().isCharged();
     }
 
     /**

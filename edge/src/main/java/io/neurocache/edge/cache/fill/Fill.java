@@ -5,6 +5,11 @@ import io.netty.channel.EventLoop;
 import io.neurocache.base.Budget;
 import io.neurocache.base.Check;
 import io.neurocache.base.InvariantViolation;
+import io.neurocache.edge.cache.fill.FillOutcome.Ended;
+import io.neurocache.edge.cache.fill.FillOutcome.Failed;
+import io.neurocache.edge.cache.fill.FillOutcome.Responded;
+import io.neurocache.edge.cache.fill.FillOutcome.Stage;
+import io.neurocache.edge.cache.fill.FillOutcome.Unread;
 import io.neurocache.edge.cache.fill.FillState.AwaitingHead;
 import io.neurocache.edge.cache.fill.FillState.Calling;
 import io.neurocache.edge.cache.fill.FillState.Closed;
@@ -15,61 +20,41 @@ import io.neurocache.edge.cache.fill.FillState.Passing;
 import io.neurocache.edge.cache.fill.FillState.Starting;
 import io.neurocache.edge.cache.fill.FillState.Storing;
 import io.neurocache.edge.cache.fill.FillState.Streaming;
-import io.neurocache.edge.cache.fill.KeyHints.Hint;
+import io.neurocache.edge.cache.fill.FillTerms.Joining;
+import io.neurocache.edge.cache.fill.ResponsePlan.Buffer;
+import io.neurocache.edge.cache.fill.ResponsePlan.Drop;
 import io.neurocache.edge.cache.fill.ResponsePlan.Freshen;
+import io.neurocache.edge.cache.fill.ResponsePlan.Next;
 import io.neurocache.edge.cache.fill.ResponsePlan.Pass;
+import io.neurocache.edge.cache.fill.ResponsePlan.RequestWhole;
 import io.neurocache.edge.cache.fill.ResponsePlan.ServeStale;
 import io.neurocache.edge.cache.fill.ResponsePlan.Store;
-import io.neurocache.edge.cache.fill.ResponsePlan.StoreSliced;
-import io.neurocache.edge.cache.fill.ResponsePlan.StoreUpload;
 import io.neurocache.edge.cache.fill.ResponseRules.Received;
 import io.neurocache.edge.cache.upstream.FetchPath;
 import io.neurocache.edge.cache.upstream.FetchPath.Hop;
 import io.neurocache.edge.cache.upstream.FetchRequest;
-import io.neurocache.edge.cache.upstream.RangeProbe;
 import io.neurocache.edge.cache.upstream.RecordedResponse;
 import io.neurocache.edge.cache.upstream.UpstreamCall;
 import io.neurocache.edge.cache.upstream.UpstreamSelector;
 import io.neurocache.edge.client.OriginFailure;
 import io.neurocache.edge.client.OriginFailure.Kind;
 import io.neurocache.edge.client.OriginListener;
-import io.neurocache.edge.client.Priority;
-import io.neurocache.edge.client.Purpose;
-import io.neurocache.edge.http.ChangeRecord;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.PeerResponseInfo;
-import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.ResponseHead;
-import io.neurocache.edge.http.rules.ByteRanges;
 import io.neurocache.edge.http.rules.CacheStatus;
-import io.neurocache.edge.http.rules.Conditional;
-import io.neurocache.edge.http.rules.Freshness;
 import io.neurocache.edge.http.rules.ResponseTimes;
-import io.neurocache.edge.http.rules.SharingRules;
 import io.neurocache.edge.http.rules.SharingTerms;
-import io.neurocache.edge.http.rules.Slice;
-import io.neurocache.edge.http.rules.Slices;
-import io.neurocache.edge.http.rules.StaleIfError;
 import io.neurocache.edge.http.rules.Storability;
 import io.neurocache.edge.http.rules.Storability.Reason;
-import io.neurocache.edge.http.rules.VaryKey;
 import io.neurocache.edge.model.coherence.Cluster;
-import io.neurocache.edge.model.coherence.TagHashes;
 import io.neurocache.edge.model.config.OriginGroup;
-import io.neurocache.edge.model.environment.EdgeContext;
 import io.neurocache.edge.model.environment.SteadyClock;
 import io.neurocache.edge.model.exchange.Outcome;
-import io.neurocache.edge.model.insight.CacheRefresher;
-import io.neurocache.edge.model.insight.EdgeCounters;
 import io.neurocache.edge.store.BodyReader;
 import io.neurocache.edge.store.BodyWriter;
 import io.neurocache.edge.store.Pins;
 import io.neurocache.edge.store.PurgeGuard;
-import io.neurocache.edge.store.ResponseStore;
-import io.neurocache.edge.store.SelectedResponse;
-import io.neurocache.edge.store.StoredHead;
-import io.neurocache.edge.store.StoredHead.Provenance;
-import io.neurocache.edge.store.Variants;
 import io.neurocache.slab.SlabWriter;
 import io.neurocache.slab.WriteResult;
 import java.time.Duration;
@@ -126,14 +111,9 @@ import org.jspecify.annotations.Nullable;
  * sharing the response. Such a purge also prevents the response from being published (see {@link
  * PurgeGuard}).
  *
- * <p>A fill sends either a visitor's request or the node's own request. This {@linkplain
- * FillRequest#purpose purpose} never changes.
- *
- * <p>Client requests join a read-ahead, which they often catch up with, and send their own request
- * if it fails. They never join another prefetch, but are deferred until the prefetch ends or one
- * second has passed, after which the prefetch continues only for peers. No request waits for a
- * {@linkplain FillRequest#isCopyingAhead copy}, whose source may be farther away than the origin.
- * The request starts its own fill, which supersedes the copy.
+ * <p>A fill does not know why its object is needed. Its {@link FillTerms} say who may join it and
+ * how long they wait, and its {@link FetchScope} says how much it requests. It announces each
+ * {@link FillOutcome} to observers, which keep the hints and the reports.
  *
  * <p>The fill owns the upstream call, its {@link FillBudget} account, a reference to the response
  * being validated, the space for the new response, and the waiting requests. Every fill ends
@@ -156,29 +136,23 @@ final class Fill implements OriginListener {
     /** How long a body may take to arrive before the fill stops accepting new requests. */
     private static final Duration MAX_BODY_TIME = Duration.ofHours(1);
 
-    /**
-     * How long client requests wait for a prefetch. The timeout is short because an origin may
-     * throttle prefetches as bot traffic.
-     */
-    private static final Duration PREFETCH_WAIT_TIMEOUT = Duration.ofSeconds(1);
+    /** How long a request waits under {@link FillTerms.Joining#WAITS_BRIEFLY}. */
+    private static final Duration BRIEF_WAIT = Duration.ofSeconds(1);
 
     /** How long a validation may take before the requests that joined it get the stale response. */
     private static final Duration SLOW_VALIDATION = Duration.ofSeconds(5);
 
+    private final FillServices services;
     private final SteadyClock clock;
     private final Cluster cluster;
-    private final EdgeCounters counters;
     private final UpstreamSelector upstreams;
-    private final ResponseStore store;
-    private final FillStore fillStore;
-    private final Slicing slicing;
-    private final KeyHints hints;
     private final FillBudget budget;
-    private final FillReports reports;
-    private final Consumer<Fill> onDetached;
 
-    private final boolean isShared;
+    /** Removes the fill from the table of joinable fills, or is null if the fill is not shared. */
+    private final @Nullable Consumer<Fill> onDetached;
+
     private final FillRequest request;
+    private final FillTerms terms;
     private final EventLoop loop;
     private final Object client;
     private final long number;
@@ -211,88 +185,53 @@ final class Fill implements OriginListener {
      */
     private boolean isDetached;
 
-    /**
-     * Whether the key's owner has responded, and this edge remembers no earlier response for the
-     * key.
-     */
-    private boolean isFirstFromOwner;
-
-    /** Whether the key's owner has responded. */
-    private boolean isFromOwner;
-
     /** The response to use instead of sending a request, or null for an ordinary fill. */
     private final @Nullable RecordedResponse recorded;
 
-    /** Whether the origin request has already been reported to the cache observer. */
-    private boolean isReported;
+    /** How much of the object is requested, or null until the fill has started. */
+    private @Nullable FetchScope scope;
 
-    /** Whether the response was reported as cacheable, in which case its size is reported too. */
-    private boolean isReportedCacheable;
-
-    /** Whether a file is fetched in one piece whenever it fits; see {@link Slicing}. */
-    private boolean isDownload;
-
-    /** Whether the request has the range of a {@link RangeProbe}. */
-    private boolean isProbe;
-
-    /** The bytes that a probe has received, or null if the response is complete. */
-    private ByteRanges.@Nullable Single part;
+    /** Whether a response has arrived that counts as cacheable. */
+    private boolean isCacheable;
 
     private @Nullable Future<?> deadline;
-    private @Nullable Future<?> prefetchTimer;
+    private @Nullable Future<?> briefWaitTimer;
     private @Nullable Future<?> slowValidationTimer;
 
     /**
      * Creates a fill. Call {@link #start} to send the request.
      *
-     * @param onDetached removes a shared fill from the table of joinable fills
-     * @param isShared whether other requests may join the fill
      * @param loop the event loop that runs the fill
      * @param number the fill's sequence number
+     * @param onDetached removes the fill from the table of joinable fills, or is null if other
+     *     requests may not join it
      * @param stale a stored response to validate, or null. The caller retains ownership of its
      *     reference.
      */
     Fill(
-            EdgeContext context,
-            UpstreamSelector upstreams,
-            ResponseStore store,
-            FillStore fillStore,
-            Slicing slicing,
-            ChangeTracker changes,
-            KeyHints hints,
-            FillBudget budget,
-            FillReports reports,
-            Consumer<Fill> onDetached,
-            WaitingRequests waiting,
-            FetchCharge charge,
-            boolean isShared,
+            FillServices services,
             FillRequest request,
             EventLoop loop,
             long number,
+            @Nullable Consumer<Fill> onDetached,
             @Nullable StaleResponse stale,
             @Nullable RecordedResponse recorded) {
-        this.clock = context.clock();
-        this.cluster = context.cluster();
-        this.counters = context.counters();
-        this.upstreams = upstreams;
-        this.store = store;
-        this.fillStore = fillStore;
-        this.slicing = slicing;
-
-        this.hints = hints;
-        this.budget = budget;
-        this.reports = reports;
+        this.services = services;
+        this.clock = services.context().clock();
+        this.cluster = services.context().cluster();
+        this.upstreams = services.upstreams();
+        this.budget = services.budget();
         this.onDetached = onDetached;
-        this.isShared = isShared;
         this.request = request;
+        this.terms = request.terms();
         this.recorded = recorded;
         this.loop = loop;
         this.client = request.caller().client();
-        this.charge = charge;
+        this.charge = new FetchCharge(services.allowance(), request);
         this.number = number;
         this.startMillis = clock.millis();
-        this.purgeGuard = fillStore.guard(request);
-        this.waiting = waiting;
+        this.purgeGuard = services.fillStore().guard(request);
+        this.waiting = new WaitingRequests(services.waitingRequests());
         this.delivery =
                 new FillDelivery(
                         waiting,
@@ -304,21 +243,13 @@ final class Fill implements OriginListener {
                         startMillis,
                         clock.nanoTime());
         this.validation =
-                stale != null && fillStore.mayValidate(stale, request, purgeGuard)
-                        ? new Validation(
-                                context,
-                                store,
-                                fillStore,
-                                changes,
-                                request,
-                                purgeGuard,
-                                number,
-                                stale)
+                stale != null && services.fillStore().mayValidate(stale, request, purgeGuard)
+                        ? new Validation(services, request, purgeGuard, number, stale)
                         : null;
 
-        boolean usesPeers = isShared && mayUsePeers();
+        boolean usesPeers = isShared() && mayUsePeers();
         this.path =
-                usesPeers && request.isCopyingAhead() && request.firstHop() != Hop.ORIGIN
+                usesPeers && !request.holders().isEmpty() && request.firstHop() != Hop.ORIGIN
                         ? upstreams.pathTo(request.key(), request.holders())
                         : upstreams.path(
                                 request.client(),
@@ -334,11 +265,15 @@ final class Fill implements OriginListener {
      */
     private boolean mayUsePeers() {
         OriginGroup origins = request.origins();
-        return !hints.has(request.key(), Hint.UNSLICED)
+        return !services.slicing().isUnsliced(request.key())
                 && cluster.isLeased(cluster.appliedIndex())
                 && (validation == null
                         || origins == null
                         || !upstreams.origins().isFailing(origins));
+    }
+
+    private boolean isShared() {
+        return onDetached != null;
     }
 
     /** Returns the fill's sequence number. Any thread may call this. */
@@ -350,14 +285,14 @@ final class Fill implements OriginListener {
      * Returns whether a new request may join this fill. Joining is no longer possible once the
      * object has been purged or replaced by a PUT. Any thread may call this method.
      *
-     * @param needsVisitor whether the request refuses to wait for a prefetch
+     * @param needsVisitor whether the request refuses to wait for a speculative fill
      * @param firstHop the hop that this fill must already have reached
      */
     boolean isJoinable(boolean needsVisitor, Hop firstHop) {
         return purgeGuard.isCurrent()
-                && !request.isCopyingAhead()
+                && terms.joining() != Joining.NEVER
                 && path.hasReached(firstHop)
-                && !(needsVisitor && request.isPrefetch());
+                && !(needsVisitor && terms.isSpeculative());
     }
 
     /** Returns whether {@link #defer} would make a request wait. Any thread may call this. */
@@ -373,17 +308,9 @@ final class Fill implements OriginListener {
         Check.invariant(state instanceof Created, "the fill has already been started");
         transitionTo(new Starting());
         budget.started();
-        isWanted =
-                initiator == null
-                        || (request.wantsBody()
-                                && (validation != null
-                                        || Slice.isKey(request.key())
-                                        || hints.has(request.key(), Hint.UNREAD)));
-        // A background fill keeps the form of the copy that it replaces.
-        isDownload =
-                initiator == null
-                        ? validation == null || !validation.isSliced()
-                        : Slicing.isDownload(initiator.head());
+        FetchScope chosen = services.slicing().scopeOf(request, initiator, validation);
+        scope = chosen;
+        isWanted = chosen.outlastsReaders();
         if (initiator == null) {
             continueUnattended();
         } else if (initiator.isGone()) {
@@ -392,7 +319,7 @@ final class Fill implements OriginListener {
             waiting.setInitiator(initiator);
         }
         if (state instanceof Starting) {
-            send();
+            send(chosen);
         }
         if (initiator != null) {
             prioritizeFor(initiator);
@@ -402,12 +329,11 @@ final class Fill implements OriginListener {
     /** Lets the fetch queue at a busy origin with the priority of a request that waits for it. */
     private void prioritizeFor(WaitingRequest waitingRequest) {
         if (state instanceof AwaitingHead awaiting) {
-            Purpose purpose = waitingRequest.toFetch().purpose();
-            awaiting.call().prioritize(Priority.of(purpose, waitingRequest.head()));
+            awaiting.call().prioritize(waitingRequest.priority());
         }
     }
 
-    private void send() {
+    private void send(FetchScope chosen) {
         boolean mayWaitLonger =
                 waiting.initiator() != null && validation == null && request.mayWaitLonger();
         try {
@@ -419,14 +345,14 @@ final class Fill implements OriginListener {
                                     ? origins.responseTimeout()
                                     : request.timeout());
             FetchRequest fetch = request.toFetch(upstreams.requests(), path, mayWaitForRestart());
-            fetch = validation == null ? withProbe(fetch) : validation.withValidators(fetch);
-            fetch = isDownload && !request.isReadAhead() ? fetch : Slicing.markAsPart(fetch);
+            fetch =
+                    chosen.applyTo(
+                            validation == null ? fetch : validation.withValidators(fetch), terms);
             charge.started();
-            OriginListener listener = upstreams.observed(request.client().route(), this);
             UpstreamCall call =
                     recorded == null
-                            ? upstreams.fetch(loop, fetch, listener)
-                            : upstreams.replay(loop, fetch, recorded, listener);
+                            ? upstreams.fetch(loop, fetch, this)
+                            : upstreams.replay(loop, fetch, recorded, this);
             transitionTo(new AwaitingHead(call, mayWaitLonger));
         } finally {
             if (state instanceof Starting) {
@@ -435,33 +361,12 @@ final class Fill implements OriginListener {
         }
     }
 
-    /** Limits a fetch to the initiator's range, if it has one. */
-    private FetchRequest withProbe(FetchRequest fetch) {
-        WaitingRequest initiator = waiting.initiator();
-        if (initiator == null || initiator.attempts() > ActiveFills.MAX_ATTEMPTS) {
-            return fetch;
-        }
-        RangeProbe probe = RangeProbe.of(initiator.head());
-        Fields asked = initiator.head().fields();
-        // If-Range may call for the whole body, and a single-use link cannot be requested twice.
-        if (probe == null
-                || (asked.contains("If-Range") && Excerpt.isAlwaysPossible(asked))
-                || hints.has(request.key(), Hint.PROBED)
-                || hints.has(request.key(), Hint.UNSLICED)) {
-            return fetch;
-        }
-        isProbe = true;
-        return probe.addTo(fetch);
-    }
-
     /**
      * Returns whether this fill may wait for a restarting origin. It does not wait if a stale
-     * response can be served instead. A fill for a peer never waits, because that peer may have a
-     * stale response or another way to reach the origin. If it has neither, the peer does the
-     * waiting.
+     * response can be served instead.
      */
     private boolean mayWaitForRestart() {
-        return !request.isForPeer() && (validation == null || !validation.canReplaceFailure());
+        return terms.waitsForRestart() && (validation == null || !validation.canReplaceFailure());
     }
 
     /** Returns whether this fill is probably waiting for a restarting origin. */
@@ -539,15 +444,15 @@ final class Fill implements OriginListener {
         isWanted |= !waitingRequest.head().method().equals("HEAD");
         if (waitingRequest.isGone()) {
             waitingRequest.cancel();
-        } else if (isPrefetchFor(waitingRequest)) {
-            // Clients use a prefetch only once it is complete, because the origin may throttle its
+        } else if (mustWait(waitingRequest)) {
+            // Clients use such a fill only once it is complete, because the origin may throttle its
             // body as well as its headers.
             defer(waitingRequest);
         } else if (isDetached) {
             waitingRequest.retry();
         } else if (state instanceof Storing storing && storing.response().isDelivered()) {
             delivery.share(waitingRequest, storing.response(), sourceOf(storing.call()));
-        } else if (isWaitingForRestart() && waitingRequest.toFetch().isForPeer()) {
+        } else if (isWaitingForRestart() && !waitingRequest.toFetch().terms().waitsForRestart()) {
             var failure =
                     new OriginFailure(Kind.UNREACHABLE, call().upstream(), "the origin is down");
             waitingRequest.fail(failure, !purgeGuard.isCurrent());
@@ -586,28 +491,20 @@ final class Fill implements OriginListener {
 
     private boolean hasCopyForOutage(WaitingRequest joined) {
         StaleResponse stale = joined.stale();
-        FillRequest own = joined.toFetch();
         return stale != null
-                && stale.fallback() == StaleResponse.Fallback.ALLOWED
-                && !own.isForPeer()
                 && purgeGuard.isCurrent()
-                && stale.object().isCurrent()
-                && !StaleIfError.isOutage(stale.head().status())
-                && own.staleIfError()
-                        .mayReplace(Kind.TIMEOUT.status(), stale.head().freshness(), clock.millis())
-                && !stale.head().freshnessUnder(cluster.activePurges(), own.key()).isSoftPurged();
+                && stale.coversSlowness(joined.toFetch(), cluster.activePurges(), clock.millis());
     }
 
-    private boolean isPrefetchFor(WaitingRequest visitor) {
-        return request.isPrefetch() && !request.isReadAhead() && !visitor.toFetch().isPrefetch();
+    private boolean mustWait(WaitingRequest visitor) {
+        return terms.defers(visitor.toFetch().terms());
     }
 
     /**
-     * Releases the clients that are waiting for this prefetch, so that they can send their own
-     * request.
+     * Releases the clients that are waiting for this fill, so that they can send their own request.
      */
-    private void onPrefetchTimeout() {
-        prefetchTimer = null;
+    private void onBriefWaitOver() {
+        briefWaitTimer = null;
         if (waiting.hasDeferred()) {
             detach();
             continueForReaders();
@@ -626,10 +523,10 @@ final class Fill implements OriginListener {
         } else if (waiting.isDeferring()) {
             waiting.defer(waitingRequest);
             prioritizeFor(waitingRequest);
-            if (isPrefetchFor(waitingRequest)) {
+            if (mustWait(waitingRequest)) {
                 waitingRequest.waitsForPrefetch();
-                if (prefetchTimer == null) {
-                    prefetchTimer = schedule(this::onPrefetchTimeout, PREFETCH_WAIT_TIMEOUT);
+                if (briefWaitTimer == null) {
+                    briefWaitTimer = schedule(this::onBriefWaitOver, BRIEF_WAIT);
                 }
             }
         } else {
@@ -647,7 +544,7 @@ final class Fill implements OriginListener {
         if (waiting.remove(waitingRequest)) {
             waitingRequest.cancel();
         }
-        if ((wasInitiator && (isDetached || !isShared)) || isQueuedForNobody()) {
+        if ((wasInitiator && (isDetached || !isShared())) || isQueuedForNobody()) {
             close(Fill::deliverNothing);
         } else if (wasInitiator) {
             continueUnattended();
@@ -659,7 +556,7 @@ final class Fill implements OriginListener {
         return state instanceof AwaitingHead awaiting
                 && awaiting.call().isQueued()
                 && waiting.isEmpty()
-                && !request.isPrefetch();
+                && !terms.isSpeculative();
     }
 
     /**
@@ -725,92 +622,57 @@ final class Fill implements OriginListener {
         }
     }
 
+    /** Carries out the plan that {@link ResponseRules} chooses for a response. */
     @Override
-    public void head(ResponseHead sent, long bodyLength) {
-        charge.responded(sourceOf(call()), bodyLength);
-        RangeProbe.Part probed = isProbe ? RangeProbe.partIn(sent, bodyLength) : null;
-        if (probed != null) {
-            part = probed.isComplete() ? null : probed.range();
-            handle(receive(probed.whole(), probed.wholeBytes()));
-        } else if (isProbe && call().peerInfo() == null && RangeProbe.hasShaped(sent)) {
-            retryWithoutProbe();
-        } else {
-            handle(receive(sent, bodyLength));
+    public void head(ResponseHead head, long bodyLength) {
+        UpstreamCall call = call();
+        charge.responded(sourceOf(call), call.coverage().bodyBytes(bodyLength));
+        Received received = receive(head, bodyLength);
+        var facts = new CurrentFacts(received);
+        ResponsePlan plan = ResponseRules.decide(request, received, facts);
+        isCacheable = plan.isCacheable();
+        if (!plan.mayResume()) {
+            call.forbidResuming();
         }
-    }
-
-    private void retryWithoutProbe() {
-        hints.add(request.key(), Hint.PROBED);
-        close(Fill::deliverNothing);
+        if (!(plan.step() instanceof Freshen)) {
+            announce(received.head(), plan, judgeCopy(received.head(), plan));
+        }
+        switch (plan.step()) {
+            case Store _ -> store(facts.candidate());
+            case Buffer(var reason) -> serveFromMemory(facts.candidate(), received.head(), reason);
+            case Pass pass -> pass(received, pass);
+            case Drop(_, var next) -> drop(next);
+            case RequestWhole() -> close(Fill::deliverNothing);
+            case Freshen() -> freshen(received, plan);
+            case ServeStale() -> close(() -> delivery.serveStale(head.status()));
+        }
     }
 
     /**
-     * Returns whether a response is a redirect or an error that the probe's range may have caused.
-     * The storage rules cannot tell, because the range is not among the headers of a peer's request
-     * or of the node's own.
+     * Lets a response affect the stale copy, and returns any doubt that remains about that copy.
      */
-    private boolean mayBeCausedByRange(Received received) {
-        return isProbe && !received.isCopy() && received.head().status() >= 300;
+    private @Nullable Outlook judgeCopy(ResponseHead head, ResponsePlan plan) {
+        return validation == null || plan.decision() == null
+                ? null
+                : validation.judged(head, plan.decision());
     }
 
-    /** Handles a cacheable response that can be stored only after a request without a range. */
-    private void refetchWhole(Received received, Storability.Store response) {
-        Reason obstacle = slicing.whyNotRefetch(request, response, received.bodyLength());
-        if (obstacle == null) {
-            reportForwarded(true);
-            retryWithoutProbe();
-        } else {
-            hints.add(request.key(), Hint.PROBED);
-            pass(received, obstacle);
-        }
-    }
-
-    /** Carries out the plan that {@link ResponseRules} chooses for a response. */
-    private void handle(Received received) {
-        long bodyLength = received.bodyLength();
-        ResponseHead head = received.head();
-        isFromOwner = received.isCopy() && !path.hasReached(Hop.SHIELD);
-        isFirstFromOwner = isFromOwner && hints.outlook(request.key()) == null;
-        switch (ResponseRules.decide(request, received, new CurrentFacts())) {
-            case Store _ when mayBeCausedByRange(received) -> pass(received, Reason.ONE_REQUEST);
-            case Store(var response, _) when part != null -> refetchWhole(received, response);
-            case Store(var response, var decision) -> {
-                reportForwarded(true);
-                learn(head, decision);
-                store(
+    private void announce(ResponseHead head, ResponsePlan plan, @Nullable Outlook doubt) {
+        UpstreamCall call = call();
+        announce(
+                new Responded(
                         head,
-                        response,
-                        Provenance.ORIGIN,
-                        Objects.requireNonNull(decision.terms()),
-                        bodyLength);
-            }
-            case StoreSliced(var response, var decision) -> {
-                reportForwarded(true);
-                learn(head, decision);
-                Storability.Store sliced = slicing.headOf(response, bodyLength);
-                store(
-                        sliced.head(),
-                        sliced,
-                        Provenance.ORIGIN,
-                        Objects.requireNonNull(decision.terms()),
-                        0);
-            }
-            case StoreUpload(var response) ->
-                    store(head, response, Provenance.UPLOAD, SharingTerms.UNRESTRICTED, bodyLength);
-            case Freshen() -> freshen(received);
-            case ServeStale() -> {
-                if (waiting.initiator() != null) {
-                    reports.replacedError(request.key(), call().upstream(), head.status());
-                }
-                close(() -> delivery.serveStale(head.status()));
-            }
-            case Pass(var reason, var decision) -> {
-                if (validation != null && request.sender().isAnonymous()) {
-                    hints.add(request.key(), Hint.CHANGED);
-                }
-                learn(head, decision);
-                pass(received, reason);
-            }
+                        call.coverage(),
+                        sourceOf(call),
+                        plan,
+                        waiting.initiator() != null,
+                        validation != null,
+                        doubt));
+    }
+
+    private void announce(FillOutcome outcome) {
+        for (FillOutcome.Observer observer : services.observers()) {
+            observer.learn(request, startMillis, outcome);
         }
     }
 
@@ -826,98 +688,44 @@ final class Fill implements OriginListener {
         boolean isCopy = peer != null && peer.asOfIndex() != PeerResponseInfo.NOW;
         var times = new ResponseTimes(isCopy ? now : startMillis, now, clock.wallMillis());
         if (peer == null) {
-            return new Received(Slicing.withoutField(head), bodyLength, times, null);
+            return new Received(
+                    Slicing.withoutField(head), bodyLength, times, null, call().coverage());
         }
-        counters.peerFills.increment();
+        services.context().counters().peerFills.increment();
         if (isCopy) {
             purgeGuard.lowerIndex(peer.asOfIndex());
         }
-        return new Received(head, bodyLength, times, peer);
+        return new Received(head, bodyLength, times, peer, call().coverage());
     }
 
     /**
      * Applies a 304 to the stored response, and closes the fill once the new metadata has been
      * written.
      */
-    private void freshen(Received received) {
+    private void freshen(Received received, ResponsePlan plan) {
         Validation stale = Objects.requireNonNull(validation);
         UpstreamCall call = call();
         transitionTo(new Freshening(call));
-        reportForwarded(true);
         var updated = stale.notModified(received);
         stopFetching(state);
-        if (updated != null) {
-            learn(updated.head(), updated.decision());
+        ResponseHead head = updated == null ? received.head() : updated.head();
+        ResponsePlan judged = updated == null ? plan : plan.with(updated.decision());
+        Outlook doubt = judgeCopy(head, judged);
+        boolean isDoubted = stale.isDoubtedBy(received);
+        announce(head, judged, isDoubted ? stale.inDoubt() : doubt);
+        if (updated == null && isDoubted) {
+            // The copy is still there, so another lookup could get the same 304.
+            close(() -> waiting.takeAll(WaitingRequest::forward, WaitingRequest::retry));
+            return;
         }
-        if (!stale.isRenewed() && updated != null) {
+        if (updated != null && !stale.isRenewed()) {
             fallBack();
-        }
-        if (!stale.isRenewed() && received.sender(request).isAnonymous()) {
-            hints.expect(request.key(), stale.inDoubt());
-            if (updated == null) {
-                hints.add(request.key(), Hint.CHANGED);
-                // The copy is still there, so another lookup could get the same 304.
-                close(() -> waiting.takeAll(WaitingRequest::forward, WaitingRequest::retry));
-                return;
-            }
         }
         Runnable outcome =
                 updated != null
                         ? () -> delivery.serve(stale, sourceOf(call))
                         : Fill::deliverNothing;
         stale.store(loop, () -> close(outcome));
-    }
-
-    /**
-     * Updates the hints and the stale copy after the sharing rules have judged a response. A
-     * prefetch that gets nothing changes neither, because the origin may have declined it for being
-     * a prefetch.
-     */
-    private void learn(ResponseHead head, SharingRules.Decision decision) {
-        boolean isStored = decision.notStored() == null;
-        if (request.isPrefetch() && !isStored) {
-            return;
-        }
-        hints.responded(request.client(), request.sender(), head, decision);
-        if (request.isReplacement() && decision.terms() == null) {
-            hints.refused(request, head);
-        }
-        if (validation == null || isStored || StaleIfError.isServerTrouble(head)) {
-            return;
-        }
-        if (decision.removesCopy()) {
-            validation.withdraw();
-        } else if (request.sender().isAnonymous()) {
-            hints.expect(request.key(), validation.inDoubt());
-        }
-    }
-
-    /** Passes through a response that {@link ResponseRules} has decided not to store. */
-    private void pass(Received received, Reason reason) {
-        if (reason == Reason.OVER_ALLOWANCE) {
-            counters.overAllowance.increment();
-        }
-        if (reason == Reason.OVER_ALLOWANCE || reason == Reason.FIRST_VISIT) {
-            reportForwarded(true);
-        }
-        if (request.own() == null && reason != Reason.OVER_ALLOWANCE) {
-            // Resuming would repeat the visitor's request for a response that is meant only for
-            // that visitor.
-            call().forbidResuming();
-        }
-        passOn(received.head(), received.bodyLength(), reason);
-    }
-
-    /**
-     * Reports the request to the cache observer if it was sent to an origin. Only the first call
-     * has any effect.
-     */
-    private void reportForwarded(boolean isCacheable) {
-        if (!isReported && outcome() == Outcome.MISS) {
-            reports.forwarded(request, startMillis, isCacheable);
-            isReportedCacheable = isCacheable;
-        }
-        isReported = true;
     }
 
     /** Returns the upstream call. The fill must be in a {@link Calling} state. */
@@ -945,80 +753,10 @@ final class Fill implements OriginListener {
         };
     }
 
-    /**
-     * Starts writing a response to the cache.
-     *
-     * @param received the status and headers to pass through if the response cannot be stored
-     */
-    private void store(
-            ResponseHead received,
-            Storability.Store storable,
-            Provenance provenance,
-            SharingTerms terms,
-            long bodyLength) {
-        if (!VaryKey.isUsable(storable.head().fields())) {
-            passOn(received, bodyLength, Reason.VARY);
-            return;
-        }
-        if (!terms.allowStoringFrom(request.sender())) {
-            // This is a peer's copy. The origin's answer to this visitor must not become part of
-            // it.
-            call().forbidResuming();
-        }
-        Fields fields = received.fields();
-        long[] tags = call().peerInfo() == null ? TagHashes.of(fields) : TagHashes.ofPeer(fields);
-        purgeGuard.setTags(
-                provenance == Provenance.UPLOAD ? tags : request.withSiteTags(fields, tags));
-        CompressionChoice choice = CompressionChoice.of(request, storable, provenance, bodyLength);
-        byte[] meta =
-                FillStore.encode(
-                        provenance,
-                        choice.head(),
-                        storable.freshness(),
-                        terms,
-                        purgeGuard,
-                        choice.copies(),
-                        provenance == Provenance.UPLOAD
-                                ? ChangeRecord.NONE
-                                : changesOf(received, bodyLength, storable.freshness()));
-        Variants.Placement placement = fillStore.place(request, choice.selecting());
-        StoredHead head = StoredHead.of(meta);
-        if (provenance == Provenance.ORIGIN
-                && isRequestedOnce()
-                && tryServeUnstored(received, head, placement, bodyLength, Reason.ON_PEER)) {
-            return;
-        }
-        Reason obstacle = fillStore.makeRoom(client, placement.key(), meta, bodyLength);
-        if (obstacle != null) {
-            hints.suspendReplacing(request);
-            passOn(received, bodyLength, obstacle);
-            return;
-        }
-        var admission = new Admission(store, request, placement.key(), meta, isRequestedAgain());
-        if (!head.isSliced()
-                && admission.rejects(bodyLength)
-                && trySkipWriting(received, head, placement, bodyLength)) {
-            return;
-        }
-        charge.storing(bodyLength);
-        BodyWriter writer =
-                new BodyWriter(store, placement.key(), meta, bodyLength, loop, this::written);
-        FillBody body = new FillBody(store, writer, bodyLength, loop, this::continueForReaders);
-        var response =
-                new FillResponse(
-                        clock,
-                        store,
-                        fillStore,
-                        hints,
-                        reports,
-                        purgeGuard,
-                        placement,
-                        admission,
-                        writer,
-                        meta,
-                        body,
-                        slicing.suits(request, storable, bodyLength, Slices.MAX_WHOLE_BYTES));
-
+    /** Starts writing a response to the cache. */
+    private void store(Candidate candidate) {
+        charge.storing(candidate.bodyLength());
+        FillResponse response = candidate.write(loop, this::written, this::continueForReaders);
         transitionTo(new Streaming(call(), response, /* isPaused= */ false));
         if (response.isSliced()) {
             stopFetching(state);
@@ -1028,93 +766,15 @@ final class Fill implements OriginListener {
         }
     }
 
-    /**
-     * Returns whether this is the first and only request on this edge for an object that came from
-     * its owner. The second request is recognized by the key's outlook in {@link KeyHints}. This
-     * method therefore returns false if the response has left no outlook, as is the case for
-     * slices.
-     */
-    private boolean isRequestedOnce() {
-        return isFirstFromOwner
-                && !waiting.hasOthers()
-                && whenClosed.isEmpty()
-                && hints.outlook(request.key()) != null;
-    }
-
-    /**
-     * Returns whether several requests have needed the response. The eviction policy sees only one
-     * of them, and would therefore underrate it.
-     */
-    private boolean isRequestedAgain() {
-        return waiting.hasOthers()
-                || (isFromOwner && !isFirstFromOwner && waiting.initiator() != null);
-    }
-
-    /**
-     * Delivers a response that the eviction policy has rejected. Returns false if the body must
-     * still be written to the slab so that it can be read from there, for example because the
-     * budget for {@link BufferedBody} is used up.
-     */
-    private boolean trySkipWriting(
-            ResponseHead received, StoredHead head, Variants.Placement placement, long bodyLength) {
-        if (bodyLength > BufferedBody.MAX_TOTAL_BYTES && mayPassOn(head, placement)) {
-            counters.notAdmitted.increment();
-            passOn(received, bodyLength, Reason.NOT_ADMITTED);
-            return true;
-        }
-        return tryServeUnstored(received, head, placement, bodyLength, Reason.NOT_ADMITTED);
-    }
-
-    /**
-     * Returns whether a cacheable response can be passed through without a second fetch. A transfer
-     * between edges never is, because it needs a checksum and must not wait for a slow client.
-     */
-    private boolean mayPassOn(StoredHead head, Variants.Placement placement) {
-        WaitingRequest initiator = waiting.initiator();
-        return initiator == null
-                || (!request.isForPeer()
-                        && call().peerInfo() == null
-                        && Excerpt.isAlwaysPossible(initiator.head().fields())
-                        && (!initiator.isReplaced() || suits(initiator, head, placement)));
-    }
-
-    private static boolean suits(
-            WaitingRequest receiver, StoredHead head, Variants.Placement placement) {
-        return receiver.mayGet(head) && placement.matches(head, receiver.head().fields());
-    }
-
-    /**
-     * Serves the initiator from memory, and returns false if the response has to be stored instead.
-     */
-    private boolean tryServeUnstored(
-            ResponseHead received,
-            StoredHead head,
-            Variants.Placement placement,
-            long bodyLength,
-            Reason reason) {
-        WaitingRequest initiator = waiting.initiator();
-        if (initiator == null
-                || initiator.stale() != null
-                || head.isSliced()
-                || !suits(initiator, head, placement)) {
-            return false;
-        }
-        BufferedBody body = fillStore.tryBuffer(bodyLength, () -> abandonUnstored(bodyLength));
-        if (body == null) {
-            return false;
-        }
-        charge.storing(bodyLength);
+    /** Serves the initiator from memory instead of storing the response. */
+    private void serveFromMemory(Candidate candidate, ResponseHead received, Reason reason) {
+        charge.storing(candidate.bodyLength());
         var passing = new Passing(call(), new PassedResponse(charge));
         transitionTo(passing);
         detach();
-        passing.response().start(body, received, bodyLength, null);
+        passing.response().start(candidate.buffer(), received, candidate.bodyLength(), null);
         delivery.serveUnstored(
-                new SelectedResponse(head, body, bodyLength),
-                sourceOf(passing.call()),
-                placement.vary(),
-                reason);
-        reports.notStored(request.key(), reason);
-        return true;
+                candidate.buffered(), sourceOf(passing.call()), candidate.vary(), reason);
     }
 
     /**
@@ -1123,23 +783,10 @@ final class Fill implements OriginListener {
      */
     private void abandonUnstored(long bodyLength) {
         if (bodyLength - charge.receivedBytes() > Pins.LARGE_BYTES) {
-            hints.add(request.key(), Hint.UNREAD);
+            announce(new Unread(/* wasBeingStored= */ false));
         }
         // Close in a separate task, so that a call whose body has already arrived is not canceled.
         loop.execute(() -> close(Fill::deliverNothing));
-    }
-
-    /**
-     * Returns the change record to store with a new response. A peer's record is preferred, because
-     * the edge that contacts the origin has seen more of the object's refetches.
-     */
-    private ChangeRecord changesOf(ResponseHead head, long bodyLength, Freshness freshness) {
-        ChangeRecord own =
-                validation == null
-                        ? ChangeRecord.NONE
-                        : validation.refetch().replacing(head, bodyLength, freshness);
-        PeerResponseInfo peer = call().peerInfo();
-        return peer == null ? own : peer.changes().orElse(own);
     }
 
     /** Called when the writer has written more bytes, committed the response, or failed. */
@@ -1232,13 +879,10 @@ final class Fill implements OriginListener {
         if (response.body().hasReaders()) {
             return;
         }
-        if (isDetached
-                || (request.isReadAhead()
-                        && response.writer().received() > CacheRefresher.MAX_BODY_BYTES)) {
+        if (isDetached || response.writer().received() > terms.maxBodyBytes()) {
             close(Fill::deliverNothing);
         } else if (!isWanted && response.isFarFromComplete()) {
-            hints.add(request.key(), Hint.UNREAD);
-            response.notStored(Reason.NOT_READ);
+            announce(new Unread(/* wasBeingStored= */ true));
             close(Fill::deliverNothing);
         } else {
             continueUnattended();
@@ -1265,94 +909,44 @@ final class Fill implements OriginListener {
         }
     }
 
-    /**
-     * Passes a response through to the initiator only, and makes all other requests repeat their
-     * lookup.
-     */
-    private void passOn(ResponseHead head, long bodyLength, Reason reason) {
-        // Later requests should not wait for a response that they probably cannot share.
-        if (Storability.mayCollapse(request.head()) && !mayBeSharedNextTime(head, reason)) {
-            hints.notStored(request, head.status());
+    /** Passes a response through to the initiator only. */
+    private void pass(Received received, Pass plan) {
+        Passing passing = stopSharing();
+        WaitingRequest initiator = Objects.requireNonNull(waiting.takeInitiator());
+        waiting.takeJoined().forEach(WaitingRequest::retry);
+        ResponseHead head = received.head();
+        OriginListener receiver =
+                initiator.pass(
+                        head, passing.call(), () -> close(Fill::deliverNothing), plan.reason());
+        if (receiver == null) {
+            close(Fill::deliverNothing);
+        } else {
+            passing.response().start(receiver, head, received.bodyLength(), plan.excerpt());
+            endIfCutOff(passing.response());
         }
+    }
+
+    /** Ends the fill without giving its response to any request. */
+    private void drop(Next next) {
+        stopSharing();
+        WaitingRequest initiator = waiting.takeInitiator();
+        waiting.takeJoined().forEach(WaitingRequest::retry);
+        if (initiator == null) {
+            close(Fill::deliverNothing);
+        } else {
+            close(next == Next.FALL_BACK ? initiator::fallBack : initiator::forward);
+        }
+    }
+
+    /** Closes the fill to other requests, because its response is not stored. */
+    private Passing stopSharing() {
         if (!request.wantsBody()) {
             charge.discardingBody();
         }
         var passing = new Passing(call(), new PassedResponse(charge));
         transitionTo(passing);
         detach();
-        handOver(passing, head, bodyLength, reason);
-    }
-
-    private boolean mayBeSharedNextTime(ResponseHead head, Reason reason) {
-        return switch (reason) {
-            case OVER_ALLOWANCE, NOT_ADMITTED -> true;
-            case FIRST_VISIT -> !hints.isReplacingSuspended(request.client());
-            // The visitor's request follows, and the others can share its result in an outage.
-            default -> request.isReplacement() && StaleIfError.isServerTrouble(head);
-        };
-    }
-
-    /**
-     * Streams the response to the initiator, or forwards the initiator's original request if this
-     * response cannot satisfy that request.
-     */
-    private void handOver(Passing passing, ResponseHead head, long bodyLength, Reason reason) {
-        WaitingRequest initiator = waiting.takeInitiator();
-        waiting.takeJoined().forEach(WaitingRequest::retry);
-        UpstreamCall call = passing.call();
-        RequestHead asked = initiator == null ? request.head() : initiator.head();
-        boolean wantsPart =
-                part != null
-                        || (head.status() == 200
-                                && Conditional.mayGetPartialResponse(asked.fields()));
-        Excerpt excerpt = wantsPart ? excerptFor(asked, head, bodyLength) : null;
-        if (initiator == null) {
-            if (request.isPrefetch()) {
-                reports.discarded(request, head, reason, call.upstream(), startMillis);
-            }
-            close(Fill::deliverNothing);
-
-        } else if (reason != Reason.NOT_ADMITTED && needsFallback(initiator)) {
-            close(initiator::fallBack);
-        } else if (head.fields().contains(Slices.FIELD)) {
-            // A peer sent only the metadata of a sliced response, so there is no body to pass
-            // through.
-            close(initiator::forward);
-        } else if (wantsPart && excerpt == null && !call.isForUpload()) {
-            // The response lacks the requested bytes, so the origin must still evaluate the
-            // original range or preconditions. Record why the object is uncacheable now, since the
-            // response to the forwarded request will not reveal the reason.
-            reports.discarded(request, head, reason, call.upstream(), startMillis);
-            close(initiator::forward);
-        } else {
-            OriginListener receiver =
-                    initiator.pass(head, call, () -> close(Fill::deliverNothing), reason);
-            if (receiver == null) {
-                close(Fill::deliverNothing);
-            } else {
-                passing.response().start(receiver, head, bodyLength, excerpt);
-                endIfCutOff(passing.response());
-            }
-        }
-    }
-
-    /**
-     * Returns what to send of a response that is not stored, or null if the request must be
-     * forwarded.
-     */
-    private @Nullable Excerpt excerptFor(RequestHead asked, ResponseHead head, long bodyLength) {
-        if (request.isForPeer()) {
-            return part == null ? null : Excerpt.ofPart(head, bodyLength, part, part.first());
-        }
-        Excerpt excerpt = Excerpt.of(asked, head, bodyLength, part, clock.millis());
-        // An origin that has ignored the range would ignore it again.
-        boolean isIgnored = isProbe && part == null && call().peerInfo() == null;
-        return excerpt == null && isIgnored ? new Excerpt(head, 0, bodyLength) : excerpt;
-    }
-
-    /** Returns whether the initiator's own request must follow a response that cannot be stored. */
-    private boolean needsFallback(WaitingRequest initiator) {
-        return request.isReplacement() && !call().isForUpload() && initiator.isReplaced();
+        return passing;
     }
 
     /** Closes the fill once the client has received the part of the response that it requested. */
@@ -1372,23 +966,15 @@ final class Fill implements OriginListener {
                 isAwaitingUpload()
                         ? new OriginFailure(Kind.ABSENT, cause.origin(), cause.detail())
                         : cause;
-        if (!request.isCopyingAhead()) {
-            reports.failed(request.key(), failure, state instanceof Storing);
-        }
         switch (state) {
             case Created _, Starting _, AwaitingHead _, Freshening _ -> {
-                if (failure.kind().mayDependOnRequest()) {
-                    // This particular request may have caused the failure, so stop collapsing
-                    // requests for the key, as we do after an error response.
-                    hints.notStored(request, failure.kind().status());
-                    // Some origins reject an address by closing the connection.
-                    if (fallBack()) {
-                        hints.dropped(request);
-                    }
-                }
+                // Some origins reject an address by closing the connection.
+                boolean isFallingBack = failure.kind().mayDependOnRequest() && fallBack();
+                announce(new Failed(failure, Stage.AWAITING_HEAD, isFallingBack));
                 close(() -> deliverFailure(failure));
             }
             case Storing storing -> {
+                announce(new Failed(failure, Stage.STORING, /* isFallingBack= */ false));
                 transitionTo(
                         new Flushing(storing.call(), storing.response(), /* isComplete= */ false));
                 storing.response().body().failed(failure);
@@ -1402,18 +988,20 @@ final class Fill implements OriginListener {
                     close(Fill::deliverNothing);
                 }
             }
-            case Passing(_, var response) -> close(() -> response.fail(failure));
+            case Passing(_, var response) -> {
+                announce(new Failed(failure, Stage.PASSING, /* isFallingBack= */ false));
+                close(() -> response.fail(failure));
+            }
             case Closed _ -> {}
         }
     }
 
     private void deliverFailure(OriginFailure failure) {
-        if (request.isReadAhead()) {
+        if (terms.joining() == Joining.SHARES_SUCCESS) {
             // The URL may not have existed yet when it was guessed.
             waiting.takeJoined().forEach(WaitingRequest::retry);
-        } else if (failure.kind() == Kind.UNREACHABLE && request.isForPeer()) {
-            // A fill for a peer does not wait for the origin to restart, but the requests that
-            // joined the fill may be allowed to wait.
+        } else if (failure.kind() == Kind.UNREACHABLE && !terms.waitsForRestart()) {
+            // The requests that joined this fill may be allowed to wait for the origin to restart.
             delivery.dismissJoined(failure);
         }
         delivery.fail(failure);
@@ -1448,18 +1036,18 @@ final class Fill implements OriginListener {
      */
     private void detach() {
         isDetached = true;
-        if (isShared) {
+        if (onDetached != null) {
             onDetached.accept(this);
         }
         releaseDeferred();
     }
 
     /**
-     * Releases the deferred requests so that they do not wait for a long download. If this fill is
-     * a prefetch, they keep waiting until {@link #PREFETCH_WAIT_TIMEOUT} has elapsed.
+     * Releases the deferred requests so that they do not wait for a long download. Under {@link
+     * Joining#WAITS_BRIEFLY}, they keep waiting until {@link #BRIEF_WAIT} has elapsed.
      */
     private void stopDeferring() {
-        if (!request.isPrefetch() || request.isReadAhead()) {
+        if (terms.joining() != Joining.WAITS_BRIEFLY) {
             releaseDeferred();
         }
     }
@@ -1500,12 +1088,9 @@ final class Fill implements OriginListener {
 
         transitionTo(closed);
         charge.close();
-        reportForwarded(false);
-        if (isReportedCacheable) {
-            reports.transferred(request, closed.bodyBytes());
-        }
-        if (prefetchTimer != null) {
-            prefetchTimer.cancel(false);
+        announce(new Ended(closed.outcome(), closed.bodyBytes(), isCacheable));
+        if (briefWaitTimer != null) {
+            briefWaitTimer.cancel(false);
         }
         if (slowValidationTimer != null) {
             slowValidationTimer.cancel(false);
@@ -1545,6 +1130,18 @@ final class Fill implements OriginListener {
 
     /** Provides {@link ResponseRules} with information about this fill. */
     private final class CurrentFacts implements ResponseRules.Facts {
+        private final Received received;
+        private @Nullable Candidate candidate;
+
+        CurrentFacts(Received received) {
+            this.received = received;
+        }
+
+        /** Returns the response for which the rules have sought space. */
+        Candidate candidate() {
+            return Objects.requireNonNull(candidate);
+        }
+
         @Override
         public boolean isConditional() {
             return validation != null;
@@ -1557,14 +1154,49 @@ final class Fill implements OriginListener {
 
         @Override
         public boolean suitsSlices(Storability.Store response, long bodyLength) {
-            return slicing.suits(request, response, bodyLength, maxWholeBytes());
+            long maxWholeBytes =
+                    Objects.requireNonNull(scope).maxWholeBytes(terms, received.coverage());
+            return services.slicing().suits(request, response, bodyLength, maxWholeBytes);
         }
 
-        private long maxWholeBytes() {
-            if (isDownload) {
-                return request.isReadAhead() ? CacheRefresher.MAX_BODY_BYTES : Long.MAX_VALUE;
-            }
-            return part == null ? Slices.MAX_WHOLE_BYTES : Slices.MAX_SLICE_BYTES;
+        @Override
+        public @Nullable Reason whyNotRefetch(Storability.Store response, long bodyLength) {
+            return services.slicing().whyNotRefetch(request, response, bodyLength);
+        }
+
+        @Override
+        public ResponseRules.@Nullable Initiator initiator() {
+            WaitingRequest initiator = waiting.initiator();
+            return initiator == null
+                    ? null
+                    : new ResponseRules.Initiator(initiator.head(), initiator.isReplaced());
+        }
+
+        @Override
+        public boolean isForUpload() {
+            return call().isForUpload();
+        }
+
+        @Override
+        public ResponseRules.Space spaceFor(Store store, SharingTerms sharing) {
+            var demand =
+                    new Candidate.Demand(
+                            waiting.initiator(),
+                            waiting.hasOthers(),
+                            !whenClosed.isEmpty(),
+                            received.isCopy() && !path.hasReached(Hop.SHIELD),
+                            () -> abandonUnstored(received.bodyLength()));
+            candidate =
+                    new Candidate(
+                            services,
+                            request,
+                            purgeGuard,
+                            validation,
+                            received,
+                            store,
+                            sharing,
+                            demand);
+            return candidate;
         }
 
         @Override

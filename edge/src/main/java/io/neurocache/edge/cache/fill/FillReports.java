@@ -1,14 +1,29 @@
 package io.neurocache.edge.cache.fill;
 
+import io.neurocache.edge.cache.fill.FillOutcome.Ended;
+import io.neurocache.edge.cache.fill.FillOutcome.Failed;
+import io.neurocache.edge.cache.fill.FillOutcome.Responded;
+import io.neurocache.edge.cache.fill.FillOutcome.Stage;
+import io.neurocache.edge.cache.fill.FillOutcome.Unread;
+import io.neurocache.edge.cache.fill.ResponsePlan.Buffer;
+import io.neurocache.edge.cache.fill.ResponsePlan.Drop;
+import io.neurocache.edge.cache.fill.ResponsePlan.Freshen;
+import io.neurocache.edge.cache.fill.ResponsePlan.Next;
+import io.neurocache.edge.cache.fill.ResponsePlan.Pass;
+import io.neurocache.edge.cache.fill.ResponsePlan.RequestWhole;
+import io.neurocache.edge.cache.fill.ResponsePlan.ServeStale;
+import io.neurocache.edge.cache.fill.ResponsePlan.Store;
 import io.neurocache.edge.cache.upstream.FetchPath.Hop;
 import io.neurocache.edge.client.OriginFailure;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.ResponseHead;
 import io.neurocache.edge.http.rules.ResponseTimes;
+import io.neurocache.edge.http.rules.Slices;
 import io.neurocache.edge.http.rules.Storability;
 import io.neurocache.edge.model.config.Route;
 import io.neurocache.edge.model.environment.EdgeContext;
 import io.neurocache.edge.model.environment.SteadyClock;
+import io.neurocache.edge.model.exchange.Outcome;
 import io.neurocache.edge.model.insight.CacheObserver;
 import io.neurocache.edge.model.insight.EdgeCounters;
 import io.neurocache.edge.model.insight.OriginError;
@@ -22,7 +37,7 @@ import io.neurocache.edge.store.ObjectRef;
  *
  * <p>This class is thread-safe.
  */
-final class FillReports {
+final class FillReports implements FillOutcome.Observer {
     private final SteadyClock clock;
     private final EdgeCounters counters;
     private final CacheObserver observer;
@@ -35,8 +50,69 @@ final class FillReports {
         this.history = history;
     }
 
+    @Override
+    public void learn(FillRequest request, long startMillis, FillOutcome outcome) {
+        switch (outcome) {
+            case Responded responded -> {
+                if (responded.plan().isCacheable() && !responded.source().isPeerCache()) {
+                    forwarded(request, startMillis, /* isCacheable= */ true);
+                }
+                planned(request, startMillis, responded);
+            }
+            case Failed(var failure, var stage, _) -> {
+                // It is normal that a peer no longer has an object that this node wants to copy.
+                if (request.holders().isEmpty()) {
+                    failed(request.key(), failure, stage == Stage.STORING);
+                }
+            }
+            case Unread(boolean wasBeingStored) -> {
+                if (wasBeingStored) {
+                    notStored(request.key(), Storability.Reason.NOT_READ);
+                }
+            }
+            case Ended(var source, long bodyBytes, boolean wasCacheable) -> {
+                if (source == Outcome.MISS && wasCacheable) {
+                    transferred(request, bodyBytes);
+                } else if (source == Outcome.MISS) {
+                    forwarded(request, startMillis, /* isCacheable= */ false);
+                }
+            }
+        }
+    }
+
+    private void planned(FillRequest request, long startMillis, Responded responded) {
+        ResponseHead head = responded.head();
+        String upstream = responded.source().address();
+        switch (responded.plan().step()) {
+            case Buffer(var reason) -> notStored(request.key(), reason);
+            case Pass pass -> count(pass.reason());
+            case Drop(var reason, var next) -> {
+                count(reason);
+                if (next == Next.NOTHING
+                        ? request.isPrefetch()
+                        : next == Next.FORWARD && !head.fields().contains(Slices.FIELD)) {
+                    discarded(request, head, reason, upstream, startMillis);
+                }
+            }
+            case ServeStale() -> {
+                if (responded.hasInitiator()) {
+                    replacedError(request.key(), upstream, head.status());
+                }
+            }
+            case Store _, Freshen _, RequestWhole _ -> {}
+        }
+    }
+
+    private void count(Storability.Reason reason) {
+        if (reason == Storability.Reason.OVER_ALLOWANCE) {
+            counters.overAllowance.increment();
+        } else if (reason == Storability.Reason.NOT_ADMITTED) {
+            counters.notAdmitted.increment();
+        }
+    }
+
     /** Notifies the observer that a request was sent to the origin. Prefetches are not reported. */
-    void forwarded(FillRequest request, long startMillis, boolean isCacheable) {
+    private void forwarded(FillRequest request, long startMillis, boolean isCacheable) {
         Route route = request.client().route();
         if (route != null && !request.isPrefetch()) {
             long tookMillis = clock.millis() - startMillis;
@@ -51,7 +127,7 @@ final class FillReports {
     /**
      * Notifies the observer of the body size for a request that {@link #forwarded} has reported.
      */
-    void transferred(FillRequest request, long bodyBytes) {
+    private void transferred(FillRequest request, long bodyBytes) {
         Route route = request.client().route();
         if (route != null
                 && !request.isPrefetch()
@@ -67,7 +143,7 @@ final class FillReports {
      * unchanged. The response to a prefetch never replaces an earlier record, because the origin
      * may treat prefetches differently.
      */
-    void discarded(
+    private void discarded(
             FillRequest request,
             ResponseHead head,
             Storability.Reason reason,
@@ -85,7 +161,7 @@ final class FillReports {
      * Counts an upstream failure, and adds it to the history if the response had already started.
      * Earlier failures are added to the history by the waiting requests.
      */
-    void failed(String key, OriginFailure failure, boolean hasBegun) {
+    private void failed(String key, OriginFailure failure, boolean hasBegun) {
         if (failure.kind() != OriginFailure.Kind.ABSENT) {
             counters.originFailures.increment();
         }
@@ -101,7 +177,7 @@ final class FillReports {
     }
 
     /** Records an error response that clients did not see because they got a stale response. */
-    void replacedError(String key, String upstream, int status) {
+    private void replacedError(String key, String upstream, int status) {
         history.failed(
                 key,
                 new OriginError(

@@ -137,9 +137,9 @@ public record FillRequest(
         return sender == Sender.NODE || (isFiltered && sender != Sender.IRRELEVANT);
     }
 
-    /** Returns whether the request was created by {@link #asCopyFrom}. */
-    boolean isCopyingAhead() {
-        return !holders.isEmpty();
+    /** Returns the terms on which this request is fetched. */
+    FillTerms terms() {
+        return FillTerms.of(this);
     }
 
     /** Returns the request headers, excluding any that the route has made part of the cache key. */
@@ -217,13 +217,6 @@ public record FillRequest(
         return purpose().isPrefetch();
     }
 
-    /**
-     * Returns whether the request is a prefetch of the URL that a client is expected to read next.
-     */
-    boolean isReadAhead() {
-        return purpose() == Purpose.READ_AHEAD;
-    }
-
     /** Returns whether another edge sent the request on behalf of one of its clients. */
     boolean isForPeer() {
         return firstHop == Hop.SHIELD || firstHop == Hop.PREVIOUS_OWNER;
@@ -299,8 +292,8 @@ public record FillRequest(
                                     .build());
         }
 
-        long routeHash = client.route() == null ? 0 : client.route().identity();
-        return new FetchRequest(key(), routeHash, path, toPeers, whole, origins, caller);
+        return new FetchRequest(
+                key(), client.route(), path, toPeers, whole, origins, caller, /* isProbe= */ false);
     }
 
     /**

@@ -70,11 +70,7 @@ final class FillResponse {
      * @param isSliceable whether a request for a range would get the body in slices
      */
     FillResponse(
-            SteadyClock clock,
-            ResponseStore store,
-            FillStore fillStore,
-            KeyHints hints,
-            FillReports reports,
+            FillServices services,
             PurgeGuard purgeGuard,
             Variants.Placement placement,
             Admission admission,
@@ -82,11 +78,11 @@ final class FillResponse {
             byte[] meta,
             FillBody body,
             boolean isSliceable) {
-        this.clock = clock;
-        this.store = store;
-        this.fillStore = fillStore;
-        this.hints = hints;
-        this.reports = reports;
+        this.clock = services.context().clock();
+        this.store = services.store();
+        this.fillStore = services.fillStore();
+        this.hints = services.hints();
+        this.reports = services.reports();
         this.purgeGuard = purgeGuard;
         this.placement = placement;
         this.admission = admission;
@@ -199,7 +195,7 @@ final class FillResponse {
 
     /** Keeps streaming the body to its readers without storing it, after the writer has stopped. */
     void overflow(FillRequest request) {
-        if (length < 0 && !request.isPrefetch() && store.isWritable(placement.key())) {
+        if (length < 0 && !request.terms().isSpeculative() && store.isWritable(placement.key())) {
             hints.add(request.key(), Hint.TOO_LARGE);
         }
         notStored(

@@ -291,6 +291,14 @@ public final class KeyHints {
         }
     }
 
+    /** Returns whether a stored response with these terms and headers leaves an outlook. */
+    boolean remembers(FillRequest request, SharingTerms terms, Fields response) {
+        return request.client().route() != null
+                && !Slice.isKey(request.key())
+                && terms.allowServingTo(request.sender())
+                && isSmall(Outlook.of(terms, request.head(), response));
+    }
+
     private static boolean mayDependOnCookies(int status) {
         return status < 400 || status == 401 || status == 403;
     }
@@ -356,7 +364,7 @@ public final class KeyHints {
      * origin may treat them differently from client requests.
      */
     void notStored(FillRequest request, int status) {
-        if (!request.isPrefetch()) {
+        if (!request.terms().isSpeculative()) {
             boolean isError = status >= 500 || !store.isWritable(CacheKey.bytes(request.key()));
             put(request.key(), Hint.NOT_STORED, Hint.NOT_STORED, isError ? AFTER_ERROR : BRIEF);
         }

@@ -2,33 +2,83 @@ package io.neurocache.edge.cache.fill;
 
 import io.neurocache.edge.http.rules.SharingRules;
 import io.neurocache.edge.http.rules.Storability;
+import io.neurocache.edge.http.rules.Storability.Reason;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Describes what a {@link Fill} should do with an upstream response. {@link ResponseRules} chooses
- * the plan.
+ * Describes what a {@link Fill} does with an upstream response. {@link ResponseRules} chooses the
+ * plan, and the fill carries it out without deciding again.
+ *
+ * @param decision what the sharing rules say about the response, or null if the response says
+ *     nothing about other requests for its URL
+ * @param isCacheable whether the response is counted as cacheable, even if it is not stored now
+ * @param mayResume whether another upstream may supply the rest of an interrupted body
  */
-sealed interface ResponsePlan {
-    /** Store the origin's response, and stream it to all waiting requests. */
-    record Store(Storability.Store response, SharingRules.Decision decision)
-            implements ResponsePlan {}
+record ResponsePlan(
+        Step step,
+        SharingRules.@Nullable Decision decision,
+        boolean isCacheable,
+        boolean mayResume) {
+    /** Returns the plan for a response that the sharing rules have not judged. */
+    static ResponsePlan of(Step step) {
+        return new ResponsePlan(step, null, /* isCacheable= */ false, /* mayResume= */ true);
+    }
+
+    /** Returns the same plan with the decision about a response that a 304 has updated. */
+    ResponsePlan with(SharingRules.Decision updated) {
+        return new ResponsePlan(step, updated, isCacheable, mayResume);
+    }
+
+    /** The action that a plan calls for. */
+    sealed interface Step {}
+
+    /** A step after which the response is not in the cache. */
+    sealed interface Unstored extends Step {
+        Reason reason();
+    }
+
+    /** Store the response, and stream it to all waiting requests. */
+    record Store(Storability.Store response, Form form) implements Step {}
+
+    /** Serve the initiator from a {@link BufferedBody}, without writing to the cache. */
+    record Buffer(Reason reason) implements Unstored {}
 
     /**
-     * Store only the metadata and cancel the upstream call. Separate fills will fetch the body in
-     * slices.
+     * Send the response only to the initiator.
+     *
+     * @param excerpt the part that the initiator has requested, or null for the whole response
      */
-    record StoreSliced(Storability.Store response, SharingRules.Decision decision)
-            implements ResponsePlan {}
+    record Pass(Reason reason, @Nullable Excerpt excerpt) implements Unstored {}
 
-    /** Store a peer's copy of an object that was uploaded with PUT. */
-    record StoreUpload(Storability.Store response) implements ResponsePlan {}
+    /** Send the response to no request, because there is none that it answers. */
+    record Drop(Reason reason, Next next) implements Unstored {}
+
+    /** Let the waiting requests start over, because a part of this object is of no use. */
+    record RequestWhole() implements Step {}
 
     /** Update the stored response with this 304, and serve the result (RFC 9111 §4.3.4). */
-    record Freshen() implements ResponsePlan {}
+    record Freshen() implements Step {}
 
     /** Serve the stale response instead of this error (RFC 5861 §4). */
-    record ServeStale() implements ResponsePlan {}
+    record ServeStale() implements Step {}
 
-    /** Send the response only to the request that started the fill, without storing it. */
-    record Pass(Storability.Reason reason, SharingRules.Decision decision)
-            implements ResponsePlan {}
+    /** The form in which a response is stored. */
+    enum Form {
+        /** The response is stored as it has arrived. */
+        RECEIVED,
+        /** Only the metadata is stored, and separate fills will fetch the body in slices. */
+        SLICED,
+        /** The response is a peer's copy of an object that was uploaded with PUT. */
+        UPLOAD
+    }
+
+    /** What happens to the initiator of a response that is dropped. */
+    enum Next {
+        /** There is no initiator. */
+        NOTHING,
+        /** The visitor's request follows the request that has replaced it. */
+        FALL_BACK,
+        /** The request is forwarded, because only the origin can supply the bytes that it needs. */
+        FORWARD
+    }
 }

@@ -2,6 +2,7 @@ package io.neurocache.edge.cache.fill;
 
 import io.neurocache.edge.cache.fill.KeyHints.Hint;
 import io.neurocache.edge.cache.upstream.FetchRequest;
+import io.neurocache.edge.cache.upstream.RangeProbe;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.PeerRequestInfo;
 import io.neurocache.edge.http.ReprDigest;
@@ -9,6 +10,7 @@ import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.ResponseHead;
 import io.neurocache.edge.http.StructuredDictionary;
 import io.neurocache.edge.http.rules.Conditional;
+import io.neurocache.edge.http.rules.Slice;
 import io.neurocache.edge.http.rules.Slices;
 import io.neurocache.edge.http.rules.Storability;
 import io.neurocache.edge.model.config.Limits;
@@ -56,6 +58,51 @@ final class Slicing {
                         && StructuredDictionary.of(fields, PeerRequestInfo.NAME).containsKey(PART));
     }
 
+    /**
+     * Chooses the scope of a fill.
+     *
+     * @param initiator the request that starts the fill, or null if it runs in the background
+     * @param validation the validation of the stale response, or null if there is none
+     */
+    FetchScope scopeOf(
+            FillRequest request,
+            @Nullable WaitingRequest initiator,
+            @Nullable Validation validation) {
+        if (initiator == null) {
+            // A background fill keeps the form of the copy that it replaces.
+            return new FetchScope(
+                    validation == null || !validation.isSliced(),
+                    null,
+                    /* outlastsReaders= */ true);
+        }
+        boolean isKnownToBeWanted =
+                validation != null
+                        || Slice.isKey(request.key())
+                        || hints.has(request.key(), Hint.UNREAD);
+        return new FetchScope(
+                isDownload(initiator.head()),
+                validation == null ? probeFor(initiator) : null,
+                request.wantsBody() && isKnownToBeWanted);
+    }
+
+    private @Nullable RangeProbe probeFor(WaitingRequest initiator) {
+        RangeProbe probe = RangeProbe.of(initiator.head());
+        Fields asked = initiator.head().fields();
+        // If-Range may call for the whole body, and a single-use link cannot be requested twice.
+        return probe == null
+                        || initiator.attempts() > ActiveFills.MAX_ATTEMPTS
+                        || (asked.contains("If-Range") && Excerpt.isAlwaysPossible(asked))
+                        || hints.has(initiator.key(), Hint.PROBED)
+                        || isUnsliced(initiator.key())
+                ? null
+                : probe;
+    }
+
+    /** Returns whether an object has to be fetched from the origin in one piece. */
+    boolean isUnsliced(String key) {
+        return hints.has(key, Hint.UNSLICED);
+    }
+
     /** Tells the peers that a fetch is not for a download, so that they may use slices. */
     static FetchRequest markAsPart(FetchRequest fetch) {
         return fetch.withRequests(
@@ -95,7 +142,7 @@ final class Slicing {
             return false;
         }
         return !mayBeSingleUse(request, response)
-                && !hints.has(request.key(), Hint.UNSLICED)
+                && !isUnsliced(request.key())
                 && Slices.areSupported(response.head(), clock.millis());
     }
 

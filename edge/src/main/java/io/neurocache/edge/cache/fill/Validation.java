@@ -14,6 +14,7 @@ import io.neurocache.edge.http.rules.Conditional;
 import io.neurocache.edge.http.rules.Freshening;
 import io.neurocache.edge.http.rules.Freshness;
 import io.neurocache.edge.http.rules.Sender;
+import io.neurocache.edge.http.rules.SharingRules;
 import io.neurocache.edge.http.rules.SharingTerms;
 import io.neurocache.edge.http.rules.StaleIfError;
 import io.neurocache.edge.http.rules.VaryKey;
@@ -68,26 +69,24 @@ final class Validation implements AutoCloseable {
      * @param stale the response to validate. The caller retains ownership of its reference.
      */
     Validation(
-            EdgeContext context,
-            ResponseStore store,
-            FillStore fillStore,
-            ChangeTracker changes,
+            FillServices services,
             FillRequest request,
             PurgeGuard purgeGuard,
             long number,
             StaleResponse stale) {
+        EdgeContext context = services.context();
         this.clock = context.clock();
         this.cluster = context.cluster();
         this.counters = context.counters();
-        this.store = store;
-        this.fillStore = fillStore;
+        this.store = services.store();
+        this.fillStore = services.fillStore();
 
         this.request = request;
         this.purgeGuard = purgeGuard;
         this.number = number;
         this.stale = stale.object().share();
         this.fallback = stale.fallback();
-        this.refetch = new Refetch(changes, request, this.stale, clock.millis());
+        this.refetch = new Refetch(services.changes(), request, this.stale, clock.millis());
         this.isInvalidated = freshness().isInvalidated();
         purgeGuard.setTags(stale.head().tags());
     }
@@ -218,12 +217,30 @@ final class Validation implements AutoCloseable {
     }
 
     /**
-     * Removes the stored response, so that a page that was taken down is not served during an
-     * outage.
+     * Draws the consequences for the stored response from a response that does not replace it. It
+     * is removed if the node's own request shows that it was taken down, so that it is not served
+     * during an outage.
+     *
+     * @return the outlook that {@link #inDoubt} describes if only a visitor was turned away, or
+     *     null
      */
-    void withdraw() {
-        stale.discard();
-        refetch.withdrawn();
+    @Nullable Outlook judged(ResponseHead response, SharingRules.Decision decision) {
+        if (decision.notStored() == null
+                || !request.terms().heeds(decision)
+                || StaleIfError.isServerTrouble(response)) {
+            return null;
+        }
+        if (decision.removesCopy()) {
+            stale.discard();
+            refetch.withdrawn();
+            return null;
+        }
+        return request.sender().isAnonymous() ? inDoubt() : null;
+    }
+
+    /** Returns whether a 304 to a visitor's request has left the stored response unrenewed. */
+    boolean isDoubtedBy(ResponseRules.Received notModified) {
+        return !isRenewed() && notModified.sender(request).isAnonymous();
     }
 
     /**

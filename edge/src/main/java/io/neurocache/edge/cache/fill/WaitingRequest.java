@@ -4,6 +4,7 @@ import io.netty.channel.EventLoop;
 import io.neurocache.edge.client.OriginCall;
 import io.neurocache.edge.client.OriginFailure;
 import io.neurocache.edge.client.OriginListener;
+import io.neurocache.edge.client.Priority;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.ResponseHead;
 import io.neurocache.edge.http.rules.Storability;
@@ -54,6 +55,11 @@ public interface WaitingRequest {
 
     /** Returns a description of the fetch that would satisfy this request. */
     FillRequest toFetch();
+
+    /** Returns the priority with which this request waits for a busy origin. */
+    default Priority priority() {
+        return Priority.of(toFetch().purpose(), head());
+    }
 
     /**
      * Returns whether this node has put another request in place of this one, which can then {@link

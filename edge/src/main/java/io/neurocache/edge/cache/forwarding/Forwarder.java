@@ -1,7 +1,6 @@
 package io.neurocache.edge.cache.forwarding;
 
 import io.neurocache.edge.cache.fill.KeyHints;
-import io.neurocache.edge.cache.purging.WritePurges;
 import io.neurocache.edge.cache.request.CacheRequest;
 import io.neurocache.edge.cache.request.OriginLog;
 import io.neurocache.edge.cache.request.Throttle;
@@ -31,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 public final class Forwarder {
     private final EdgeContext context;
     private final UpstreamSelector upstreams;
-    private final WritePurges purges;
+    private final ChangeDetector changes;
     private final KeyHints hints;
     private final Throttle throttle;
     private final OriginLog originLog;
@@ -42,7 +41,7 @@ public final class Forwarder {
     public Forwarder(
             EdgeContext context,
             UpstreamSelector upstreams,
-            WritePurges purges,
+            ChangeDetector changes,
             KeyHints hints,
             Throttle throttle,
             OriginLog originLog,
@@ -50,7 +49,7 @@ public final class Forwarder {
             Supplier<Routes> routes) {
         this.context = context;
         this.upstreams = upstreams;
-        this.purges = purges;
+        this.changes = changes;
         this.hints = hints;
         this.throttle = throttle;
         this.originLog = originLog;
@@ -169,7 +168,7 @@ public final class Forwarder {
         return new PassThrough(
                 context,
                 upstreams,
-                purges,
+                changes,
                 hints,
                 throttle,
                 originLog,

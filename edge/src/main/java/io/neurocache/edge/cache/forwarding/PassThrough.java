@@ -5,8 +5,6 @@ import io.netty.buffer.Unpooled;
 import io.netty.util.Attribute;
 import io.netty.util.AttributeKey;
 import io.neurocache.edge.cache.fill.KeyHints;
-import io.neurocache.edge.cache.purging.PurgeTicket;
-import io.neurocache.edge.cache.purging.WritePurges;
 import io.neurocache.edge.cache.request.CacheRequest;
 import io.neurocache.edge.cache.request.OriginLog;
 import io.neurocache.edge.cache.request.Throttle;
@@ -33,7 +31,6 @@ import io.neurocache.edge.http.rules.SharingRules;
 import io.neurocache.edge.http.rules.Storability;
 import io.neurocache.edge.http.rules.SurrogateControl;
 import io.neurocache.edge.model.coherence.TagHashes;
-import io.neurocache.edge.model.config.EditPattern;
 import io.neurocache.edge.model.config.Route;
 import io.neurocache.edge.model.environment.EdgeContext;
 import io.neurocache.edge.model.environment.SteadyClock;
@@ -87,7 +84,7 @@ public final class PassThrough implements OriginListener {
     private final SteadyClock clock;
     private final EdgeCounters counters;
     private final UpstreamSelector upstreams;
-    private final WritePurges purges;
+    private final ChangeDetector changes;
     private final KeyHints hints;
     private final Throttle throttle;
     private final OriginLog originLog;
@@ -115,7 +112,7 @@ public final class PassThrough implements OriginListener {
     private long bodyLength;
     private long receivedBytes;
 
-    /** The request body, if {@code purge-after} may examine it and it is short enough. */
+    /** The request body, if the {@link ChangeDetector} needs it and it is short enough. */
     private @Nullable String requestBody;
 
     /**
@@ -143,7 +140,7 @@ public final class PassThrough implements OriginListener {
     PassThrough(
             EdgeContext context,
             UpstreamSelector upstreams,
-            WritePurges purges,
+            ChangeDetector changes,
             KeyHints hints,
             Throttle throttle,
             OriginLog originLog,
@@ -156,7 +153,7 @@ public final class PassThrough implements OriginListener {
         this.clock = context.clock();
         this.counters = context.counters();
         this.upstreams = upstreams;
-        this.purges = purges;
+        this.changes = changes;
         this.hints = hints;
         this.throttle = throttle;
         this.originLog = originLog;
@@ -253,13 +250,12 @@ public final class PassThrough implements OriginListener {
 
     @Override
     public void head(ResponseHead head, long bodyLength) {
-        var write = new EditPattern.Write(exchange.request(), requestBody, head);
-        List<PurgeTicket> tickets = purges.responded(exchange, request, write);
+        ChangeDetector.Purges started = changes.responded(exchange, request, requestBody, head);
         if (ended) {
             giveUp.run();
             return;
         }
-        if (tickets.isEmpty()) {
+        if (started == null) {
             respond(head, bodyLength);
             return;
         }
@@ -267,17 +263,14 @@ public final class PassThrough implements OriginListener {
         postponed = new ArrayList<>();
         origin.pause();
         stopWaiting =
-                purges.await(
-                        exchange,
-                        tickets,
-                        detail -> {
-                            purgeDetail = detail;
-                            respond(head, bodyLength);
-                            runPostponed();
-                            if (exchange.isWritable()) {
-                                origin.resume();
-                            }
-                        });
+                started.await(detail -> {
+                    purgeDetail = detail;
+                    respond(head, bodyLength);
+                    runPostponed();
+                    if (exchange.isWritable()) {
+                        origin.resume();
+                    }
+                });
     }
 
     private void runPostponed() {
@@ -589,7 +582,7 @@ public final class PassThrough implements OriginListener {
                     !complete
                             && call != null
                             && call.isServerAtWork()
-                            && purges.adopt(exchange, request);
+                            && changes.adopt(exchange, request);
             if (isAbandoned) {
                 var _ =
                         exchange.eventLoop()
@@ -638,7 +631,7 @@ public final class PassThrough implements OriginListener {
 
         @Override
         public void end(Fields trailers) {
-            if (bodyStream == null && WritePurges.needsBody(request)) {
+            if (bodyStream == null && changes.needsBody(request)) {
                 requestBody = buffer.shortText();
             }
             if (bodyStream != null || !ended) {

@@ -10,6 +10,7 @@ import io.neurocache.edge.cache.fill.Outlook;
 import io.neurocache.edge.cache.fill.StaleResponse;
 import io.neurocache.edge.cache.purging.Invalidator;
 import io.neurocache.edge.cache.request.CacheRequest;
+import io.neurocache.edge.cache.request.Expiry;
 import io.neurocache.edge.cache.request.StoredResponses;
 import io.neurocache.edge.cache.upstream.UpstreamSelector;
 import io.neurocache.edge.client.OwnRequest;
@@ -24,7 +25,6 @@ import io.neurocache.edge.http.rules.VaryKey;
 import io.neurocache.edge.model.coherence.ActivePurges.Verdict;
 import io.neurocache.edge.model.coherence.Cluster;
 import io.neurocache.edge.model.config.Route;
-import io.neurocache.edge.model.config.RouteKey;
 import io.neurocache.edge.model.config.Routes;
 import io.neurocache.edge.model.environment.EdgeContext;
 import io.neurocache.edge.model.environment.SteadyClock;
@@ -138,53 +138,6 @@ public final class Refresher implements CacheRefresher {
         this.stored = new StoredResponses(store, variants);
     }
 
-    /**
-     * Returns how long a newly fetched response can be served without waiting for the origin, or 0
-     * if the response is not eligible for refreshing.
-     */
-    public static long lifetimeMillis(@Nullable Route route, StoredHead head, long bodyBytes) {
-        Freshness freshness = head.freshness();
-        return route == null
-                        || !route.allowsExtraRequest(RouteKey.PREFETCH, head.terms())
-                        || head.status() != 200
-                        || head.isUpload()
-                        || freshness.alwaysValidate()
-                        || head.isSliced()
-                        || bodyBytes > MAX_BODY_BYTES
-                ? 0
-                : servedMillis(freshness);
-    }
-
-    /** Returns how much longer a response can be served without waiting for the origin. */
-    public static long freshMillis(Freshness freshness, long nowMillis) {
-        return freshness.alwaysValidate()
-                ? 0
-                : Math.max(0, servedMillis(freshness) - freshness.currentAgeMillis(nowMillis));
-    }
-
-    private static long servedMillis(Freshness freshness) {
-        return freshness.freshnessLifetimeMillis() + staleMillis(freshness);
-    }
-
-    /**
-     * Returns how long an expired response may still be served while it is revalidated in the
-     * background.
-     */
-    public static long staleMillis(Freshness freshness) {
-        return 1_000 * freshness.staleWhileRevalidateSeconds();
-    }
-
-    /**
-     * Returns whether it is too early to refresh a response. A refresh is due during the last tenth
-     * of the response's lifetime. For short lifetimes, this window is widened to one second or half
-     * the lifetime, whichever is less. {@code Warmer.maxLeadSeconds} must stay within the window.
-     */
-    public static boolean isYoung(Freshness freshness, long nowMillis) {
-        long lifetime = freshness.freshnessLifetimeMillis();
-        long lastPart = Math.max(lifetime / 10, Math.min(lifetime / 2, 1_000));
-        return freshness.isServable(nowMillis + lastPart);
-    }
-
     @Override
     public long keyHash(String key) {
         return store.slab().keyHash(CacheKey.bytes(key));
@@ -231,7 +184,9 @@ public final class Refresher implements CacheRefresher {
             case PURGED -> State.ABSENT;
             case SOFT_PURGED -> State.STALE;
             case CURRENT ->
-                    freshMillis(head.freshness(), clock.millis()) > 0 ? State.FRESH : State.STALE;
+                    Expiry.freshMillis(head.freshness(), clock.millis()) > 0
+                            ? State.FRESH
+                            : State.STALE;
         };
     }
 
@@ -475,7 +430,7 @@ public final class Refresher implements CacheRefresher {
             StoredHead head = object == null ? null : object.head();
             if (head != null
                     && head.verdict(cluster.activePurges(), request.key()) == Verdict.CURRENT
-                    && isYoung(head.freshness(), clock.millis())) {
+                    && Expiry.isYoung(head.freshness(), clock.millis())) {
                 whenDone.accept(Outcome.HIT, 0);
                 return;
             }
@@ -502,12 +457,13 @@ public final class Refresher implements CacheRefresher {
                 return new Result(source, 0, 0, 0, 0, bodyBytes);
             }
             Freshness freshness = object.head().freshness();
-            long lifetime = lifetimeMillis(request.route(), object.head(), object.bodyLength());
+            long lifetime =
+                    Expiry.lifetimeMillis(request.route(), object.head(), object.bodyLength());
             return new Result(
                     source,
-                    freshMillis(freshness, clock.millis()),
+                    Expiry.freshMillis(freshness, clock.millis()),
                     variant.isRefreshable() ? lifetime : 0,
-                    staleMillis(freshness),
+                    Expiry.staleMillis(freshness),
                     variant.id(),
                     bodyBytes);
         }

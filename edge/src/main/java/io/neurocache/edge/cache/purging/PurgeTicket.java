@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>This class is thread-safe.
  */
-public final class PurgeTicket {
+final class PurgeTicket {
     /** The progress of a purge. Every state other than {@link #WAITING} is final. */
     enum State {
         WAITING,

@@ -2,6 +2,7 @@ package io.neurocache.edge.cache.purging;
 
 import io.netty.channel.EventLoop;
 import io.neurocache.base.Pace;
+import io.neurocache.edge.cache.forwarding.ChangeDetector;
 import io.neurocache.edge.cache.purging.Invalidator.Change;
 import io.neurocache.edge.cache.request.CacheRequest;
 import io.neurocache.edge.http.Credentials;
@@ -57,7 +58,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>This class is thread-safe.
  */
-public final class WritePurges {
+public final class WritePurges implements ChangeDetector {
     private static final Logger LOG = LoggerFactory.getLogger(WritePurges.class);
 
     private static final long MAX_WAIT_MILLIS = 5_000;
@@ -119,8 +120,8 @@ public final class WritePurges {
         this.warnings = new Pace(1, Duration.ofMinutes(1), clock.nanoTime());
     }
 
-    /** Returns whether {@link #responded} needs the body of the given request. */
-    public static boolean needsBody(CacheRequest request) {
+    @Override
+    public boolean needsBody(CacheRequest request) {
         return editPatterns(request).stream().anyMatch(edit -> edit.matchesRequest(request.head()));
     }
 
@@ -129,12 +130,16 @@ public final class WritePurges {
         return route == null ? List.of() : route.get(RouteKey.PURGE_AFTER);
     }
 
-    /**
-     * Starts the purges that a response calls for.
-     *
-     * @return the tickets to {@link #await} before sending the response, usually an empty list
-     */
-    public List<PurgeTicket> responded(
+    @Override
+    public @Nullable Purges responded(
+            Exchange exchange, CacheRequest request, @Nullable String body, ResponseHead response) {
+        var write = new EditPattern.Write(exchange.request(), body, response);
+        List<PurgeTicket> tickets = startPurges(exchange, request, write);
+        return tickets.isEmpty() ? null : done -> await(exchange, tickets, done);
+    }
+
+    /** Starts the purges that a write calls for, and returns those that its response waits for. */
+    private List<PurgeTicket> startPurges(
             Exchange exchange, CacheRequest request, EditPattern.Write write) {
         ResponseHead response = write.response();
         RequestHead head = exchange.request();
@@ -186,6 +191,7 @@ public final class WritePurges {
      * because the response may announce an editor's change. Only about one request per second is
      * accepted, because its origin connection is no longer charged to a client.
      */
+    @Override
     public boolean adopt(Exchange exchange, CacheRequest request) {
         RequestHead head = exchange.request();
         boolean isWrite =
@@ -351,7 +357,7 @@ public final class WritePurges {
      *     the exchange's event loop.
      * @return an action that cancels the wait, which must run on the same event loop
      */
-    public Runnable await(Exchange exchange, List<PurgeTicket> tickets, Consumer<String> done) {
+    private Runnable await(Exchange exchange, List<PurgeTicket> tickets, Consumer<String> done) {
         Wait wait = new Wait(exchange, tickets, done);
         wait.schedule();
         return () -> wait.isCanceled = true;

@@ -4,8 +4,8 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.Unpooled;
 import io.neurocache.edge.cache.fill.OriginAllowance;
-import io.neurocache.edge.cache.prefetch.Refresher;
 import io.neurocache.edge.cache.request.CacheRequest;
+import io.neurocache.edge.cache.request.Expiry;
 import io.neurocache.edge.cache.response.BodySender.BodyPart;
 import io.neurocache.edge.cache.upstream.UpstreamSelector;
 import io.neurocache.edge.http.AcceptEncoding;
@@ -99,11 +99,11 @@ public final class Responder {
             StoredHead head,
             long length,
             Supplier<SelectedVariant> variant) {
-        long lifetimeMillis = Refresher.lifetimeMillis(route, head, length);
+        long lifetimeMillis = Expiry.lifetimeMillis(route, head, length);
         exchange.selected(
-                Refresher.freshMillis(head.freshness(), clock.millis()),
+                Expiry.freshMillis(head.freshness(), clock.millis()),
                 head.freshness().isSoftPurged() ? -1 : lifetimeMillis,
-                Refresher.staleMillis(head.freshness()),
+                Expiry.staleMillis(head.freshness()),
                 variant);
     }
 

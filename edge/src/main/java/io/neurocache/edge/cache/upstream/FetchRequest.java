@@ -3,6 +3,7 @@ package io.neurocache.edge.cache.upstream;
 import io.neurocache.edge.client.Caller;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.model.config.OriginGroup;
+import io.neurocache.edge.model.config.Route;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -10,26 +11,38 @@ import org.jspecify.annotations.Nullable;
  * Everything that is needed to fetch an object from a peer or an origin.
  *
  * @param key the cache key
- * @param routeHash the hash of the route's settings, which lets edges check that their routes agree
+ * @param route the route that matches the key, or null if there is none
  * @param path the peers to try
  * @param toPeers the request to send to peers, or null if peers must not be used. This request has
  *     the client's site and path, but not its preconditions or ranges.
  * @param toOrigin the request to send to the origin
  * @param origins the origin servers, or null if the key has no origin
  * @param caller the client whose request caused the fetch
+ * @param isProbe whether the requests have the range of a {@link RangeProbe}
  */
 public record FetchRequest(
         String key,
-        long routeHash,
+        @Nullable Route route,
         FetchPath path,
         @Nullable RequestHead toPeers,
         RequestHead toOrigin,
         @Nullable OriginGroup origins,
-        Caller caller) {
+        Caller caller,
+        boolean isProbe) {
+    /** Returns the hash of the route's settings, with which nodes check that their routes agree. */
+    long routeHash() {
+        return route == null ? 0 : route.identity();
+    }
+
+    FetchRequest asProbe() {
+        return new FetchRequest(key, route, path, toPeers, toOrigin, origins, caller, true);
+    }
+
     /** Returns the same fetch with changed requests. Peers remain unused if they were before. */
     public FetchRequest withRequests(
             UnaryOperator<RequestHead> changeForPeers, RequestHead newToOrigin) {
         RequestHead newToPeers = toPeers == null ? null : changeForPeers.apply(toPeers);
-        return new FetchRequest(key, routeHash, path, newToPeers, newToOrigin, origins, caller);
+        return new FetchRequest(
+                key, route, path, newToPeers, newToOrigin, origins, caller, isProbe);
     }
 }

@@ -40,12 +40,12 @@ public record RangeProbe(String range) {
      * @param wholeBytes the length of the whole object
      * @param range the bytes that the response contains
      */
-    public record Part(ResponseHead whole, long wholeBytes, ByteRanges.Single range) {
+    record Part(ResponseHead whole, long wholeBytes, ByteRanges.Single range) {
         /**
          * Returns whether the body can be stored as the whole object. A digest prevents that,
          * because only the digest of a 200 response is verified.
          */
-        public boolean isComplete() {
+        boolean isComplete() {
             return range.length() == wholeBytes && !whole.fields().contains(ReprDigest.NAME);
         }
     }
@@ -83,12 +83,13 @@ public record RangeProbe(String range) {
      */
     public FetchRequest addTo(FetchRequest fetch) {
         return fetch.withRequests(
-                toPeers ->
-                        toPeers.withFields(
-                                toPeers.fields().toBuilder()
-                                        .add(PeerRequestInfo.NAME, "range=\"" + range + '"')
-                                        .build()),
-                fetch.toOrigin().with("Range", range));
+                        toPeers ->
+                                toPeers.withFields(
+                                        toPeers.fields().toBuilder()
+                                                .add(PeerRequestInfo.NAME, "range=\"" + range + '"')
+                                                .build()),
+                        fetch.toOrigin().with("Range", range))
+                .asProbe();
     }
 
     /**
@@ -97,7 +98,7 @@ public record RangeProbe(String range) {
      *
      * @param bodyLength the length of the body in bytes, or -1 if it is unknown
      */
-    public static @Nullable Part partIn(ResponseHead response, long bodyLength) {
+    static @Nullable Part partIn(ResponseHead response, long bodyLength) {
         ServedRange served =
                 response.status() == 206
                         ? ServedRange.part(response.fields(), bodyLength, "", null)
@@ -124,7 +125,7 @@ public record RangeProbe(String range) {
     /**
      * Returns whether a response is evidently not the one that a request without a range would get.
      */
-    public static boolean hasShaped(ResponseHead response) {
+    static boolean hasShaped(ResponseHead response) {
         return RANGE_STATUSES.contains(response.status())
                 || response.fields().contains("Content-Range");
     }

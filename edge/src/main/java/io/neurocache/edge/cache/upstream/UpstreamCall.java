@@ -26,6 +26,7 @@ public final class UpstreamCall extends ForwardingCall {
     private final DigestVerifier listener;
 
     private @Nullable PeerResponseInfo peerInfo;
+    private Coverage coverage = Coverage.WHOLE;
 
     /**
      * Whether a peer has reported that the origin is failing, in which case the remaining peers are
@@ -48,7 +49,21 @@ public final class UpstreamCall extends ForwardingCall {
         this.selector = selector;
         this.loop = loop;
         this.request = request;
-        this.listener = new DigestVerifier(request.toOrigin().method(), request.key(), listener);
+        OriginListener whole = request.isProbe() ? new ProbeListener(this, listener) : listener;
+        this.listener =
+                new DigestVerifier(
+                        request.toOrigin().method(),
+                        request.key(),
+                        selector.observed(request.route(), whole));
+    }
+
+    /** Returns how much of the object the response contains, once its headers have arrived. */
+    public Coverage coverage() {
+        return coverage;
+    }
+
+    void setCoverage(Coverage received) {
+        coverage = received;
     }
 
     /**

@@ -137,11 +137,8 @@ public final class UpstreamSelector {
         observer = wrapper;
     }
 
-    /**
-     * Returns the listener to pass to {@link #fetch} for a route. The route is null if none matches
-     * the key.
-     */
-    public OriginListener observed(@Nullable Route route, OriginListener listener) {
+    /** Wraps the listener of a fetch. The route is null if none matches the key. */
+    OriginListener observed(@Nullable Route route, OriginListener listener) {
         return route == null ? listener : observer.apply(route, listener);
     }
 

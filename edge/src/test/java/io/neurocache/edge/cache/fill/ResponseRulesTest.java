@@ -3,13 +3,15 @@ package io.neurocache.edge.cache.fill;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.neurocache.edge.cache.fill.ResponsePlan.Buffer;
+import io.neurocache.edge.cache.fill.ResponsePlan.Drop;
 import io.neurocache.edge.cache.fill.ResponsePlan.Freshen;
 import io.neurocache.edge.cache.fill.ResponsePlan.Pass;
+import io.neurocache.edge.cache.fill.ResponsePlan.RequestWhole;
 import io.neurocache.edge.cache.fill.ResponsePlan.ServeStale;
 import io.neurocache.edge.cache.fill.ResponsePlan.Store;
-import io.neurocache.edge.cache.fill.ResponsePlan.StoreSliced;
-import io.neurocache.edge.cache.fill.ResponsePlan.StoreUpload;
 import io.neurocache.edge.cache.upstream.ClientRequest;
+import io.neurocache.edge.cache.upstream.Coverage;
 import io.neurocache.edge.cache.upstream.FetchPath.Hop;
 import io.neurocache.edge.client.OwnRequest;
 import io.neurocache.edge.client.Purpose;
@@ -18,11 +20,14 @@ import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.PeerResponseInfo;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.ResponseHead;
+import io.neurocache.edge.http.rules.ByteRanges;
 import io.neurocache.edge.http.rules.ResponseTimes;
+import io.neurocache.edge.http.rules.SharingTerms;
 import io.neurocache.edge.http.rules.Slice;
 import io.neurocache.edge.http.rules.Slices;
 import io.neurocache.edge.http.rules.StaleIfError;
 import io.neurocache.edge.http.rules.Storability;
+import io.neurocache.edge.http.rules.Storability.Reason;
 import io.neurocache.edge.http.rules.StorePolicy;
 import io.neurocache.edge.model.exchange.Visitor;
 import java.time.Duration;
@@ -50,7 +55,13 @@ class ResponseRulesTest {
         FOR_PEER,
         UPLOAD,
         IN_DEBT,
-        OWN
+        OWN,
+        REPLACED,
+        PART,
+        ONCE,
+        FULL,
+        REJECTED,
+        NO_MEMORY
     }
 
     @ParameterizedTest
@@ -84,6 +95,21 @@ class ResponseRulesTest {
                     200 |                         | IN_DEBT LARGE             | pass OVER_ALLOWANCE
                     200 |                         | IN_DEBT FOR_PEER          | pass OVER_ALLOWANCE
                     200 |                         | IN_DEBT FOR_PEER LARGE    | slice
+                    # Replacements
+                    404 |                         | OWN REPLACED              | FALL_BACK after STATUS
+                    200 |                         | OWN REPLACED FULL         | FALL_BACK after NO_ROOM
+                    200 |                         | OWN REPLACED REJECTED     | buffer NOT_ADMITTED
+                    # Ranges
+                    200 |                         | PART                      | request whole
+                    200 |                         | PART LARGE                | slice
+                    200 |                         | PART FULL                 | FORWARD after TOO_LARGE
+                    # Space
+                    200 |                         | FULL                      | pass NO_ROOM
+                    200 |                         | FULL LARGE                | FORWARD after NO_ROOM
+                    200 |                         | FROM_PEER ONCE            | buffer ON_PEER
+                    200 |                         | FROM_PEER ONCE NO_MEMORY  | store
+                    200 |                         | REJECTED                  | buffer NOT_ADMITTED
+                    200 |                         | REJECTED NO_MEMORY        | store
                     # Cookies
                     200 | Set-Cookie: a=1         |                           | pass SET_COOKIE
                     """)
@@ -99,7 +125,7 @@ class ResponseRulesTest {
                 ResponseRules.decide(fill.request(), fill.response(status, header), fill);
 
         assertThat(describe(plan)).isEqualTo(expected);
-        if (plan instanceof Store store) {
+        if (plan.step() instanceof Store store) {
             assertThat(store.response().head().fields().all("Set-Cookie")).isEmpty();
         }
     }
@@ -113,17 +139,24 @@ class ResponseRulesTest {
     }
 
     private static String describe(ResponsePlan plan) {
-        return switch (plan) {
-            case Store _ -> "store";
-            case StoreSliced _ -> "slice";
-            case StoreUpload _ -> "store upload";
+        return switch (plan.step()) {
+            case Store(_, var form) ->
+                    switch (form) {
+                        case RECEIVED -> "store";
+                        case SLICED -> "slice";
+                        case UPLOAD -> "store upload";
+                    };
             case Freshen _ -> "freshen";
             case ServeStale _ -> "serve stale";
+            case RequestWhole _ -> "request whole";
             case Pass pass -> "pass " + pass.reason();
+            case Buffer(var reason) -> "buffer " + reason;
+            case Drop(var reason, var next) -> next + " after " + reason;
         };
     }
 
-    private record Situation(List<Given> given) implements ResponseRules.Facts {
+    private record Situation(List<Given> given)
+            implements ResponseRules.Facts, ResponseRules.Space {
         FillRequest request() {
             Fields fields =
                     given.contains(Given.SIGNED_IN)
@@ -168,7 +201,10 @@ class ResponseRulesTest {
                     new ResponseHead(status, fields.build()),
                     given.contains(Given.LARGE) ? 1 << 30 : 100,
                     new ResponseTimes(0, 0, 0),
-                    given.contains(Given.FROM_PEER) ? peer : null);
+                    given.contains(Given.FROM_PEER) ? peer : null,
+                    given.contains(Given.PART)
+                            ? new Coverage(true, new ByteRanges.Single(0, 9), true)
+                            : Coverage.WHOLE);
         }
 
         @Override
@@ -189,6 +225,51 @@ class ResponseRulesTest {
         @Override
         public boolean isOverAllowance() {
             return given.contains(Given.IN_DEBT);
+        }
+
+        @Override
+        public @Nullable Reason whyNotRefetch(Storability.Store response, long bodyLength) {
+            return given.contains(Given.FULL) ? Reason.TOO_LARGE : null;
+        }
+
+        @Override
+        public ResponseRules.Initiator initiator() {
+            return new ResponseRules.Initiator(request().head(), given.contains(Given.REPLACED));
+        }
+
+        @Override
+        public boolean isForUpload() {
+            return given.contains(Given.UPLOAD);
+        }
+
+        @Override
+        public ResponseRules.Space spaceFor(Store store, SharingTerms terms) {
+            return this;
+        }
+
+        @Override
+        public boolean isRequestedOnce() {
+            return given.contains(Given.ONCE);
+        }
+
+        @Override
+        public boolean suitsInitiator() {
+            return true;
+        }
+
+        @Override
+        public boolean tryBuffer() {
+            return !given.contains(Given.NO_MEMORY);
+        }
+
+        @Override
+        public @Nullable Reason makeRoom() {
+            return given.contains(Given.FULL) ? Reason.NO_ROOM : null;
+        }
+
+        @Override
+        public boolean isRejected() {
+            return given.contains(Given.REJECTED);
         }
     }
 }

@@ -252,12 +252,13 @@ class FetchPathTest {
                 time.eventLoop(),
                 new FetchRequest(
                         "http://a/p",
-                        1,
+                        null,
                         path(Hop.OWNER),
                         head,
                         head,
                         origins,
-                        new Caller(Caller.EDGE, null)),
+                        new Caller(Caller.EDGE, null),
+                        /* isProbe= */ false),
                 new RecordingListener());
         time.runPendingTasks();
 

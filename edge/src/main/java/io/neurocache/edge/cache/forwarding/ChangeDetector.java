@@ -1,0 +1,41 @@
+package io.neurocache.edge.cache.forwarding;
+
+import io.neurocache.edge.cache.request.CacheRequest;
+import io.neurocache.edge.http.ResponseHead;
+import io.neurocache.edge.model.exchange.Exchange;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Watches forwarded requests for changes at the origin, and starts the purges that they call for.
+ *
+ * <p>Implementations must be thread-safe. Each method is called on the exchange's event loop.
+ */
+public interface ChangeDetector {
+    /** The purges for which a response waits. */
+    interface Purges {
+        /**
+         * Waits a limited time for the purges to be confirmed.
+         *
+         * @param done later receives the outcome, as a detail for {@code Cache-Status}
+         * @return an action that cancels the wait
+         */
+        Runnable await(Consumer<String> done);
+    }
+
+    /** Returns whether {@link #responded} needs the body of the given request. */
+    boolean needsBody(CacheRequest request);
+
+    /**
+     * Starts the purges that a response calls for, before the response is sent.
+     *
+     * @param body the request's body with one character for each byte, or null if it was not needed
+     *     or is too long
+     * @return the purges to wait for, or null if there are none
+     */
+    @Nullable Purges responded(
+            Exchange exchange, CacheRequest request, @Nullable String body, ResponseHead response);
+
+    /** Returns whether the response is still needed although the client has disconnected. */
+    boolean adopt(Exchange exchange, CacheRequest request);
+}

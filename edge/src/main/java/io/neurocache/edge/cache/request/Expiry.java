@@ -1,0 +1,60 @@
+package io.neurocache.edge.cache.request;
+
+import io.neurocache.edge.http.rules.Freshness;
+import io.neurocache.edge.model.config.Route;
+import io.neurocache.edge.model.config.RouteKey;
+import io.neurocache.edge.model.insight.CacheRefresher;
+import io.neurocache.edge.store.StoredHead;
+import org.jspecify.annotations.Nullable;
+
+/** Calculates when visitors start to wait for a stored response, and when it is due for renewal. */
+public final class Expiry {
+    private Expiry() {}
+
+    /**
+     * Returns how long a newly fetched response can be served without waiting for the origin, or 0
+     * if the response is not eligible for refreshing.
+     */
+    public static long lifetimeMillis(@Nullable Route route, StoredHead head, long bodyBytes) {
+        Freshness freshness = head.freshness();
+        return route == null
+                        || !route.allowsExtraRequest(RouteKey.PREFETCH, head.terms())
+                        || head.status() != 200
+                        || head.isUpload()
+                        || freshness.alwaysValidate()
+                        || head.isSliced()
+                        || bodyBytes > CacheRefresher.MAX_BODY_BYTES
+                ? 0
+                : servedMillis(freshness);
+    }
+
+    /** Returns how much longer a response can be served without waiting for the origin. */
+    public static long freshMillis(Freshness freshness, long nowMillis) {
+        return freshness.alwaysValidate()
+                ? 0
+                : Math.max(0, servedMillis(freshness) - freshness.currentAgeMillis(nowMillis));
+    }
+
+    private static long servedMillis(Freshness freshness) {
+        return freshness.freshnessLifetimeMillis() + staleMillis(freshness);
+    }
+
+    /**
+     * Returns how long an expired response may still be served while it is revalidated in the
+     * background.
+     */
+    public static long staleMillis(Freshness freshness) {
+        return 1_000 * freshness.staleWhileRevalidateSeconds();
+    }
+
+    /**
+     * Returns whether it is too early to refresh a response. A refresh is due during the last tenth
+     * of the response's lifetime. For short lifetimes, this window is widened to one second or half
+     * the lifetime, whichever is less. {@code Warmer.maxLeadSeconds} must stay within the window.
+     */
+    public static boolean isYoung(Freshness freshness, long nowMillis) {
+        long lifetime = freshness.freshnessLifetimeMillis();
+        long lastPart = Math.max(lifetime / 10, Math.min(lifetime / 2, 1_000));
+        return freshness.isServable(nowMillis + lastPart);
+    }
+}
