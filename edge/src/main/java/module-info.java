@@ -40,6 +40,7 @@ module io.neurocache.edge {
     exports io.neurocache.edge.model.coherence;
     exports io.neurocache.edge.model.config;
     exports io.neurocache.edge.model.environment;
+    exports io.neurocache.edge.model.eviction;
     exports io.neurocache.edge.model.exchange;
     exports io.neurocache.edge.http.glob;
     exports io.neurocache.edge.http;

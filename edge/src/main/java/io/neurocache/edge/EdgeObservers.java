@@ -2,12 +2,12 @@ package io.neurocache.edge;
 
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.model.config.Route;
+import io.neurocache.edge.model.eviction.EvictionListener;
 import io.neurocache.edge.model.exchange.RequestRecord;
 import io.neurocache.edge.model.exchange.ResponseListener;
 import io.neurocache.edge.model.exchange.Visitor;
 import io.neurocache.edge.model.insight.CacheObserver;
 import io.neurocache.edge.model.insight.ErrorBarrier;
-import io.neurocache.edge.model.insight.EvictionListener;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;

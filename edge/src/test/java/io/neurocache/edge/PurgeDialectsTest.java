@@ -9,6 +9,8 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import io.neurocache.edge.cache.purging.Invalidator;
+import io.neurocache.edge.handler.EdgeHandler;
+import io.neurocache.edge.handler.SiteHandler;
 import io.neurocache.edge.http.address.AddressRange;
 import io.neurocache.edge.http.address.HostMap;
 import io.neurocache.edge.http.glob.Glob;

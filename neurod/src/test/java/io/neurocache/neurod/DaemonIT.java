@@ -22,7 +22,7 @@ import io.neurocache.cluster.sim.QuietLogs;
 import io.neurocache.edge.handler.access.AccessToken;
 import io.neurocache.edge.model.config.LearnedCookies;
 import io.neurocache.edge.model.config.Routes;
-import io.neurocache.edge.model.insight.EvictionPolicy;
+import io.neurocache.edge.model.eviction.EvictionPolicy;
 import io.neurocache.edge.model.tls.PemFiles;
 import io.neurocache.edge.model.tls.ServerCertificate;
 import io.neurocache.edge.server.ListenException;

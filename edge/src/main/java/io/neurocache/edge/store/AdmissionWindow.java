@@ -1,7 +1,7 @@
 package io.neurocache.edge.store;
 
 import io.neurocache.base.FetchCost;
-import io.neurocache.edge.model.insight.EvictionPolicy;
+import io.neurocache.edge.model.eviction.EvictionPolicy;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.neurocache.edge.store;
 
-import io.neurocache.edge.model.insight.EvictionPolicy;
+import io.neurocache.edge.model.eviction.EvictionPolicy;
 import io.neurocache.slab.KeyListener;
 import io.neurocache.slab.Slab;
 import java.util.ArrayList;

@@ -1,9 +1,9 @@
 package io.neurocache.edge.testing;
 
 import io.neurocache.base.FetchCost;
-import io.neurocache.edge.model.insight.EvictionPolicy;
-import io.neurocache.edge.model.insight.ObjectWords;
-import io.neurocache.edge.model.insight.ReadBuffer;
+import io.neurocache.edge.model.eviction.EvictionPolicy;
+import io.neurocache.edge.model.eviction.ObjectWords;
+import io.neurocache.edge.model.eviction.ReadBuffer;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.locks.ReentrantLock;
 

@@ -2,8 +2,8 @@ package io.neurocache.edge.testing;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.neurocache.edge.model.insight.EvictionPolicy;
-import io.neurocache.edge.model.insight.ObjectWords;
+import io.neurocache.edge.model.eviction.EvictionPolicy;
+import io.neurocache.edge.model.eviction.ObjectWords;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;

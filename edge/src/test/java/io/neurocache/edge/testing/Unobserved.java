@@ -1,9 +1,9 @@
 package io.neurocache.edge.testing;
 
 import io.neurocache.edge.EdgeObservers;
+import io.neurocache.edge.model.eviction.EvictionListener;
 import io.neurocache.edge.model.exchange.ResponseListener;
 import io.neurocache.edge.model.insight.CacheObserver;
-import io.neurocache.edge.model.insight.EvictionListener;
 
 /** Observers of an edge that ignore everything. */
 public final class Unobserved {

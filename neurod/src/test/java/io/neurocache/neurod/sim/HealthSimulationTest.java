@@ -9,7 +9,7 @@ import io.neurocache.cluster.sim.QuietLogs;
 import io.neurocache.cluster.sim.ServerSimulation;
 import io.neurocache.cluster.sim.SimHost;
 import io.neurocache.cluster.sim.World;
-import io.neurocache.neurod.monitoring.health.Probe;
+import io.neurocache.neurod.cluster.Probe;
 import io.neurocache.neurod.monitoring.health.Problem;
 import io.neurocache.testing.MayLogError;
 import io.neurocache.testing.SeededTest;

@@ -5,10 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.neurocache.base.FetchCost;
+import io.neurocache.edge.model.eviction.EvictionPolicy;
+import io.neurocache.edge.model.eviction.ObjectWords;
 import io.neurocache.edge.model.exchange.Outcome;
 import io.neurocache.edge.model.insight.EdgeCounters;
-import io.neurocache.edge.model.insight.EvictionPolicy;
-import io.neurocache.edge.model.insight.ObjectWords;
 import io.neurocache.edge.testing.Call;
 import io.neurocache.edge.testing.EdgeRig;
 import io.neurocache.edge.testing.FakeOrigin;

@@ -2,8 +2,8 @@ package io.neurocache.neurod.monitoring.events;
 
 import io.neurocache.edge.http.UrlText;
 import io.neurocache.edge.model.coherence.Purge;
+import io.neurocache.edge.model.eviction.EvictionListener;
 import io.neurocache.edge.model.insight.CacheObserver;
-import io.neurocache.edge.model.insight.EvictionListener;
 import io.neurocache.neurod.monitoring.events.journal.EventBody;
 import io.neurocache.neurod.prediction.PredictionListener;
 import io.neurocache.predict.warm.WarmedCache.Reason;

@@ -6,6 +6,8 @@ import io.neurocache.cluster.server.ClusterServer;
 import io.neurocache.edge.client.PeerTransport;
 import io.neurocache.edge.model.environment.EdgeClock;
 import io.neurocache.neurod.cluster.EdgeMembership;
+import io.neurocache.neurod.cluster.Fencing;
+import io.neurocache.neurod.cluster.Probe;
 import io.neurocache.neurod.cluster.RaftCluster;
 import io.neurocache.neurod.monitoring.health.Finding.Kind;
 import io.neurocache.neurod.monitoring.health.Problem.Severity;
@@ -38,14 +40,12 @@ public final class ClusterHealth {
     private final ClusterServer raft;
     private final RaftCluster cluster;
     private final EdgeClock clock;
+    private final Fencing fencing;
     private final PeerWatch peers;
     private final ClusterCheck members;
     private final long startNanos;
     private volatile boolean hasSlowThreads;
     private final List<Supplier<List<Heartbeat>>> threads = new CopyOnWriteArrayList<>();
-
-    // Guarded by this.
-    private Recovery recovery = Recovery.NONE;
 
     /**
      * The term of the latest cluster recovery. It is updated only once {@link #check} has seen a
@@ -72,6 +72,7 @@ public final class ClusterHealth {
         this.cluster = cluster;
         this.clock = clock;
         this.startNanos = clock.nanoTime();
+        this.fencing = new Fencing(raft, cluster);
         this.peers = new PeerWatch(raft, membership, probes, this::uptimeMillis);
         this.members = new ClusterCheck(cluster, expectsPeers, transport);
         watch(raft.vitals()::heartbeats);
@@ -112,7 +113,7 @@ public final class ClusterHealth {
         checkHeartbeats(findings, "n" + status.node());
         raft.vitals().failStalledWrites();
         List<PeerWatch.View> others = peers.check();
-        followRecovery();
+        fencing.followRecovery();
         long recoveryTerm = raft.vitals().recovery().term();
         if (status.hasLeader() && recoveryTerm > checkedRecoveryTerm) {
             // End the no-leader problem immediately, because its hint would prompt the operator to
@@ -222,7 +223,7 @@ public final class ClusterHealth {
         boolean isAddressee =
                 probe.member() == status.node() && probe.cluster() == status.clusterId();
         if (isAddressee) {
-            obeyFence(probe);
+            fencing.obey(probe);
         }
         Recovery own =
                 status.role().equals(NodeStatus.LEFT_BEHIND)
@@ -236,48 +237,6 @@ public final class ClusterHealth {
                 peers.heard(),
                 own.term(),
                 own.forkTerm());
-    }
-
-    private synchronized void obeyFence(Probe probe) {
-        followRecovery();
-        // Accept the fence only if the sender's log contains this node's latest recovery. If it
-        // does not, the sender was left out of that recovery or recovered separately, so its log
-        // indexes are not comparable with ours.
-        boolean isSameRecovery = probe.recoveryTerm() == recovery.term();
-        if (!isSameRecovery && probe.forkTerm() < recovery.term()) {
-            return;
-        }
-        if (probe.fenceIndex() == Probe.LEFT_BEHIND) {
-            // If both nodes know of the same recovery, this node has since been added back to the
-            // cluster, and the sender does not know that yet.
-            if (!isSameRecovery) {
-                // Stop serving immediately, because the Raft event loop may be stalled. If this
-                // node is a new member that is catching up, the fence ends when it receives the
-                // recovery's log entry.
-                cluster.fence(Probe.LEFT_BEHIND);
-                raft.reportedLost(probe.cluster(), probe.recoveryTerm(), probe.forkTerm());
-            }
-        } else {
-            cluster.fence(probe.fenceIndex());
-            // The sender may have restarted and forgotten the fence. However, if this node is still
-            // serving although the log gives it no lease, the node must have been fenced.
-            if (cluster.mayServe(cluster.appliedIndex(), Long.MAX_VALUE)) {
-                cluster.fence(probe.noLeaseIndex());
-            }
-        }
-    }
-
-    /**
-     * Moves the fence back to the start of the new log after a cluster recovery. The recovery may
-     * have discarded the fence's log entry, and the new log could take a very long time to reach
-     * that entry's index.
-     */
-    private synchronized void followRecovery() {
-        Recovery latest = raft.vitals().recovery();
-        if (latest.term() > recovery.term()) {
-            cluster.limitFence(latest.forkIndex() + 1);
-        }
-        recovery = latest;
     }
 
     /**

@@ -15,6 +15,7 @@ import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.ResponseHead;
 import io.neurocache.edge.model.tls.KeyFingerprint;
+import io.neurocache.neurod.cluster.Probe;
 import io.neurocache.raft.auth.SharedSecret;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

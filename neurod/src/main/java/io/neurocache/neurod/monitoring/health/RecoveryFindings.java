@@ -1,5 +1,6 @@
 package io.neurocache.neurod.monitoring.health;
 
+import io.neurocache.neurod.cluster.Probe;
 import io.neurocache.raft.Recovery;
 import io.neurocache.raft.server.Lineage;
 

@@ -2,9 +2,9 @@ package io.neurocache.neurod.prediction.eviction;
 
 import io.neurocache.base.FetchCost;
 import io.neurocache.base.OffHeapTable;
-import io.neurocache.edge.model.insight.EvictionPolicy;
-import io.neurocache.edge.model.insight.ObjectWords;
-import io.neurocache.edge.model.insight.ReadBuffer;
+import io.neurocache.edge.model.eviction.EvictionPolicy;
+import io.neurocache.edge.model.eviction.ObjectWords;
+import io.neurocache.edge.model.eviction.ReadBuffer;
 import io.neurocache.predict.eviction.FailSafePolicy;
 import io.neurocache.predict.eviction.GuardStats;
 import io.neurocache.predict.eviction.Policy;

@@ -3,6 +3,7 @@ package io.neurocache.neurod.monitoring.health;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.neurocache.edge.http.address.HostPort;
+import io.neurocache.neurod.cluster.Probe;
 import io.neurocache.raft.auth.SharedSecret;
 import java.io.DataInputStream;
 import java.net.InetAddress;

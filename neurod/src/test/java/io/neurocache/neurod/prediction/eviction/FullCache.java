@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.neurocache.base.FetchCost;
 import io.neurocache.base.OffHeapTable;
-import io.neurocache.edge.model.insight.EvictionPolicy;
-import io.neurocache.edge.model.insight.ObjectWords;
+import io.neurocache.edge.model.eviction.EvictionPolicy;
+import io.neurocache.edge.model.eviction.ObjectWords;
 import io.neurocache.neurod.common.config.Eviction;
 import java.io.IOException;
 import java.lang.foreign.Arena;

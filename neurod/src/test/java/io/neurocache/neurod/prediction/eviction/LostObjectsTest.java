@@ -2,8 +2,8 @@ package io.neurocache.neurod.prediction.eviction;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.neurocache.edge.model.insight.EvictionPolicy;
-import io.neurocache.edge.model.insight.ObjectWords;
+import io.neurocache.edge.model.eviction.EvictionPolicy;
+import io.neurocache.edge.model.eviction.ObjectWords;
 import io.neurocache.neurod.common.config.Eviction;
 import io.neurocache.predict.eviction.PolicyConfig;
 import java.util.HashMap;

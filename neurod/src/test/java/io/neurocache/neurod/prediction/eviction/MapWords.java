@@ -1,6 +1,6 @@
 package io.neurocache.neurod.prediction.eviction;
 
-import io.neurocache.edge.model.insight.ObjectWords;
+import io.neurocache.edge.model.eviction.ObjectWords;
 import java.util.HashMap;
 import java.util.Map;
 

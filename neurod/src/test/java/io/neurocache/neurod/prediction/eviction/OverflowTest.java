@@ -3,8 +3,8 @@ package io.neurocache.neurod.prediction.eviction;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.neurocache.base.InvariantViolation;
-import io.neurocache.edge.model.insight.EvictionPolicy;
-import io.neurocache.edge.model.insight.ObjectWords;
+import io.neurocache.edge.model.eviction.EvictionPolicy;
+import io.neurocache.edge.model.eviction.ObjectWords;
 import io.neurocache.edge.testing.Conversation;
 import io.neurocache.edge.testing.EdgeRig;
 import io.neurocache.edge.testing.FakeOrigin;

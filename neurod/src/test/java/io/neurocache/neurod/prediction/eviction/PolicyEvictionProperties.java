@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.neurocache.base.FetchCost;
-import io.neurocache.edge.model.insight.EvictionPolicy;
+import io.neurocache.edge.model.eviction.EvictionPolicy;
 import io.neurocache.predict.eviction.PolicyConfig;
 import io.neurocache.predict.eviction.PolicyKind;
 import java.util.HashMap;

@@ -2,7 +2,7 @@ package io.neurocache.neurod.prediction.eviction;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.neurocache.edge.model.insight.EvictionPolicy;
+import io.neurocache.edge.model.eviction.EvictionPolicy;
 import io.neurocache.predict.eviction.PolicyConfig;
 import io.neurocache.predict.eviction.PolicyKind;
 import org.junit.jupiter.api.Test;

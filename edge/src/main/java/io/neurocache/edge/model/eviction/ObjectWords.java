@@ -1,4 +1,4 @@
-package io.neurocache.edge.model.insight;
+package io.neurocache.edge.model.eviction;
 
 /**
  * Off-heap storage for an eviction policy's per-object state. Each object has {@value #PER_OBJECT}

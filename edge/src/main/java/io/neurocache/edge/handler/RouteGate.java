@@ -1,4 +1,4 @@
-package io.neurocache.edge;
+package io.neurocache.edge.handler;
 
 import io.neurocache.edge.cache.request.CacheRequest;
 import io.neurocache.edge.cache.upstream.UpstreamSelector;
@@ -50,7 +50,7 @@ import java.util.function.Function;
  *
  * <p>This class is thread-safe. Each exchange is handled on its own event loop.
  */
-final class RouteGate implements AutoCloseable {
+public final class RouteGate implements AutoCloseable {
     private static final Fields BASIC =
             Fields.of("WWW-Authenticate", "Basic realm=\"site\", charset=\"UTF-8\"");
 
@@ -71,7 +71,8 @@ final class RouteGate implements AutoCloseable {
     private final PasswordCheck passwordCheck;
     private final RateLimiter rateLimiter = new RateLimiter();
 
-    RouteGate(
+    /** Creates a gate, which the caller must close. */
+    public RouteGate(
             SyntheticResponses responses,
             UpstreamSelector upstreams,
             Function<Exchange, Trust> trustOf,

@@ -1,4 +1,4 @@
-package io.neurocache.edge;
+package io.neurocache.edge.handler;
 
 import io.neurocache.edge.handler.write.PurgeMethod;
 import io.neurocache.edge.http.Fields;
@@ -20,7 +20,7 @@ import java.nio.charset.StandardCharsets;
  *
  * @param httpsPort the port to redirect to, or 0 to keep the port that the client used
  */
-record SiteHandler(EdgeHandler pages, int httpsPort, ChallengeSource challenges)
+public record SiteHandler(EdgeHandler pages, int httpsPort, ChallengeSource challenges)
         implements ExchangeHandler {
     /**
      * The path prefix at which certificate authorities request ACME challenge responses over HTTP
@@ -28,7 +28,7 @@ record SiteHandler(EdgeHandler pages, int httpsPort, ChallengeSource challenges)
      */
     private static final String CHALLENGES = "/.well-known/acme-challenge/";
 
-    static final int HTTPS_PORT = 443;
+    public static final int HTTPS_PORT = 443;
 
     private static final String DEFAULT_HOST = "localhost";
 

@@ -1,4 +1,4 @@
-package io.neurocache.edge.model.insight;
+package io.neurocache.edge.model.eviction;
 
 import java.util.Arrays;
 import java.util.concurrent.atomic.AtomicInteger;

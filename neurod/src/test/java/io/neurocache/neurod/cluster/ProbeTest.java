@@ -1,4 +1,4 @@
-package io.neurocache.neurod.monitoring.health;
+package io.neurocache.neurod.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

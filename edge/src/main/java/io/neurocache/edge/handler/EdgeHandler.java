@@ -1,4 +1,4 @@
-package io.neurocache.edge;
+package io.neurocache.edge.handler;
 
 import io.neurocache.edge.cache.Cache;
 import io.neurocache.edge.cache.fill.ActiveFills;
@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>One instance is shared by all event loops.
  */
-final class EdgeHandler implements ExchangeHandler {
+public final class EdgeHandler implements ExchangeHandler {
     private static final String PURGE_STATUS = "purge/";
 
     /**
@@ -72,7 +72,7 @@ final class EdgeHandler implements ExchangeHandler {
      * @param operations the handler for all reserved paths other than {@code /cache/} and {@code
      *     /purge}
      */
-    EdgeHandler(
+    public EdgeHandler(
             Supplier<Routes> routes,
             RouteGate gate,
             Cache cache,

@@ -1,4 +1,4 @@
-package io.neurocache.edge.model.insight;
+package io.neurocache.edge.model.eviction;
 
 /**
  * Receives notifications about evicted objects. The listener runs on whichever thread needs to free

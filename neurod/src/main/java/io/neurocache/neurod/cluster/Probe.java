@@ -1,4 +1,4 @@
-package io.neurocache.neurod.monitoring.health;
+package io.neurocache.neurod.cluster;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -77,7 +77,7 @@ public record Probe(
      * any other probe, which matters because the receiver may be a removed node that is no longer
      * trusted.
      */
-    String target(SharedSecret secret) {
+    public String target(SharedSecret secret) {
         return PATH + "?" + query() + "&signature=" + signatures(secret).getFirst();
     }
 

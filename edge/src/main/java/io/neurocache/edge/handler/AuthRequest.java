@@ -1,4 +1,4 @@
-package io.neurocache.edge;
+package io.neurocache.edge.handler;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
