@@ -53,23 +53,22 @@ import java.util.function.Supplier;
  *
  * <h2>The purge guarantee</h2>
  *
- * Once a purge is confirmed, no edge may serve the old content to a later request (see
+ * Once a purge is confirmed, no node may serve the old content to a later request (see
  * docs/reference/purge-guarantee.md). The difficulty is that a hit neither contacts other nodes nor
- * shares a lock with the Raft thread, which applies purges concurrently. In addition, an edge may
- * be partitioned without knowing it, and any thread may be suspended indefinitely between two
- * steps.
+ * shares a lock with the Raft thread, which applies purges concurrently. In addition, a node may be
+ * partitioned without knowing it, and any thread may be suspended indefinitely between two steps.
  *
  * <h2>Purges and leases</h2>
  *
- * A purge is an entry in the replicated log. To apply a hard purge of individual keys, an edge
- * hides those keys from lookups until their objects have been removed from the slab. Any other
- * purge is added to {@link ActivePurges}. Only then does the edge advance {@link
- * Cluster#appliedIndex}, so a thread that reads the applied index sees every purge up to that
- * index. Each stored response has an <i>as-of index</i>, which is the applied index just before the
- * response was requested. Only purges with a higher index can match the response.
+ * A purge is an entry in the replicated log. To apply a hard purge of individual keys, a node hides
+ * those keys from lookups until their objects have been removed from the slab. Any other purge is
+ * added to {@link ActivePurges}. Only then does the node advance {@link Cluster#appliedIndex}, so a
+ * thread that reads the applied index sees every purge up to that index. Each stored response has
+ * an <i>as-of index</i>, which is the applied index just before the response was requested. Only
+ * purges with a higher index can match the response.
  *
  * <p>A <i>lease</i> is the leader's promise that, for a limited time, it will not confirm a purge
- * until this edge has applied it. The lease carries a log index that is at least as high as that of
+ * until this node has applied it. The lease carries a log index that is at least as high as that of
  * every purge committed before the lease was granted. A route can extend this period with {@code
  * stale-when-partitioned}, in which case the leader waits correspondingly longer.
  *
@@ -88,10 +87,10 @@ import java.util.function.Supplier;
  * Suppose that a purge was confirmed before the request arrived, and that step 4 succeeds. If the
  * purge was committed before the lease was granted, the lease's index includes the purge. If it was
  * committed later, the lease was still valid when the purge was confirmed, so the leader must have
- * waited for this edge to apply the purge. Either way, the purge was applied before step 1. It
+ * waited for this node to apply the purge. Either way, the purge was applied before step 1. It
  * follows that either step 2 finds no response or step 3 detects the purge.
  *
- * <p>No other order is safe. If the index were read after step 2, a partitioned edge could acquire
+ * <p>No other order is safe. If the index were read after step 2, a partitioned node could acquire
  * a purged response, stall, rejoin the cluster, and pass step 4 with its new lease. For this
  * reason, a lookup restarts if it could pass step 4 only with a newer index. A lookup also restarts
  * if it races with a sweep, the background scan that removes purged objects. A purge is dropped
@@ -113,11 +112,11 @@ import java.util.function.Supplier;
  *   <li><b>Validation.</b> An origin may change its content without changing its validators. A
  *       response that may have been purged is therefore refetched unconditionally, and is never
  *       served in place of an error.
- *   <li><b>Expired leases.</b> An edge without a lease may have missed purges. In that state, a
+ *   <li><b>Expired leases.</b> A node without a lease may have missed purges. In that state, a
  *       request can use only a fill that started after the request arrived; see {@link
  *       ActiveFills#isFilledSince}.
- *   <li><b>Peers.</b> A response copied from a peer keeps its original as-of index. An edge
- *       responds to a peer only after applying every purge that the peer has applied.
+ *   <li><b>Peers.</b> A response copied from a peer keeps its original as-of index. A node responds
+ *       to a peer only after applying every purge that the peer has applied.
  *   <li><b>Slices.</b> The {@link Slices} of a large response can be reached only through its
  *       stored metadata, and are always fetched after that metadata.
  * </ul>
@@ -130,8 +129,8 @@ import java.util.function.Supplier;
  */
 public final class Cache {
     /**
-     * How often this edge checks whether it has caught up with a peer. The peer may apply a purge a
-     * few milliseconds before this edge does.
+     * How often this node checks whether it has caught up with a peer. The peer may apply a purge a
+     * few milliseconds before this node does.
      */
     private static final long CATCH_UP_MILLIS = 2;
 
@@ -316,7 +315,7 @@ public final class Cache {
     }
 
     /**
-     * Serves a peer's request once this edge has applied every purge that the peer has applied.
+     * Serves a peer's request once this node has applied every purge that the peer has applied.
      * Without this wait, the peer could receive and store an object that it has already purged.
      */
     private void serveWhenCaughtUp(
@@ -333,7 +332,7 @@ public final class Cache {
 
     /**
      * Sends a staged (stored but not yet published) version of an uploaded object to the peer that
-     * is replicating it. Responds with 404 if that version is not staged on this edge.
+     * is replicating it. Responds with 404 if that version is not staged on this node.
      */
     public void serveStaged(Exchange exchange, CacheRequest request, long version) {
         ObjectRef staged = uploads.openStaged(request.key(), version);

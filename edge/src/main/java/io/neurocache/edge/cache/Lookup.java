@@ -64,7 +64,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Lookup {
     /**
-     * The {@code Cache-Status} detail for a hit that is served after the edge's lease has expired.
+     * The {@code Cache-Status} detail for a hit that is served after the node's lease has expired.
      */
     private static final String LEASE_LOST = "lease-lost";
 
@@ -544,7 +544,7 @@ final class Lookup {
         }
     }
 
-    /** Returns whether a visitor waits for the response, either at this edge or at a peer. */
+    /** Returns whether a visitor waits for the response, either at this node or at a peer. */
     private static boolean isForVisitor(CacheRequest request) {
         return request.purpose() == Purpose.VISITOR || request.purpose() == Purpose.REPLACEMENT;
     }
@@ -559,7 +559,7 @@ final class Lookup {
                 : stored.whyAbsent(key);
     }
 
-    /** Returns how a route handles requests once the edge's lease has expired. */
+    /** Returns how a route handles requests once the node's lease has expired. */
     private static LeaseRule withoutLease(@Nullable Route route) {
         return route == null || route.get(RouteKey.WHEN_PARTITIONED) == Route.WhenPartitioned.FAIL
                 ? LeaseRule.FAIL

@@ -59,7 +59,7 @@ import org.jspecify.annotations.Nullable;
  *              the key may refer to an uploaded object   wait for {@link Uploads}
  *              the response cannot be shared             forward through a {@link PassThrough}
  *              the request is only-if-cached             send an error
- * Uploads      this edge has the confirmed version       let Lookup check and serve it
+ * Uploads      this node has the confirmed version       let Lookup check and serve it
  *              the object is elsewhere or doesn't exist  start a fill, forward, or send 404
  *              the cluster's catalog may be outdated     repeat the lookup after a backoff
  * a fill       the response arrives                      serve it or pass it through
@@ -77,7 +77,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Miss implements WaitingRequest, SlicedBody.Owner {
     /**
-     * The maximum number of attempts to reach an edge that holds an uploaded object. With backoff,
+     * The maximum number of attempts to reach a node that holds an uploaded object. With backoff,
      * the attempts take about 14 seconds in total.
      */
     private static final int MAX_UPLOAD_ATTEMPTS = 64;
@@ -180,8 +180,8 @@ final class Miss implements WaitingRequest, SlicedBody.Owner {
 
     /** Works like {@link #start}, but always sends the visitor's request. */
     private void startUnreplaced() {
-        // A fill can find uploaded objects on other edges, but it cannot find an unpublished
-        // version on this edge.
+        // A fill can find uploaded objects on other nodes, but it cannot find an unpublished
+        // version on this node.
         if (CacheKey.isPage(key())
                 || (!uploads.isStaged(key()) && (request.peer() != null || needsFill()))) {
             askUpstream(needsFill());
@@ -463,7 +463,7 @@ final class Miss implements WaitingRequest, SlicedBody.Owner {
         finish(() -> {
             originLog.recordFill(request, result);
             filledVary = result.vary();
-            // If the response came from another edge's cache, report a hit so that the requesting
+            // If the response came from another node's cache, report a hit so that the requesting
             // peer knows that the origin was not contacted.
             boolean isCached = request.peer() != null && result.source().isPeerCache();
             respond(
@@ -594,7 +594,7 @@ final class Miss implements WaitingRequest, SlicedBody.Owner {
     }
 
     /**
-     * Retries the lookup until an edge serves the uploaded object, the cluster's catalog no longer
+     * Retries the lookup until a node serves the uploaded object, the cluster's catalog no longer
      * lists it, or the attempts run out.
      */
     private void retryUpload() {

@@ -18,7 +18,7 @@ import io.neurocache.edge.model.coherence.ActivePurges.Verdict;
  * Decides how to handle a request for which a stored response was found.
  *
  * <p>The decision is made in three stages. First, {@link #forResponse} considers the active purges,
- * the HTTP caching rules and the lease (the edge's time-limited permission to serve from its
+ * the HTTP caching rules and the lease (the node's time-limited permission to serve from its
  * cache). Then {@link #forRequester} adjusts the result for the requester and the origin's health.
  * The second stage changes {@link Action#SERVE} only when a peer is refreshing its copy, so
  * ordinary hits can skip that stage. Finally, {@link #forMode} applies {@code
@@ -94,7 +94,7 @@ final class RequestRules {
     record Client(boolean acceptsStale) implements Requester {}
 
     /**
-     * A requester that is another edge in the cluster.
+     * A requester that is another node in the cluster.
      *
      * @param isDueRefresh whether the peer is refreshing its copy and the stored response is about
      *     to expire
@@ -188,8 +188,8 @@ final class RequestRules {
     private static Action forPeer(Action base, Peer peer, OriginState origin) {
         Action action =
                 switch (base) {
-                    // The peer's copy expires at the same time as this edge's copy, so the peer
-                    // would gain nothing by receiving this edge's copy.
+                    // The peer's copy expires at the same time as this node's copy, so the peer
+                    // would gain nothing by receiving this node's copy.
                     case SERVE ->
                             peer.isDueRefresh() && peer.source() == Source.ORIGIN
                                     ? renewFor(peer)

@@ -14,7 +14,7 @@ public final class UploadBackoff {
     static final Duration MAX_BACKOFF = Duration.ofMillis(250);
 
     /**
-     * The maximum number of attempts while this edge has no lease from the cluster's leader.
+     * The maximum number of attempts while this node has no lease from the cluster's leader.
      * Together, these attempts take less than a second.
      */
     private static final int MAX_UNLEASED_ATTEMPTS = 10;
@@ -22,7 +22,7 @@ public final class UploadBackoff {
     private final Cluster cluster;
 
     /**
-     * Creates a backoff policy that gives up sooner while this edge has no lease from the given
+     * Creates a backoff policy that gives up sooner while this node has no lease from the given
      * cluster.
      */
     public UploadBackoff(Cluster cluster) {
@@ -33,7 +33,7 @@ public final class UploadBackoff {
      * Schedules another attempt on the event loop after a backoff.
      *
      * @param earlier the number of attempts so far
-     * @param maxAttempts the maximum number of attempts while this edge has a lease
+     * @param maxAttempts the maximum number of attempts while this node has a lease
      * @return false if the limit has been reached, in which case nothing is scheduled
      */
     public boolean schedule(EventLoop loop, int earlier, int maxAttempts, Runnable attempt) {

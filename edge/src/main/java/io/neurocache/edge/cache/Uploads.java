@@ -11,10 +11,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Once published, an uploaded object is found by an ordinary lookup. This interface is needed
  * for objects that are <i>staged</i> (stored but not yet published), and for objects that only
- * other edges hold.
+ * other nodes hold.
  */
 public interface Uploads {
-    /** Returns whether this edge has a staged version of the key. */
+    /** Returns whether this node has a staged version of the key. */
     boolean isStaged(String key);
 
     /**
@@ -25,7 +25,7 @@ public interface Uploads {
 
     /**
      * Locates the current version of an uploaded object. If a write to the key is still
-     * unconfirmed, the search waits, because another edge may still be serving the old version.
+     * unconfirmed, the search waits, because another node may still be serving the old version.
      *
      * <p>The search registers itself as the exchange's listener. If the exchange ends first, the
      * search releases its resources without reporting a result.
@@ -38,7 +38,7 @@ public interface Uploads {
     /** The result of searching for an uploaded object. */
     sealed interface Location {
         /**
-         * The object is staged on this edge, and its write is confirmed. The object must still pass
+         * The object is staged on this node, and its write is confirmed. The object must still pass
          * the usual lookup checks before it is served.
          *
          * @param object a reference that the receiver must close
@@ -47,8 +47,8 @@ public interface Uploads {
         record Here(ObjectRef object, long seenIndex) implements Location {}
 
         /**
-         * According to the catalog (the cluster's record of which edges hold which objects), other
-         * edges hold the object.
+         * According to the catalog (the cluster's record of which nodes hold which objects), other
+         * nodes hold the object.
          */
         record OnPeers() implements Location {}
 
@@ -59,7 +59,7 @@ public interface Uploads {
         record Unconfirmed() implements Location {}
 
         /**
-         * The catalog does not list the object, but may be out of date because this edge has lost
+         * The catalog does not list the object, but may be out of date because this node has lost
          * contact with the leader.
          */
         record Partitioned() implements Location {}

@@ -1,7 +1,7 @@
 package io.neurocache.edge.client;
 
 /**
- * The load that an edge has put on a site's origins. It includes every request that an origin
+ * The load that a node has put on a site's origins. It includes every request that an origin
  * received, whether or not a client was waiting for it, so the count matches the origin's access
  * log.
  *

@@ -238,7 +238,7 @@ public final class EdgeHandler implements ExchangeHandler {
     }
 
     /**
-     * Returns whether another edge is requesting a site's page. Such a page may have a reserved
+     * Returns whether another node is requesting a site's page. Such a page may have a reserved
      * path, because no paths are reserved on the sites' public listeners.
      */
     private static boolean isPageForPeer(RequestHead request) {
@@ -496,7 +496,7 @@ public final class EdgeHandler implements ExchangeHandler {
             Exchange exchange, CacheRequest cacheRequest, Route route, Routes active) {
         RequestHead request = exchange.request();
         if (cacheRequest.peer() != null && !(route.isCached() && cacheRequest.isFromEqualPeer())) {
-            // Reject the request if the two edges disagree about the route. The request carries the
+            // Reject the request if the two nodes disagree about the route. The request carries the
             // secrets configured for the peer's route, and the peer would cache the response.
             counters.peerRouteMismatches.increment();
             responses.text(

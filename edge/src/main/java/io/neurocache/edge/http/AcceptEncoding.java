@@ -13,7 +13,7 @@ public final class AcceptEncoding {
 
     public static final String NAME = "Accept-Encoding";
 
-    /** The one content coding that the edge requests for responses that it may store. */
+    /** The one content coding that the node requests for responses that it may store. */
     public static final String GZIP = "gzip";
 
     /** The value that rules out all content codings, in the form that browsers use for media. */
@@ -25,7 +25,7 @@ public final class AcceptEncoding {
 
     /**
      * Returns the value to send upstream if the response may be stored. It is {@link #GZIP} even if
-     * the client does not list gzip, because the edge can decode the response. Such a client gets
+     * the client does not list gzip, because the node can decode the response. Such a client gets
      * {@link #UNENCODED} only if it needs the origin's own bytes, which it shows by requesting a
      * range or by ruling out gzip explicitly. A peer that receives either value passes it on
      * unchanged.
@@ -37,7 +37,7 @@ public final class AcceptEncoding {
                 : GZIP;
     }
 
-    /** Returns whether the edge requests gzip for a client that has not listed it. */
+    /** Returns whether the node requests gzip for a client that has not listed it. */
     public static boolean addsGzip(Fields request) {
         return weight(request, GZIP) == NOT_LISTED && !request.contains("Range");
     }

@@ -6,10 +6,10 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A fingerprint of a stored response body. An edge sends the fingerprint to a peer to revalidate
- * its own copy: {@code NeuroCache-Peer: has="…"}. If the peer holds the same version, it responds
- * with a 304 that carries all of the response's headers. The fingerprint includes a checksum
- * because an origin may change a body without changing its ETag or Last-Modified date.
+ * A fingerprint of a stored response body. A node sends the fingerprint to a peer to revalidate its
+ * own copy: {@code NeuroCache-Peer: has="…"}. If the peer holds the same version, it responds with
+ * a 304 that carries all of the response's headers. The fingerprint includes a checksum because an
+ * origin may change a body without changing its ETag or Last-Modified date.
  */
 public record CopyVersion(String text) {
     /**
@@ -53,7 +53,7 @@ public record CopyVersion(String text) {
     }
 
     /**
-     * Returns a copy of the request with a header telling the peer that this edge already holds
+     * Returns a copy of the request with a header telling the peer that this node already holds
      * this version.
      */
     public RequestHead addTo(RequestHead request) {

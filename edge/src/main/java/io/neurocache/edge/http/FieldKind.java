@@ -6,7 +6,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 
 /**
- * The categories of header names that the edge treats specially. A name can belong to several
+ * The categories of header names that the node treats specially. A name can belong to several
  * categories. Each {@link Field} is classified once and stores the result as a bit mask. Most name
  * lists are matched loosely, as described in {@link FieldNames}. This class is thread-safe.
  */
@@ -71,9 +71,9 @@ public enum FieldKind {
                             + " X-GraphQL-Yoga-CSRF")),
 
     /**
-     * Headers that are omitted when the edge fetches a response for the cache, because that fetch
+     * Headers that are omitted when the node fetches a response for the cache, because that fetch
      * must be a plain GET of the whole object. Each of these headers overrides the method,
-     * describes a request body or a GraphQL query, or is evaluated by the edge itself. A header is
+     * describes a request body or a GraphQL query, or is evaluated by the node itself. A header is
      * sent nevertheless if its value is {@linkplain KeyedFields#isKeyed keyed}.
      */
     NOT_SHARED(

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * An immutable list of HTTP headers, which preserves their order and the original case of their
  * names.
  *
- * <p>Lookups by name are case-insensitive. Most headers that the edge looks for are absent, so a
+ * <p>Lookups by name are case-insensitive. Most headers that the node looks for are absent, so a
  * 64-bit filter is checked first. The remaining lookups use a linear search, which is fast because
  * a typical message has only about twenty headers.
  */
@@ -58,7 +58,7 @@ public final class Fields {
     }
 
     /**
-     * Decodes lines of the form {@code Name: value CRLF} that the edge itself has encoded. They are
+     * Decodes lines of the form {@code Name: value CRLF} that the node itself has encoded. They are
      * not validated.
      */
     public static Fields ofLines(String lines) {

@@ -34,7 +34,7 @@ public final class HopByHop {
      * processing, so that the cache lookup and the origin see the same request.
      *
      * <p>Host, Content-Length and the standard hop-by-hop headers are kept. Proxy headers such as
-     * X-Forwarded-For are also kept, because the edge decides later whether to trust them.
+     * X-Forwarded-For are also kept, because the node decides later whether to trust them.
      */
     static Fields withoutConnectionOptions(Fields request) {
         Set<String> listed = connectionOptions(request);

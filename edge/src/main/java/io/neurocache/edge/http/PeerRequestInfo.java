@@ -6,25 +6,25 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The contents of the {@code NeuroCache-Peer} header in a request from one edge to another. The
+ * The contents of the {@code NeuroCache-Peer} header in a request from one node to another. The
  * header is a Structured Fields dictionary, such as {@code member=2, ordered=17, origins=5}. Other
  * dictionary members describe the original client.
  *
  * <p>{@code ExchangeHandler.received} strips this header from requests that do not come from a
  * peer, so later code can trust it.
  *
- * @param member the ID of the requesting edge
- * @param lastPurgeIndex the log index of the last purge that the requesting edge has applied. The
- *     responding edge must apply the same purges before it responds.
- * @param routeHash the settings hash of the requesting edge's route, or 0 if it has no route. Only
+ * @param member the ID of the requesting node
+ * @param lastPurgeIndex the log index of the last purge that the requesting node has applied. The
+ *     responding node must apply the same purges before it responds.
+ * @param routeHash the settings hash of the requesting node's route, or 0 if it has no route. Only
  *     responses for the same route are acceptable.
- * @param isPage whether the path belongs to a proxied site, even if the responding edge has an
+ * @param isPage whether the path belongs to a proxied site, even if the responding node has an
  *     endpoint at the same path
  * @param isForShield whether the receiver is being asked as the cache key's owner in the shield
  *     zone (the zone that contacts the origin on behalf of all other zones)
  * @param sitePort the port in the page's URL if the cluster serves sites on that port, or else 0.
  *     The receiver must include this port in its purges.
- * @param key a secret proving that the request comes from an edge in this cluster
+ * @param key a secret proving that the request comes from a node in this cluster
  */
 public record PeerRequestInfo(
         int member,

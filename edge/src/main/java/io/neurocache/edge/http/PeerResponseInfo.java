@@ -7,11 +7,11 @@ import java.util.OptionalInt;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The contents of the {@code NeuroCache-Peer} header in a response from one edge to another, such
+ * The contents of the {@code NeuroCache-Peer} header in a response from one node to another, such
  * as {@code member=1, born=17, fetched}. A peer response without this header is an error message
  * rather than the requested object.
  *
- * @param member the ID of the responding edge
+ * @param member the ID of the responding node
  * @param asOfIndex the log index that had been applied when the object was fetched, or {@link #NOW}
  *     if the current request triggered the fetch
  * @param isFetched whether the current request caused a request to the origin
@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param checksum the CRC-32C that was computed when the body was first stored. It covers the whole
  *     body, even if this response is a 206. If the body is still arriving, the checksum is sent in
  *     a trailer of the same name.
- * @param changes what the responding edge knows about how often the object changes
+ * @param changes what the responding node knows about how often the object changes
  */
 public record PeerResponseInfo(
         int member,
@@ -32,7 +32,7 @@ public record PeerResponseInfo(
     public static final long NOW = -1;
 
     /**
-     * Returns the header contents for a response that the given edge forwards directly from the
+     * Returns the header contents for a response that the given node forwards directly from the
      * origin.
      */
     public static PeerResponseInfo relayedBy(int member) {
@@ -41,7 +41,7 @@ public record PeerResponseInfo(
     }
 
     /**
-     * Returns a copy that names the given edge as the sender, for use when that edge forwards the
+     * Returns a copy that names the given node as the sender, for use when that node forwards the
      * response.
      */
     public PeerResponseInfo passedOnBy(int other) {

@@ -4,7 +4,7 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Detects signed requests. The edge normalizes request headers when it fetches a response for the
+ * Detects signed requests. The node normalizes request headers when it fetches a response for the
  * cache, which could invalidate a signature.
  */
 public final class Signatures {

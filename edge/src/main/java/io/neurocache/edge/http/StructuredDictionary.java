@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * the value is invalid, the result is an empty dictionary. Each call uses its own parser instance,
  * so parsing is thread-safe.
  *
- * <p>The edge has no use for decimals, dates, display strings or inner lists, so these values are
+ * <p>The node has no use for decimals, dates, display strings or inner lists, so these values are
  * validated and then returned as {@link Other}. Parameters are validated and discarded.
  */
 public final class StructuredDictionary {
@@ -36,7 +36,7 @@ public final class StructuredDictionary {
     /** A byte sequence, still encoded in Base64 but without the enclosing colons. */
     record ByteSequenceItem(String base64) implements Item {}
 
-    /** A placeholder for a valid value whose type the edge does not use. */
+    /** A placeholder for a valid value whose type the node does not use. */
     record Other() implements Item {}
 
     /** The implicit value of a key that is not followed by an equals sign. */

@@ -6,7 +6,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An operation that one edge asks another to perform on an uploaded object. The operation is
+ * An operation that one node asks another to perform on an uploaded object. The operation is
  * encoded as additional dictionary entries in the {@linkplain PeerRequestInfo peer header}, such as
  * {@code upload="PUBLISH", version=81, index=17}. A new version is first staged (stored but not yet
  * visible), and is published once the cluster has confirmed it.
@@ -21,11 +21,11 @@ public record UploadStep(Kind kind, long version, long index) {
      */
     public static final long MAX_VERSION = 999_999_999_999_999L;
 
-    /** The operation that the receiving edge should perform. */
+    /** The operation that the receiving node should perform. */
     public enum Kind {
-        /** Send the current version. The requesting edge has already applied the route's rules. */
+        /** Send the current version. The requesting node has already applied the route's rules. */
         READ,
-        /** Fetch the given version from the requesting edge and stage it. */
+        /** Fetch the given version from the requesting node and stage it. */
         COPY,
         /** Send the staged version. */
         READ_STAGED,

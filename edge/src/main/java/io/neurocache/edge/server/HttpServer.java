@@ -39,7 +39,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The edge's HTTP server. It accepts TCP and QUIC connections on the same port number, and passes
+ * The node's HTTP server. It accepts TCP and QUIC connections on the same port number, and passes
  * each request to a handler.
  *
  * <p>This class is thread-safe. However, the methods that inspect, drain or close the server must

@@ -1,5 +1,5 @@
 /**
- * The edge's HTTP server, which serves HTTP/1.1, HTTP/2 and HTTP/3 on the same port number. Each
+ * The node's HTTP server, which serves HTTP/1.1, HTTP/2 and HTTP/3 on the same port number. Each
  * request is passed to the handler as an {@link io.neurocache.edge.model.exchange.Exchange}.
  *
  * <pre>{@code

@@ -12,13 +12,13 @@ import java.util.function.Predicate;
 
 /**
  * Limits the space used by <i>copies</i>, which are stored responses whose keys are owned by other
- * edges. Copies may use any free space but only a tenth of a full cache, so that the edges in a
+ * nodes. Copies may use any free space but only a tenth of a full cache, so that the nodes in a
  * zone mostly store different objects. When copies exceed that share, the least recently used copy
  * in a small sample is evicted instead of the object that the eviction policy chose. This tracking
  * adds no work to cache hits.
  *
  * <p>A response is classified each time it is stored or validated. Responses recovered at startup
- * are treated as owned by this edge until they are next validated.
+ * are treated as owned by this node until they are next validated.
  *
  * <p>This class is thread-safe.
  */
@@ -133,7 +133,7 @@ final class Copies implements KeyListener {
     }
 
     /**
-     * Returns whether this edge has become the owner of a copy's key since the copy was stored. If
+     * Returns whether this node has become the owner of a copy's key since the copy was stored. If
      * so, stops tracking the object as a copy.
      */
     private boolean isOwnedByNow(int id) {

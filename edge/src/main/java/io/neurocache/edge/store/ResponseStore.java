@@ -102,7 +102,7 @@ public final class ResponseStore implements AutoCloseable {
     }
 
     /**
-     * Limits the space used by responses whose keys are owned by other edges; see {@link Copies}.
+     * Limits the space used by responses whose keys are owned by other nodes; see {@link Copies}.
      */
     public void limitCopies(Predicate<String> isOwnedByPeer) {
         Copies copies = new Copies(this, isOwnedByPeer);

@@ -55,7 +55,7 @@ import org.jspecify.annotations.Nullable;
  * the original response or one copy.
  *
  * <p>The stored headers omit {@code Content-Length}, which depends on the requested range. They
- * also omit {@code Age} and this edge's {@code Cache-Status}, which are generated for each
+ * also omit {@code Age} and this node's {@code Cache-Status}, which are generated for each
  * response.
  *
  * <p>Instances are immutable, and remain valid only as long as the memory from which they were
@@ -336,7 +336,7 @@ public final class StoredHead {
 
     /**
      * Returns whether the origin sent a {@code Cache-Status} header, which must precede the header
-     * that this edge adds.
+     * that this node adds.
      */
     public boolean hasCacheStatus() {
         return (flags & CACHE_STATUS_BIT) != 0;

@@ -20,7 +20,7 @@ import java.util.function.ObjLongConsumer;
 import java.util.function.Predicate;
 
 /**
- * Brings together the components that manage this edge's stored objects, and applies purges to
+ * Brings together the components that manage this node's stored objects, and applies purges to
  * those objects. A hard purge of individual keys hides the objects immediately and removes them on
  * a disk thread. Purges that {@linkplain Purge#needsSweep need a sweep} are added to {@link
  * ActivePurges}, which lookups check until a {@link PurgeSweeper} has processed the objects.

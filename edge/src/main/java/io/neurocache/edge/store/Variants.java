@@ -489,7 +489,7 @@ public final class Variants {
 
     /**
      * Returns whether the key holds an uploaded object whose log entry follows the given index.
-     * This edge might not have applied that entry yet.
+     * This node might not have applied that entry yet.
      */
     private boolean hasUploadAfter(byte[] key, long index) {
         return slab.testAndRelease(

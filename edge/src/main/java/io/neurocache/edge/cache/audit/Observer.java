@@ -181,7 +181,7 @@ public final class Observer implements HitChecker {
     }
 
     /**
-     * Returns the request to forward, restricted to a coding that the edge can decode unless it is
+     * Returns the request to forward, restricted to a coding that the node can decode unless it is
      * signed.
      */
     private RequestHead toOrigin(Exchange exchange, CacheRequest request) {

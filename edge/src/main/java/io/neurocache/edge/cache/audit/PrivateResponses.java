@@ -13,7 +13,7 @@ import java.util.StringJoiner;
 
 /**
  * Rewrites the caching headers of a response that may be personalized, so that a CDN or proxy in
- * front of this edge does not share it. The directives for browsers are kept.
+ * front of this node does not share it. The directives for browsers are kept.
  */
 final class PrivateResponses {
     private static final String CACHE_CONTROL = "Cache-Control";

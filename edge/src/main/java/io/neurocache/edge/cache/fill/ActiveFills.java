@@ -42,8 +42,8 @@ import org.jspecify.annotations.Nullable;
  * its object or starts a new fill.
  *
  * <p>A request that joins a running fill may receive a response that the origin sent before the
- * request arrived. This is safe as long as the edge is allowed to serve from its cache, because no
- * purge can then be confirmed without this edge's knowledge. While the edge is not allowed to serve
+ * request arrived. This is safe as long as the node is allowed to serve from its cache, because no
+ * purge can then be confirmed without this node's knowledge. While the node is not allowed to serve
  * from its cache, new requests are deferred until the running fill ends. The first deferred request
  * then starts another fill, whose response all the deferred requests can use (see {@link
  * #isFilledSince}). If the body is long or its length is unknown, the next fill starts as soon as

@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Instances are confined to the fill's event loop, which is also the client's loop.
  */
 final class BufferedBody implements BodyReader, OriginListener {
-    /** The maximum number of bytes that all bodies of an edge may reserve together. */
+    /** The maximum number of bytes that all bodies of a node may reserve together. */
     static final int MAX_TOTAL_BYTES = 16 << 20;
 
     /** The size of one buffer. It is small because a queued write keeps its whole buffer alive. */

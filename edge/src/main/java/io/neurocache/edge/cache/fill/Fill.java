@@ -258,9 +258,9 @@ final class Fill implements OriginListener {
     }
 
     /**
-     * Returns whether to try peers before the origin. Peers are skipped if this edge has no lease
+     * Returns whether to try peers before the origin. Peers are skipped if this node has no lease
      * from the leader, because the peers are then probably unreachable. They are also skipped when
-     * validating against a failing origin, because only a direct request tells this edge that the
+     * validating against a failing origin, because only a direct request tells this node that the
      * origin has recovered.
      */
     private boolean mayUsePeers() {
@@ -1021,7 +1021,7 @@ final class Fill implements OriginListener {
         return true;
     }
 
-    /** Returns whether the fill is waiting for an object that only other edges can supply. */
+    /** Returns whether the fill is waiting for an object that only other nodes can supply. */
     private boolean isAwaitingUpload() {
         return switch (state) {
             case Created _, Starting _ -> request.origins() == null;

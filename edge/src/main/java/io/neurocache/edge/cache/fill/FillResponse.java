@@ -237,7 +237,7 @@ final class FillResponse {
     /**
      * Reports the result of {@link #commit} once the writer is done.
      *
-     * @param peer the ID of the edge that sent the response, or {@link
+     * @param peer the ID of the node that sent the response, or {@link
      *     CacheObserver.FillInfo#ORIGIN}
      * @param number the fill's sequence number
      */

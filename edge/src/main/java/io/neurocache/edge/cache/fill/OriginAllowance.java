@@ -15,7 +15,7 @@ import java.util.concurrent.atomic.AtomicLongArray;
  * downloads. Later clients usually benefit, but an attacker could exploit this to make an origin
  * send gigabytes in return for a few small requests. Each fetch therefore adds to the client's
  * <i>debt</i> (see {@link FetchCharge}), which shrinks over time and whenever the client reads
- * cached data. While the debt exceeds the allowance, the edge makes no large fetches beyond what
+ * cached data. While the debt exceeds the allowance, the node makes no large fetches beyond what
  * the client actually requests.
  *
  * <p>A client can still waste a socket buffer's worth of traffic by starting a large download and

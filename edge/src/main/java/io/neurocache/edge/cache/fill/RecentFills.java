@@ -6,8 +6,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Remembers which {@link Fill} most recently stored or validated each object.
  *
- * <p>An edge whose lease has expired normally cannot serve from its cache, because it may have
- * missed a purge. However, the edge can serve an object to requests that arrived before the
+ * <p>A node whose lease has expired normally cannot serve from its cache, because it may have
+ * missed a purge. However, the node can serve an object to requests that arrived before the
  * object's fill started. This lets requests that waited together share one fetch, even if some of
  * them repeat their lookup after the fill has ended.
  *

@@ -49,7 +49,7 @@ final class ResponseRules {
      * The status and headers of an upstream response, along with details of how it arrived.
      *
      * @param bodyLength the length of the body in bytes, or -1 if it is unknown
-     * @param peer the information supplied by the edge that sent the response, or null if it came
+     * @param peer the information supplied by the node that sent the response, or null if it came
      *     from an origin
      * @param coverage how much of the body the upstream is sending
      */

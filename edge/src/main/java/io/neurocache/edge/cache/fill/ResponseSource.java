@@ -8,8 +8,8 @@ import org.jspecify.annotations.Nullable;
  * Identifies the peer or origin that sent a response.
  *
  * @param detail the detail to report in {@code Cache-Status}, which may be empty
- * @param peer the ID of the edge that sent the response, or {@link CacheObserver.FillInfo#ORIGIN}
- * @param address the address of the edge or origin, as {@code host:port}
+ * @param peer the ID of the node that sent the response, or {@link CacheObserver.FillInfo#ORIGIN}
+ * @param address the address of the node or origin, as {@code host:port}
  */
 public record ResponseSource(String detail, int peer, String address) {
     private static final String FROM_CACHE = "peer-";
@@ -29,7 +29,7 @@ public record ResponseSource(String detail, int peer, String address) {
                         address);
     }
 
-    /** Returns whether the response was served from another edge's cache. */
+    /** Returns whether the response was served from another node's cache. */
     public boolean isPeerCache() {
         return detail.startsWith(FROM_CACHE);
     }

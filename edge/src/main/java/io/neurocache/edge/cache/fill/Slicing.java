@@ -184,7 +184,7 @@ final class Slicing {
     }
 
     /**
-     * Removes the internal slice header from an origin's response, because only edges may set that
+     * Removes the internal slice header from an origin's response, because only nodes may set that
      * header.
      */
     static ResponseHead withoutField(ResponseHead head) {

@@ -242,7 +242,7 @@ public final class PassThrough implements OriginListener {
 
     @Override
     public void interim(ResponseHead head) {
-        // Drop 100 (Continue), because the edge generates its own 100 responses.
+        // Drop 100 (Continue), because the node generates its own 100 responses.
         if (head.status() != 100 && !isAbandoned) {
             exchange.interim(head);
         }
@@ -457,7 +457,7 @@ public final class PassThrough implements OriginListener {
      */
     private ResponseHead forPeer(ResponseHead fromOrigin) {
         int self = upstreams.self();
-        // If the response came from another edge, preserve its log index and checksum.
+        // If the response came from another node, preserve its log index and checksum.
         PeerResponseInfo next = call instanceof UpstreamCall fetch ? fetch.peerInfo() : null;
         PeerResponseInfo info =
                 next == null ? PeerResponseInfo.relayedBy(self) : next.passedOnBy(self);

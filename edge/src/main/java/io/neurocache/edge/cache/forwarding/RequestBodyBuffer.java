@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * and decides how much to read.
  *
  * <p>Buffering keeps a slow client with a small body from tying up a worker on the origin. It also
- * lets the edge supply a {@code Content-Length} that the client omitted. Without that header, WSGI
+ * lets the node supply a {@code Content-Length} that the client omitted. Without that header, WSGI
  * and CGI applications, including Django, see an empty body and report no error.
  *
  * <p>Instances are confined to the exchange's event loop.

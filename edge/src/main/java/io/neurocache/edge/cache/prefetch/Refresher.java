@@ -59,7 +59,7 @@ import org.slf4j.LoggerFactory;
  * <p>A refresh runs as an ordinary fill (a shared upstream fetch), so it has the same protection
  * against concurrent purges. The fill is routed through the peer that fetches the key for the whole
  * cluster. As long as that fetch succeeds, the origin receives only one request, no matter how many
- * edges refresh the object.
+ * nodes refresh the object.
  *
  * <p>This class is thread-safe.
  */

@@ -40,8 +40,8 @@ import org.slf4j.LoggerFactory;
  * unsafe requests such as POST (RFC 9111 §4.4).
  *
  * <p>After an unsafe request, the responses for its URL are {@linkplain Purge.Mode#INVALIDATE
- * invalidated} on this edge immediately and on the other edges asynchronously, so the client does
- * not have to wait. Because an edge does not know what its peers have cached, it submits a purge
+ * invalidated} on this node immediately and on the other nodes asynchronously, so the client does
+ * not have to wait. Because a node does not know what its peers have cached, it submits a purge
  * even if it has no copy of the response. Until that purge is committed, the key is not fetched
  * from peers.
  *
@@ -50,8 +50,8 @@ import org.slf4j.LoggerFactory;
  *
  * <ul>
  *   <li>Long URLs are replaced by their digests (see {@link LongUrls}).
- *   <li>Each edge submits its purges in rounds, at most once per second. In a large cluster, the
- *       interval grows so that all edges together submit about ten rounds per second. A token
+ *   <li>Each node submits its purges in rounds, at most once per second. In a large cluster, the
+ *       interval grows so that all nodes together submit about ten rounds per second. A token
  *       bucket limits the total size of the purged names (keys and tags) to 2 KiB per round, with
  *       bursts of up to 64 KiB.
  *   <li>Clients take turns within a round. If the queue overflows, the client with the largest
@@ -97,7 +97,7 @@ public final class Invalidator {
      * one cause cannot push other purges out of the queue.
      */
     enum Cause {
-        /** A URL was invalidated on this edge, and the other edges are purged in the background. */
+        /** A URL was invalidated on this node, and the other nodes are purged in the background. */
         URL,
         /** The origin announced a change that any visitor can make. */
         ANONYMOUS,
@@ -123,7 +123,7 @@ public final class Invalidator {
     /**
      * An invalidation that has not reached the peers yet.
      *
-     * @param key the cache key or {@link VariantName} that was invalidated on this edge, or an
+     * @param key the cache key or {@link VariantName} that was invalidated on this node, or an
      *     empty string if the cause is not {@link Cause#URL}
      * @param name the key, prefix or tag to purge
      */
@@ -199,8 +199,8 @@ public final class Invalidator {
     }
 
     /**
-     * Queues the purge for an announced change. The purge takes effect on this edge when it is
-     * committed, just as on the other edges.
+     * Queues the purge for an announced change. The purge takes effect on this node when it is
+     * committed, just as on the other nodes.
      */
     synchronized PurgeTicket purge(EventLoop loop, Object client, Change change) {
         isAwaited = true;
@@ -243,7 +243,7 @@ public final class Invalidator {
     }
 
     /**
-     * Returns whether the key was invalidated on this edge but peers may still have the old
+     * Returns whether the key was invalidated on this node but peers may still have the old
      * response.
      */
     public boolean isUnsettled(String key) {
@@ -256,7 +256,7 @@ public final class Invalidator {
     }
 
     /**
-     * Invalidates an object on this edge immediately, and queues the same for the cluster on behalf
+     * Invalidates an object on this node immediately, and queues the same for the cluster on behalf
      * of the exchange's client.
      */
     public void invalidate(Exchange cause, String name) {
@@ -277,8 +277,8 @@ public final class Invalidator {
 
     /**
      * Queues a new invalidation. It goes to the front of the queue if the object was stored on this
-     * edge and the client has nothing else queued, because peers have probably cached the object
-     * too. By contrast, most unsafe requests, such as analytics beacons, are for URLs that no edge
+     * node and the client has nothing else queued, because peers have probably cached the object
+     * too. By contrast, most unsafe requests, such as analytics beacons, are for URLs that no node
      * has cached. A purge for an editor's change gets the same priority.
      */
     private synchronized PurgeTicket queue(EventLoop loop, Pending pending, boolean hasPriority) {

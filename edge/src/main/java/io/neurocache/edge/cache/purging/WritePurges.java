@@ -206,7 +206,7 @@ public final class WritePurges implements ChangeDetector {
         }
     }
 
-    /** Returns whether the visitor is signed in to the application or to this edge. */
+    /** Returns whether the visitor is signed in to the application or to this node. */
     private static boolean isSignedIn(Exchange exchange, CacheRequest request) {
         // A write keeps all of its cookies, including those that do not count.
         Route route = request.route();

@@ -53,7 +53,7 @@ import org.jspecify.annotations.Nullable;
  * @param route the matching route, or null if there is none
  * @param fillsAtArrival the number of fills (shared upstream fetches) that had been started when
  *     the request arrived. The count is used to recognize fills that started later.
- * @param peer information about the edge that sent the request, or null if it came from a client
+ * @param peer information about the node that sent the request, or null if it came from a client
  * @param own describes the node's own request, or is null if this is a visitor's request
  */
 public record CacheRequest(
@@ -71,11 +71,11 @@ public record CacheRequest(
     public static final String CACHE_PATH = "/cache/";
 
     /**
-     * Creates a request for a URL on one of the sites that this edge serves.
+     * Creates a request for a URL on one of the sites that this node serves.
      *
      * @param scheme the scheme that the client used
      * @param path the parsed request path, which is matched against the routes
-     * @param peer information about the edge that sent the request, or null if it came from a
+     * @param peer information about the node that sent the request, or null if it came from a
      *     client
      */
     public static CacheRequest ofPage(
@@ -167,7 +167,7 @@ public record CacheRequest(
      */
     public CacheRequest unshared(RequestHead sent) {
         CacheRequest original = with(changed(sent, route, FieldChanges.NONE));
-        // A peer may store the response even though this edge does not.
+        // A peer may store the response even though this node does not.
         return peer == null ? original : original.trustingKeyHeaders();
     }
 
@@ -231,7 +231,7 @@ public record CacheRequest(
             kept = kept.toBuilder().set("Cache-Control", "only-if-cached").build();
         }
         if (!route.access().users().isEmpty()) {
-            // Remove the password, which is meant for this edge. All authenticated users share the
+            // Remove the password, which is meant for this node. All authenticated users share the
             // same cached responses.
             kept = PASSWORD.without(kept);
         }
@@ -251,7 +251,7 @@ public record CacheRequest(
 
     /**
      * Returns whether this is a GET or HEAD request from a peer that matched the request to the
-     * same route as this edge.
+     * same route as this node.
      */
     public boolean isFromEqualPeer() {
         return peer != null && hasRouteOf(peer) && head.isRead();

@@ -22,7 +22,7 @@ public final class CacheErrors {
 
     private final SyntheticResponses responses;
 
-    /** Supplies the ID of this edge. */
+    /** Supplies the ID of this node. */
     private final IntSupplier self;
 
     /** Creates an instance that builds its errors with the given responses. */
@@ -32,7 +32,7 @@ public final class CacheErrors {
     }
 
     /**
-     * Sends 503 when this edge is cut off from the cluster and cannot tell whether the stored
+     * Sends 503 when this node is cut off from the cluster and cannot tell whether the stored
      * response was purged.
      */
     public void partitioned(Exchange exchange) {
@@ -62,7 +62,7 @@ public final class CacheErrors {
         responses.text(exchange, 404, text);
     }
 
-    /** Sends 503 because none of the edges that hold an uploaded object could serve it. */
+    /** Sends 503 because none of the nodes that hold an uploaded object could serve it. */
     public void absent(Exchange exchange) {
         responses.unavailable(
                 exchange,
@@ -70,7 +70,7 @@ public final class CacheErrors {
     }
 
     /**
-     * Sends 503 because the latest write is unconfirmed, so another edge may still be serving the
+     * Sends 503 because the latest write is unconfirmed, so another node may still be serving the
      * previous version.
      */
     public void unconfirmed(Exchange exchange) {
@@ -103,7 +103,7 @@ public final class CacheErrors {
 
     /**
      * Tells a peer that the origin is failing, so that the peer does not have to wait for this
-     * edge.
+     * node.
      */
     public void originDown(Exchange exchange) {
         responses.text(exchange, 502, ORIGIN_FAILED);
@@ -125,7 +125,7 @@ public final class CacheErrors {
     }
 
     /**
-     * Sends 503 to a peer because this edge has not yet applied a purge that the peer has applied.
+     * Sends 503 to a peer because this node has not yet applied a purge that the peer has applied.
      */
     public void behindPeer(Exchange exchange) {
         responses.unavailable(exchange, "This node has not applied the latest purge yet.");
@@ -140,7 +140,7 @@ public final class CacheErrors {
                 exchange, 502, "The origin did not return the requested part of the object.");
     }
 
-    /** Sends 503 to a peer because this edge cannot provide the requested slice. */
+    /** Sends 503 to a peer because this node cannot provide the requested slice. */
     public void sliceNotStored(Exchange exchange) {
         responses.unavailable(exchange, "This node cannot store the requested part of the object.");
     }

@@ -228,7 +228,7 @@ public final class Responder {
         }
 
         private Conditional.Outcome preconditions(long now) {
-            // This edge acts as the origin for uploaded objects. For all other objects, If-Match is
+            // This node acts as the origin for uploaded objects. For all other objects, If-Match is
             // left to the real origin.
             boolean isUpload = selected.head().isUpload();
             Conditional.Role role = isUpload ? Conditional.Role.ORIGIN : Conditional.Role.CACHE;

@@ -151,7 +151,7 @@ public final class SliceSource {
     }
 
     /**
-     * Invalidates the response's metadata on all edges, so that peers cannot supply it again. Other
+     * Invalidates the response's metadata on all nodes, so that peers cannot supply it again. Other
      * variants are kept because they may still be current.
      */
     void invalidate(Exchange exchange, CacheRequest request, Slices slices) {
@@ -161,7 +161,7 @@ public final class SliceSource {
     }
 
     /**
-     * Removes the response's metadata from this edge, and temporarily disables slicing for the
+     * Removes the response's metadata from this node, and temporarily disables slicing for the
      * object.
      */
     void stopSlicing(CacheRequest request, Slices slices) {

@@ -807,7 +807,7 @@ public final class SlicedBody implements BodyReader {
      *
      * <p>A client can influence the origin's response through its request headers, so that response
      * alone must not invalidate slices that other clients use. The check therefore sends a separate
-     * request with the edge's own headers. It relies on the response to the client's request only
+     * request with the node's own headers. It relies on the response to the client's request only
      * if the origin rejects the separate request, for example because credentials are required. The
      * check continues even if the client disconnects.
      */
@@ -860,7 +860,7 @@ public final class SlicedBody implements BodyReader {
             String name = stored.contains("ETag") ? "ETag" : "Last-Modified";
             String validator = toClient.fields().first(name);
             // A wrong range alone does not prove that the object changed, because a client header
-            // such as Azure's x-ms-range may have overridden the edge's Range header.
+            // such as Azure's x-ms-range may have overridden the node's Range header.
             return (isHeadNew || (validator != null && !validator.equals(stored.first(name))))
                     && isStorable(toOrigin, toClient);
         }

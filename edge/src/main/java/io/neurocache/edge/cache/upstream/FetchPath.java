@@ -5,14 +5,14 @@ import java.util.List;
 
 /**
  * The sequence of peers that a fetch tries before it contacts the origin. In each zone (a group of
- * nearby edges), one edge <i>owns</i> a key and fetches it for the other edges. The <i>shield</i>
+ * nearby nodes), one node <i>owns</i> a key and fetches it for the other nodes. The <i>shield</i>
  * zone contacts the origin on behalf of all other zones.
  *
  * <pre>
- * client -> any edge -> the key's owner in that zone -> its owner in the shield zone -> origin
+ * client -> any node -> the key's owner in that zone -> its owner in the shield zone -> origin
  * </pre>
  *
- * <p>Edges may temporarily disagree about membership, weights or shields, so two edges could each
+ * <p>Nodes may temporarily disagree about membership, weights or shields, so two nodes could each
  * consider the other to be the owner. To prevent loops, every request specifies its hop, and the
  * receiver may continue only with a later hop. To prevent deadlocks, a request may join a running
  * fetch only if that fetch has already {@linkplain #hasReached reached} a later hop.
@@ -27,12 +27,12 @@ public final class FetchPath {
 
     /** The stages of a fetch, ordered by decreasing distance from the origin. */
     public enum Hop {
-        /** The edge that owns the key in this zone. */
+        /** The node that owns the key in this zone. */
         OWNER,
-        /** The edge that owns the key in the shield zone. */
+        /** The node that owns the key in the shield zone. */
         SHIELD,
         /**
-         * An edge that may hold the object, usually because it previously owned the key. It only
+         * A node that may hold the object, usually because it previously owned the key. It only
          * checks its cache, and never fetches or waits.
          */
         PREVIOUS_OWNER,

@@ -4,13 +4,13 @@ import java.time.Duration;
 import java.util.Set;
 
 /**
- * Decides whether a cache miss should look for the object on the edges that used to own its key.
- * Keys move whenever the edges in a zone or their weights change, and these lookups keep the new
+ * Decides whether a cache miss should look for the object on the nodes that used to own its key.
+ * Keys move whenever the nodes in a zone or their weights change, and these lookups keep the new
  * owners from fetching everything from the origin again.
  *
- * <p>An edge that was still empty when the keys moved is never asked, so a new cluster performs no
+ * <p>A node that was still empty when the keys moved is never asked, so a new cluster performs no
  * lookups. A lookup that finds nothing only delays the response. After many consecutive failures,
- * the edge therefore performs lookups for only a sample of its misses, until a lookup succeeds.
+ * the node therefore performs lookups for only a sample of its misses, until a lookup succeeds.
  *
  * <p>This class is thread-safe.
  */

@@ -19,19 +19,19 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * A snapshot of the edges in the cluster, used to decide which edge owns (fetches and stores) each
- * key. Within a zone, the owner is chosen by weighted rendezvous hashing, in which the edge with
+ * A snapshot of the nodes in the cluster, used to decide which node owns (fetches and stores) each
+ * key. Within a zone, the owner is chosen by weighted rendezvous hashing, in which the node with
  * the highest score for the key wins. A membership change therefore moves only the keys of the
- * edges that join or leave.
+ * nodes that join or leave.
  *
- * @param self the ID of this edge
- * @param others the other edges that are in service, from which objects may be fetched
- * @param keys the fingerprints of the authentication keys of all edges that may send requests,
- *     including drained edges
- * @param clusterId the ID that all edges in the cluster share, or 0 if it is unknown
- * @param drained the out-of-service edges, which receive requests only for uploaded objects
- * @param empty the IDs of the edges that have announced that they have not stored anything yet
- * @param place this edge's zone and weight, as known to its peers. The weight is 0 while the edge
+ * @param self the ID of this node
+ * @param others the other nodes that are in service, from which objects may be fetched
+ * @param keys the fingerprints of the authentication keys of all nodes that may send requests,
+ *     including drained nodes
+ * @param clusterId the ID that all nodes in the cluster share, or 0 if it is unknown
+ * @param drained the out-of-service nodes, which receive requests only for uploaded objects
+ * @param empty the IDs of the nodes that have announced that they have not stored anything yet
+ * @param place this node's zone and weight, as known to its peers. The weight is 0 while the node
  *     is out of service.
  * @param canServe tests whether the peer with a member ID responded to its latest health probe and
  *     had a lease. It is true for a peer that has not been probed yet. Unlike the other components,
@@ -51,12 +51,12 @@ public record PeerSet(
             new PeerSet(1, List.of(), Set.of(), 0, List.of(), Set.of(), Place.DEFAULT, _ -> true);
 
     /**
-     * The zone and relative capacity of an edge.
+     * The zone and relative capacity of a node.
      *
-     * @param weight a non-negative value that determines the edge's share of the keys in its zone
+     * @param weight a non-negative value that determines the node's share of the keys in its zone
      */
     public record Place(String zone, long weight) {
-        /** The zone and weight that are assumed when nothing is known about an edge. */
+        /** The zone and weight that are assumed when nothing is known about a node. */
         public static final Place DEFAULT = new Place("", 1);
 
         public Place {
@@ -65,9 +65,9 @@ public record PeerSet(
     }
 
     /**
-     * Another edge in the cluster.
+     * Another node in the cluster.
      *
-     * @param member the edge's member ID
+     * @param member the node's member ID
      */
     public record Peer(int member, PeerAddress address, Place place) {}
 
@@ -78,7 +78,7 @@ public record PeerSet(
         empty = Set.copyOf(empty);
     }
 
-    /** Returns the other edges, including the drained ones. */
+    /** Returns the other nodes, including the drained ones. */
     public List<Peer> all() {
         return Stream.concat(others.stream(), drained.stream()).toList();
     }
@@ -103,7 +103,7 @@ public record PeerSet(
 
     /**
      * Returns how many of the peers that match the predicate have a higher score for the key than
-     * this edge, regardless of zone.
+     * this node, regardless of zone.
      */
     public int rank(String key, Predicate<Peer> wanted) {
         long name = NameHashes.key(Slice.ownerKey(key));
@@ -115,14 +115,14 @@ public record PeerSet(
                         .count();
     }
 
-    /** Returns whether an authentication key belongs to an edge in the cluster. */
+    /** Returns whether an authentication key belongs to a node in the cluster. */
     boolean accepts(PeerKey key) {
         return keys.contains(key.fingerprint());
     }
 
     /**
-     * Returns the peers in this zone that have a higher score for the key than this edge, highest
-     * first. The list is empty if this edge is the owner.
+     * Returns the peers in this zone that have a higher score for the key than this node, highest
+     * first. The list is empty if this node is the owner.
      *
      * @param usable selects the peers to consider
      */
@@ -138,7 +138,7 @@ public record PeerSet(
     }
 
     /**
-     * Returns the weights of this edge and of the in-service peers in its zone, keyed by member ID.
+     * Returns the weights of this node and of the in-service peers in its zone, keyed by member ID.
      */
     Map<Integer, Long> zoneWeights() {
         Map<Integer, Long> weights = new HashMap<>(Map.of(self, place.weight()));
@@ -156,14 +156,14 @@ public record PeerSet(
                 .collect(Collectors.toUnmodifiableSet());
     }
 
-    /** Returns whether a peer is in the same zone as this edge. */
+    /** Returns whether a peer is in the same zone as this node. */
     public boolean isNear(Peer peer) {
         return peer.place().zone().equals(place.zone());
     }
 
     /**
-     * Computes an edge's score for a key using the logarithmic method (Schindelhauer and Schomaker,
-     * "Weighted Distributed Hash Tables"). {@link StrictMath} ensures that all edges compute the
+     * Computes a node's score for a key using the logarithmic method (Schindelhauer and Schomaker,
+     * "Weighted Distributed Hash Tables"). {@link StrictMath} ensures that all nodes compute the
      * same result.
      */
     private static double score(long name, int member, Place place) {

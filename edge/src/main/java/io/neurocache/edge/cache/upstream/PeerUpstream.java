@@ -20,7 +20,7 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An {@link Upstream} that fetches an object from another edge.
+ * An {@link Upstream} that fetches an object from another node.
  *
  * <p>A small body is buffered until it has been verified against the peer's checksum, so that the
  * body can be fetched again from another upstream before any client sees corrupt data. If the body
@@ -155,7 +155,7 @@ final class PeerUpstream implements Upstream {
         public void head(ResponseHead head, long bodyLength) {
             PeerResponseInfo info = PeerResponseInfo.of(head.fields());
             // A 504 without Cache-Status is not an origin timeout. It comes from a peer that does
-            // not recognize this edge yet.
+            // not recognize this node yet.
             boolean isTimeout = head.status() == 504 && head.fields().contains(CacheStatus.NAME);
             mayHaveFetched = info != null || head.status() == 502 || isTimeout;
 

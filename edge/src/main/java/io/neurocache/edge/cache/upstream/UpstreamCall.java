@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * A fetch of one object from whichever upstream can supply it.
  *
  * <p>If the key may refer to an uploaded object, the call first consults the catalog, the cluster's
- * record of which edges hold which objects. It then tries the upstreams in order, and reports
+ * record of which nodes hold which objects. It then tries the upstreams in order, and reports
  * either a response or the final failure to its listener. The call can be canceled at any stage.
  */
 public final class UpstreamCall extends ForwardingCall {
@@ -75,7 +75,7 @@ public final class UpstreamCall extends ForwardingCall {
     }
 
     /**
-     * Returns whether this call fetches an uploaded object, and therefore contacts only the edges
+     * Returns whether this call fetches an uploaded object, and therefore contacts only the nodes
      * that hold it.
      */
     public boolean isForUpload() {

@@ -28,7 +28,7 @@ import java.util.function.Supplier;
 /**
  * Builds the requests that are sent to origins and peers. This class is thread-safe.
  *
- * <p>The edge sets the headers that describe the client, as listed in
+ * <p>The node sets the headers that describe the client, as listed in
  * docs/reference/origin-requests.md. Objects under {@code /cache/} do not belong to a site, so
  * their requests use the origin's own host name in {@code Host}. Connection-specific headers are
  * added later, when the request is sent.
@@ -100,7 +100,7 @@ public final class UpstreamRequestBuilder {
         return visitor.isEdge() ? withProxies(client).asStranger() : visitor;
     }
 
-    /** Returns the visitor, and adds what is known about the proxies if it is the edge itself. */
+    /** Returns the visitor, and adds what is known about the proxies if it is the node itself. */
     private Visitor withProxies(ClientRequest client) {
         Visitor visitor = client.visitor();
         return visitor.isEdge()
@@ -116,7 +116,7 @@ public final class UpstreamRequestBuilder {
     /**
      * Normalizes headers to the form in which a peer receives them over HTTP/3, with lowercase
      * names and a single cookie header at the end. The origin then sees the same request regardless
-     * of which edge sends it.
+     * of which node sends it.
      */
     private static Fields asInHttp3(Fields fields) {
         Fields.Builder lower = Fields.builder(fields.count());
@@ -134,7 +134,7 @@ public final class UpstreamRequestBuilder {
 
     /**
      * Builds the peer version of an origin request, using the site and path under which peers look
-     * up the object. The cluster's name is left out of {@code CDN-Loop}, because the edge that
+     * up the object. The cluster's name is left out of {@code CDN-Loop}, because the node that
      * contacts the origin adds that name.
      *
      * @param toOrigin the result of {@link #shared}

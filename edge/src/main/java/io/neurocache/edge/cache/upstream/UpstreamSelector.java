@@ -52,7 +52,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Chooses the upstreams for an object and fetches it from them. The peers on the object's {@link
  * FetchPath} are tried first, followed by the origin. An uploaded object is fetched only from the
- * edges that hold it.
+ * nodes that hold it.
  *
  * <p>This class is thread-safe, but each call that it returns is confined to one event loop.
  */
@@ -85,7 +85,7 @@ public final class UpstreamSelector {
     private volatile PeerSet peerSet = PeerSet.ALONE;
 
     /**
-     * The name that identifies the cluster in the {@code CDN-Loop} header. All edges use the same
+     * The name that identifies the cluster in the {@code CDN-Loop} header. All nodes use the same
      * name.
      */
     private volatile String pseudonym;
@@ -115,7 +115,7 @@ public final class UpstreamSelector {
     }
 
     /**
-     * Lets this edge and its peers tell each other the ports on which they serve sites. An edge
+     * Lets this node and its peers tell each other the ports on which they serve sites. A node
      * stores a page for a peer under that peer's port, so it needs to know the port to purge the
      * page. Neither function may block.
      *
@@ -148,7 +148,7 @@ public final class UpstreamSelector {
     }
 
     /**
-     * Submits the response to one of the edge's own requests, such as a build check, for sampling.
+     * Submits the response to one of the node's own requests, such as a build check, for sampling.
      */
     public void offerSample(OriginGroup group, OriginSample sample) {
         Consumer<OriginSample> consumer = samples.select(group, sample.head());
@@ -161,9 +161,9 @@ public final class UpstreamSelector {
     /** Replaces the set of peers. Connections to removed peers close automatically. */
     public void replacePeers(PeerSet next) {
         Set<Integer> holders = next.nearHolders();
-        // A restarted edge replays old announcements until it gets a lease. During that time, it
+        // A restarted node replays old announcements until it gets a lease. During that time, it
         // also updates the holders if the zone is unchanged, because a peer that used to be empty
-        // may have fetched this edge's keys while this edge was down.
+        // may have fetched this node's keys while this node was down.
         if (!next.zoneWeights().equals(peerSet.zoneWeights())
                 || (!holders.equals(peerSet.nearHolders())
                         && !cluster.isLeased(cluster.appliedIndex()))) {
@@ -174,16 +174,16 @@ public final class UpstreamSelector {
         peers.retain(next.all().stream().map(Peer::address).toList());
     }
 
-    /** Replaces the key with which this edge authenticates to its peers. */
+    /** Replaces the key with which this node authenticates to its peers. */
     public void replaceKey(PeerKey next) {
         ownKey = next;
     }
 
     /**
      * Removes the internal peer header from an incoming request unless the sender is an
-     * authenticated peer. A request with an unknown authentication key may come from an edge that
+     * authenticated peer. A request with an unknown authentication key may come from a node that
      * has just joined the cluster. Such a request is served only from the cache, because the origin
-     * would mistake the new edge for the client. A peer's header is parsed here, and the returned
+     * would mistake the new node for the client. A peer's header is parsed here, and the returned
      * request carries the result.
      */
     public RequestHead received(RequestHead request) {
@@ -217,7 +217,7 @@ public final class UpstreamSelector {
         return "neurocache-" + HexFormat.of().toHexDigits(id == 0 ? ownId : Long.hashCode(id));
     }
 
-    /** Returns this edge's current view of the edges in the cluster. */
+    /** Returns this node's current view of the nodes in the cluster. */
     public PeerSet peerSet() {
         return peerSet;
     }
@@ -238,7 +238,7 @@ public final class UpstreamSelector {
         return peerCount() > 0;
     }
 
-    /** Returns whether another edge in this zone owns the key. */
+    /** Returns whether another node in this zone owns the key. */
     public boolean isOwnedByPeer(String key) {
         return hasPeers() && !peerSet.ahead(key, _ -> true).isEmpty();
     }
@@ -248,7 +248,7 @@ public final class UpstreamSelector {
      * contacts the origin for all zones) are used, so a request never travels away from the origin.
      *
      * @param first the first hop that the fetch may use
-     * @param stored the response that this edge is validating, or null if there is none
+     * @param stored the response that this node is validating, or null if there is none
      */
     public FetchPath path(ClientRequest client, Hop first, @Nullable ResponseHead stored) {
         PeerSet edges = peerSet;
@@ -270,7 +270,7 @@ public final class UpstreamSelector {
                         ? handover.candidates(clock.nanoTime())
                         : Set.of();
         if (!previous.isEmpty()) {
-            // The next edges in the ranking probably owned the key before this edge joined or its
+            // The next nodes in the ranking probably owned the key before this node joined or its
             // weight increased.
             add(
                     steps,
@@ -360,14 +360,14 @@ public final class UpstreamSelector {
         return peerSet.ranked(key, _ -> true);
     }
 
-    /** Returns whether the cluster has any other edge, even one that is out of service. */
+    /** Returns whether the cluster has any other node, even one that is out of service. */
     public boolean isInCluster() {
         return !peerSet.all().isEmpty();
     }
 
     /**
      * Returns the peer with the given member ID, even if it is drained. Returns null if the ID is
-     * unknown or belongs to this edge.
+     * unknown or belongs to this node.
      */
     public @Nullable Peer peer(int member) {
         return peerSet.all().stream()
@@ -497,7 +497,7 @@ public final class UpstreamSelector {
     }
 
     /**
-     * Returns whether a peer's response is unaffected by the purges that this edge knows about.
+     * Returns whether a peer's response is unaffected by the purges that this node knows about.
      * This is always the case if the peer has applied the same purges. Uploaded objects are always
      * accepted, because they have no other source.
      */

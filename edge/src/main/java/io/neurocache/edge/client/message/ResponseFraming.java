@@ -80,7 +80,7 @@ public enum ResponseFraming {
     /**
      * Returns the idle timeout for a connection in nanoseconds, or 0 if the connection should not
      * be kept. The timeout is one second shorter than the origin's {@code Keep-Alive: timeout=N},
-     * so that the edge closes the connection first.
+     * so that the node closes the connection first.
      *
      * @param fields the response headers
      * @param usualNanos the default to use if the origin does not specify a valid timeout

@@ -16,7 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A request that the edge sends to one server to find out whether the server is healthy. It is
+ * A request that the node sends to one server to find out whether the server is healthy. It is
  * either a GET for the configured health path or {@code HEAD /}. Clients cannot influence this
  * request, so its result can safely count against the server.
  */

@@ -44,7 +44,7 @@ final class Http2OriginStream extends SharedStream {
      */
     private int readBytes;
 
-    /** Whether the origin has closed the stream, in which case the edge must not reset it. */
+    /** Whether the origin has closed the stream, in which case the node must not reset it. */
     private boolean closedByOrigin;
 
     Http2OriginStream(Http2OriginConnection connection) {

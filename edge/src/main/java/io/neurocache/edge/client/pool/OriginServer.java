@@ -97,7 +97,7 @@ final class OriginServer {
         }
     }
 
-    /** Records which protocol the edge asked for in a request that the server responded to. */
+    /** Records which protocol the node asked for in a request that the server responded to. */
     void served(boolean isHttp2) {
         if (isHttp2) {
             hasServedHttp2 = true;

@@ -20,7 +20,7 @@ enum PeerLane {
     UPLOAD_READS,
 
     /**
-     * The connection for replication. It also carries the edge's short messages, such as health
+     * The connection for replication. It also carries the node's short messages, such as health
      * checks, while the main connection is crowded.
      */
     INTERNAL,

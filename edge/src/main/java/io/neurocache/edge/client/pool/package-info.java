@@ -13,7 +13,7 @@
  *       they create a call for each request.
  *   <li>A <b>call</b> ({@link PooledCall}) owns one transfer. It decides which server receives the
  *       request and whether a failed attempt is retried. Each attempt uses exactly one pool. A
- *       {@link HealthCheck} is a call that the edge makes on its own behalf. {@link
+ *       {@link HealthCheck} is a call that the node makes on its own behalf. {@link
  *       PeerConnections} holds the state that the calls to peers share.
  *   <li>A <b>pool</b> ({@link ConnectionPool}) owns the connections from one event loop to one
  *       server. It decides which transfer uses which connection, and when. These decisions are

@@ -10,7 +10,7 @@ import java.util.Queue;
 import java.util.concurrent.Executor;
 
 /**
- * Per-key locks that order the writes on this edge.
+ * Per-key locks that order the writes on this node.
  *
  * <p>A conditional write takes the lock exclusively, because a concurrent write could invalidate
  * its preconditions before it finishes. A limited number of unconditional writes may share the

@@ -137,7 +137,7 @@ public final class ObjectApi {
 
     /**
      * Handles {@code DELETE /cache/{key}}, waiting for other writes to the key if necessary. Once
-     * the client receives 204 or 404, no edge serves the object anymore.
+     * the client receives 204 or 404, no node serves the object anymore.
      */
     public void delete(Exchange exchange, String key) {
 
@@ -176,7 +176,7 @@ public final class ObjectApi {
     }
 
     /**
-     * Handles {@code POST /purge}. Once the client receives 200, no edge serves the purged objects
+     * Handles {@code POST /purge}. Once the client receives 200, no node serves the purged objects
      * anymore.
      */
     public void purge(Exchange exchange) {
@@ -210,7 +210,7 @@ public final class ObjectApi {
         }
         boolean isOfKeys = purge.target() == Target.KEYS;
 
-        // Only a purge by key reports whether anything was found, because edges do not look up
+        // Only a purge by key reports whether anything was found, because nodes do not look up
         // individual objects for the other kinds of purge.
         Consumer<Committed> confirmed =
                 entry -> {

@@ -7,7 +7,7 @@ import java.util.regex.Pattern;
 
 /**
  * Recovers the list of tags or hosts from which an application built a regular expression, such as
- * {@code (^|,)(post\-1|post\-2)(,|$)}. The edge cannot run the expression itself, because it stores
+ * {@code (^|,)(post\-1|post\-2)(,|$)}. The node cannot run the expression itself, because it stores
  * only the hashes of tags.
  *
  * <p>Groups and alternatives are expanded, and anchors and separators become commas. A dot is taken

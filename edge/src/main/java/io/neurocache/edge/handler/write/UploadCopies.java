@@ -31,7 +31,7 @@ import java.util.function.Consumer;
 /**
  * Replicates an uploaded object to a second node, where it is staged (stored but not yet visible)
  * until the PUT is confirmed. This class implements both sides of the protocol. Because requests
- * between edges have no body, the second node pulls the object from the first:
+ * between nodes have no body, the second node pulls the object from the first:
  *
  * <pre>
  * first node                               second node

@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Finds uploaded objects on behalf of the cache. It consults the cluster's {@linkplain
- * ObjectCatalog catalog}, which lists the edges that hold each object, and the versions that are
- * staged (stored but not yet visible) on this edge.
+ * ObjectCatalog catalog}, which lists the nodes that hold each object, and the versions that are
+ * staged (stored but not yet visible) on this node.
  *
  * <p>This class is thread-safe.
  */
@@ -124,7 +124,7 @@ public final class UploadLocator implements Uploads {
             if (!found.isEmpty() && isWorthFetching(found.getFirst())) {
                 listed(found.getFirst());
             } else if (request.route() != null || request.peer() != null) {
-                // This edge does not need to be certain that the object is absent, because the
+                // This node does not need to be certain that the object is absent, because the
                 // origin or the requesting peer makes the final decision.
                 result.accept(new Location.Absent());
             } else if (cluster.isLeased(seenIndex)) {

@@ -30,15 +30,15 @@ import org.jspecify.annotations.Nullable;
 /**
  * A background task that replaces lost copies of uploaded objects.
  *
- * <p>Every edge makes repeated passes over the cluster's {@linkplain ObjectCatalog catalog}, which
- * lists the edges that hold each object. If an object has fewer than two {@linkplain #counts
- * available} holders, the highest-ranked edge without a copy fetches the object. That edge may be
- * out of space, so the other edges take turns attempting repairs if the number of under-replicated
- * objects does not decrease. Each edge copies one object at a time and pauses between copies.
+ * <p>Every node makes repeated passes over the cluster's {@linkplain ObjectCatalog catalog}, which
+ * lists the nodes that hold each object. If an object has fewer than two {@linkplain #counts
+ * available} holders, the highest-ranked node without a copy fetches the object. That node may be
+ * out of space, so the other nodes take turns attempting repairs if the number of under-replicated
+ * objects does not decrease. Each node copies one object at a time and pauses between copies.
  *
  * <p>A repair cannot resurrect an object that was deleted, purged or overwritten, because it works
  * like an ordinary read. The holder responds only if it has a lease (permission from the leader to
- * serve requests) and has applied every purge that this edge knows about. In addition, a {@link
+ * serve requests) and has applied every purge that this node knows about. In addition, a {@link
  * PurgeGuard} detects purges during the transfer. A repair also never writes a log entry that could
  * make an old version current.
  *
@@ -57,19 +57,19 @@ public final class UploadRepair implements AutoCloseable {
     private static final long PAUSE_NANOS_PER_BYTE = 40;
 
     /**
-     * The number of passes without progress after which the next edge in the ranking attempts the
+     * The number of passes without progress after which the next node in the ranking attempts the
      * repairs.
      */
     private static final int PASSES_PER_TURN = 6;
 
     /**
-     * The number of passes between checks of this edge's own copies. These checks may read from
+     * The number of passes between checks of this node's own copies. These checks may read from
      * disk, so they run only about once a minute.
      */
     private static final int PASSES_PER_INSPECTION = 12;
 
     /**
-     * How long the copies on an unavailable edge are still counted, so that a simple restart does
+     * How long the copies on an unavailable node are still counted, so that a simple restart does
      * not trigger repairs.
      */
     private static final Duration GRACE = Duration.ofMinutes(1);
@@ -82,7 +82,7 @@ public final class UploadRepair implements AutoCloseable {
     private final EventLoopGroup loops;
     private final Worker worker;
 
-    /** When each unavailable edge stopped serving or was drained, keyed by member ID. */
+    /** When each unavailable node stopped serving or was drained, keyed by member ID. */
     private final Map<Integer, Long> absentNanos = new HashMap<>();
 
     private volatile UploadStatus status = new UploadStatus(0, 0);
@@ -125,7 +125,7 @@ public final class UploadRepair implements AutoCloseable {
 
     /**
      * Returns the counts from the last complete pass, or from the current pass if its counts are
-     * already higher. The counts are not updated while this edge has no lease.
+     * already higher. The counts are not updated while this node has no lease.
      */
     public UploadStatus status() {
         return status;
@@ -200,7 +200,7 @@ public final class UploadRepair implements AutoCloseable {
         absent.forEach(member -> absentNanos.putIfAbsent(member, context.clock().nanoTime()));
     }
 
-    /** Returns whether an edge's copies count, because it is in service or was until recently. */
+    /** Returns whether a node's copies count, because it is in service or was until recently. */
     private boolean counts(int member) {
         Long since = absentNanos.get(member);
         return since == null || context.clock().nanoTime() - since < GRACE.toNanos();
@@ -280,7 +280,7 @@ public final class UploadRepair implements AutoCloseable {
     }
 
     /**
-     * Returns whether this edge should replace its evictable copy with a long-lived copy, which is
+     * Returns whether this node should replace its evictable copy with a long-lived copy, which is
      * evicted only as a last resort. A copy that was fetched for a client can be evicted like any
      * cached page. Because all remaining copies may be evictable, the highest-ranked holder
      * upgrades its copy.

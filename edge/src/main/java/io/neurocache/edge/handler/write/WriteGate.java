@@ -20,11 +20,11 @@ import io.neurocache.edge.store.Variants;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides when a PUT or DELETE may proceed. It orders the writes to each key on this edge and
+ * Decides when a PUT or DELETE may proceed. It orders the writes to each key on this node and
  * evaluates their preconditions against the stored object.
  *
- * <p>Only an edge without peers accepts conditional writes. In a cluster, this edge may have no
- * copy of the object, and another edge could change the object between the check and the write.
+ * <p>Only a node without peers accepts conditional writes. In a cluster, this node may have no copy
+ * of the object, and another node could change the object between the check and the write.
  *
  * <p>This class is thread-safe.
  */
@@ -148,7 +148,7 @@ final class WriteGate {
 
     /**
      * Evaluates a write's preconditions (RFC 9110 §13.1) against the object currently stored on
-     * this edge.
+     * this node.
      */
     private boolean meetsPreconditions(Exchange exchange, String key) {
         RequestHead request = exchange.request();

@@ -11,7 +11,7 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides which responses the edge compresses, and computes the headers of the compressed copies.
+ * Decides which responses the node compresses, and computes the headers of the compressed copies.
  *
  * <p>A compressed copy is a different representation of the resource, so it needs its own strong
  * entity tag. That tag is formed by appending the content coding to the origin's tag, as in {@code
@@ -208,9 +208,9 @@ public final class CompressionRules {
     }
 
     /**
-     * Returns whether a response must be decoded for a client for which the edge {@linkplain
+     * Returns whether a response must be decoded for a client for which the node {@linkplain
      * AcceptEncoding#addsGzip added gzip}. This also applies under {@code no-transform}, because
-     * the edge only undoes what it requested. Archives are left alone, because some servers label
+     * the node only undoes what it requested. Archives are left alone, because some servers label
      * them as encoded regardless of the request.
      */
     public static boolean needsDecoding(Fields response) {

@@ -24,12 +24,12 @@ public final class Conditional {
 
     private Conditional() {}
 
-    /** The role in which the edge evaluates preconditions. */
+    /** The role in which the node evaluates preconditions. */
     public enum Role {
-        /** The edge acts as the origin of an uploaded object, so it evaluates all preconditions. */
+        /** The node acts as the origin of an uploaded object, so it evaluates all preconditions. */
         ORIGIN,
         /**
-         * The edge acts as a cache, so it ignores If-Match and If-Unmodified-Since, which are meant
+         * The node acts as a cache, so it ignores If-Match and If-Unmodified-Since, which are meant
          * for the origin.
          */
         CACHE

@@ -3,7 +3,7 @@ package io.neurocache.edge.http.rules;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The content codings that the edge uses to compress cached responses. */
+/** The content codings that the node uses to compress cached responses. */
 public enum ContentCoding {
     /** Brotli (RFC 7932). */
     BROTLI(1, "br"),

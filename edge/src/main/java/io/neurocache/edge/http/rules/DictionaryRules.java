@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Enables shared dictionary compression (RFC 9842) without any configuration. Script and style
  * sheet URLs usually contain a hash or version number, as in {@code app.3f2a1.js} or {@code
- * app.js?v=1}. The edge tells the browser to keep such a file as the dictionary for {@code
+ * app.js?v=1}. The node tells the browser to keep such a file as the dictionary for {@code
  * app.*.js}, so that the next version can be sent as a small delta.
  */
 public final class DictionaryRules {
@@ -86,7 +86,7 @@ public final class DictionaryRules {
 
     /**
      * Returns whether a response has the Use-As-Dictionary value that {@link #advertise} generates
-     * for the pattern, whether it was added by this edge or by a peer.
+     * for the pattern, whether it was added by this node or by a peer.
      */
     public static boolean isAdvertised(String pattern, Fields fields) {
         return match(pattern).equals(fields.first(USE_AS_DICTIONARY));

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * §4.2). These values are computed when the response is stored, so a cache hit only has to compare
  * them with the current time.
  *
- * @param responseTimeMillis when the response headers arrived, according to the edge's monotonic
+ * @param responseTimeMillis when the response headers arrived, according to the node's monotonic
  *     {@code SteadyClock}. All times passed to this record's methods must come from the same clock.
  * @param correctedInitialAgeMillis the age of the response when it arrived (§4.2.3)
  * @param freshnessLifetimeMillis the age at which the response becomes stale (§4.2.1)
@@ -442,7 +442,7 @@ public record Freshness(
     }
 
     /**
-     * Returns whether the edge may decide for itself how long to serve this response stale. This is
+     * Returns whether the node may decide for itself how long to serve this response stale. This is
      * not allowed if the response has no lifetime, forbids stale use, already has a {@code
      * stale-while-revalidate} window or has been soft-purged.
      */

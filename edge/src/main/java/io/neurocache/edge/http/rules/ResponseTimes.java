@@ -5,7 +5,7 @@ import io.neurocache.base.Check;
 /**
  * The timestamps needed to compute the age of a response (RFC 9111 §4.2.3).
  *
- * @param requestTimeMillis when the request was sent, according to the edge's monotonic {@code
+ * @param requestTimeMillis when the request was sent, according to the node's monotonic {@code
  *     SteadyClock}
  * @param responseTimeMillis when the response headers arrived. This must not be earlier than the
  *     request time.

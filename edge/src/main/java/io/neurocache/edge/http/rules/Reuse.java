@@ -19,7 +19,7 @@ public enum Reuse {
      */
     REQUEST_DIRECTIVE,
     /**
-     * The response needs revalidation, but the client sent {@code only-if-cached}, so the edge must
+     * The response needs revalidation, but the client sent {@code only-if-cached}, so the node must
      * respond with a 504.
      */
     GATEWAY_TIMEOUT;

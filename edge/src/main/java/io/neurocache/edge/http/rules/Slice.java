@@ -63,7 +63,7 @@ public record Slice(Slices layout, long first, long last) {
     }
 
     /**
-     * Returns the key that determines which edge owns a cache key. Overlapping slices have the same
+     * Returns the key that determines which node owns a cache key. Overlapping slices have the same
      * owner, so that it can serve a small slice from a larger one.
      */
     public static String ownerKey(String key) {

@@ -135,7 +135,7 @@ public final class Storability {
          */
         OVER_ALLOWANCE("over-allowance", ""),
         /**
-         * The edge that owns the key has the response, and this edge has had only one request for
+         * The node that owns the key has the response, and this node has had only one request for
          * it.
          */
         ON_PEER("on-peer", ""),
@@ -200,7 +200,7 @@ public final class Storability {
     }
 
     /**
-     * Returns the metadata to store for an uploaded object that was copied from another edge. Such
+     * Returns the metadata to store for an uploaded object that was copied from another node. Such
      * an object has no origin, so it can always be stored and only its own lifetime applies.
      */
     public static Store ofUpload(ResponseHead received, ResponseTimes responseTimes) {

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  *     with {@link Caching#FIXED_TTL}. It can be 0 for no lifetime, or {@link #ESTIMATED}.
  * @param errorTtlMillis the default lifetime of responses with status 400 or above. This lifetime
  *     is never estimated.
- * @param compresses whether the edge compresses responses, as described in {@link CompressionRules}
+ * @param compresses whether the node compresses responses, as described in {@link CompressionRules}
  * @param ttlByStatus lifetimes in seconds that override the origin's headers, keyed by status code
  *     or by its first digit
  * @param staleWhileRevalidateSeconds how long a stale response may be served during revalidation,

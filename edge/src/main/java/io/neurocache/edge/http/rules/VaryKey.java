@@ -115,14 +115,14 @@ public record VaryKey(List<String> names, List<String> values, boolean allowsAny
     /**
      * Returns the names listed in Vary in lower case, plus the implied names that origins often
      * forget to list. A malformed entry such as {@code Accept; Cookie} is treated as {@code *},
-     * because the edge cannot know what the origin meant.
+     * because the node cannot know what the origin meant.
      */
     public static Set<String> nominated(Fields response) {
         Set<String> names = new TreeSet<>();
         for (String name : Tokens.list(response, "Vary")) {
             names.add(Tokens.isToken(name) ? Tokens.lower(name) : "*");
         }
-        // Ignore headers that the edge removes or derives from the cache key, because the origin
+        // Ignore headers that the node removes or derives from the cache key, because the origin
         // sees the same value in every request for that key.
         names.removeIf(name -> !UpstreamFields.mayBeShared(name) && !isUnmatchable(name));
         if (response.contains("Content-Encoding")) {

@@ -12,7 +12,7 @@ import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 
 /**
- * The table of purges that cache lookups on this edge still have to check. Each purge is identified
+ * The table of purges that cache lookups on this node still have to check. Each purge is identified
  * by its index in the cluster's log. Each object has an <i>as-of index</i>, which is the last log
  * index that had been applied when its fetch started. A purge matches only objects whose as-of
  * index is lower than the purge's index.

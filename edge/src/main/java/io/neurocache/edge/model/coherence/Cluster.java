@@ -4,8 +4,8 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * The interface through which the edge submits purges to its cluster and checks its lease. The
- * lease is the edge's time-limited permission to serve from its cache, and expires if the edge
+ * The interface through which the node submits purges to its cluster and checks its lease. The
+ * lease is the node's time-limited permission to serve from its cache, and expires if the node
  * loses contact with the cluster (see docs/internals/decisions/0009).
  *
  * <p>Implementations must be thread-safe and must not block.
@@ -13,7 +13,7 @@ import java.util.function.Consumer;
 public interface Cluster {
 
     /**
-     * Returns whether the edge may currently serve a stored response. The result depends on the
+     * Returns whether the node may currently serve a stored response. The result depends on the
      * time, so call this after the cache lookup and just before starting the response.
      *
      * @param seenIndex the value of {@link #appliedIndex} before the lookup. If the lease has been
@@ -24,7 +24,7 @@ public interface Cluster {
     boolean mayServe(long seenIndex, long staleNanos);
 
     /**
-     * Returns whether the edge holds a valid lease, which allows it to serve any stored response.
+     * Returns whether the node holds a valid lease, which allows it to serve any stored response.
      *
      * @see #mayServe
      */
@@ -33,22 +33,22 @@ public interface Cluster {
     }
 
     /**
-     * Returns how long the edge has been without a lease, in nanoseconds. The result is 0 if it
+     * Returns how long the node has been without a lease, in nanoseconds. The result is 0 if it
      * holds a lease, and {@link Long#MAX_VALUE} if it has never held one.
      */
     long lostForNanos();
 
     /**
-     * Returns the index of the last log entry that this edge has applied. The edge reads this index
+     * Returns the index of the last log entry that this node has applied. The node reads this index
      * before each fetch and stores it with the response, so that it can tell which purges came
      * later.
      */
     long appliedIndex();
 
     /**
-     * Returns the index of the last purge that this edge has applied. The result is at most {@link
+     * Returns the index of the last purge that this node has applied. The result is at most {@link
      * #appliedIndex}. A peer must have applied that purge too before it may send content to this
-     * edge.
+     * node.
      */
     long lastPurgeIndex();
 
@@ -80,18 +80,18 @@ public interface Cluster {
         }
 
         /**
-         * Indicates that the purge is committed to the log, so every edge will eventually apply it.
+         * Indicates that the purge is committed to the log, so every node will eventually apply it.
          *
          * @param index the index of the purge's log entry. Objects fetched after that entry was
          *     applied are not affected.
-         * @param isFound whether any edge that has applied the purge had one of its keys in the
+         * @param isFound whether any node that has applied the purge had one of its keys in the
          *     cache
          * @param pending the nodes that may still serve the old content, ordered by ID
          */
         record Committed(long index, boolean isFound, List<PendingNode> pending)
                 implements Outcome {
             /**
-             * Returns whether every edge has either applied the purge or stopped serving from its
+             * Returns whether every node has either applied the purge or stopped serving from its
              * cache.
              */
             public boolean isConfirmed() {

@@ -3,7 +3,7 @@ package io.neurocache.edge.model.coherence;
 import java.util.List;
 
 /**
- * The interface through which the cluster applies purges and prefetches to one edge's cache. Its
+ * The interface through which the cluster applies purges and prefetches to one node's cache. Its
  * methods are called in log order by one thread at a time. They block only when they have to scan
  * all stored objects.
  */
@@ -40,7 +40,7 @@ public interface LocalCache {
     void discardBefore(long index);
 
     /**
-     * Applies a purge to every key under which this edge may have stored the purged content.
+     * Applies a purge to every key under which this node may have stored the purged content.
      * Applying the same purge twice is harmless, because it matches only objects that are older
      * than its log entry.
      *
@@ -50,7 +50,7 @@ public interface LocalCache {
     int apply(long index, Purge purge);
 
     /**
-     * Asks the edge to prefetch objects that it has not cached yet. This is only a hint and may be
+     * Asks the node to prefetch objects that it has not cached yet. This is only a hint and may be
      * ignored.
      *
      * @param names keys under /cache/, or URLs of the form {@code https://host/path?query}

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * get invalidated, and every node has to store the log.
  *
  * <p>A response with a long URL has an implicit tag, which is a digest of the URL. To invalidate
- * the response, the edge purges that tag instead of the key. The tag does not need to be stored,
+ * the response, the node purges that tag instead of the key. The tag does not need to be stored,
  * because {@link ActivePurges} derives it from the key.
  */
 public final class LongUrls {

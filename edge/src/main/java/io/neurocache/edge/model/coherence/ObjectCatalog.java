@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * The cluster-wide directory that records which edges hold each uploaded object and each of the
+ * The cluster-wide directory that records which nodes hold each uploaded object and each of the
  * most popular cached objects.
  *
  * <p>Implementations must be thread-safe and must not block. Each callback is called exactly once
@@ -16,7 +16,7 @@ public interface ObjectCatalog {
     int MAX_BATCH = 1000;
 
     /**
-     * Looks up objects in this edge's copy of the catalog. That copy may be out of date.
+     * Looks up objects in this node's copy of the catalog. That copy may be out of date.
      *
      * @param keys up to {@link #MAX_BATCH} keys to look up
      * @param callback receives the objects that were found, in the order of the keys. The list is
@@ -33,17 +33,17 @@ public interface ObjectCatalog {
     void list(String after, Consumer<List<Known>> callback);
 
     /**
-     * Makes an upload that is staged on this edge (stored but not yet visible) the current object
-     * for its key. Once the outcome is confirmed, no edge serves an older version, and every edge
+     * Makes an upload that is staged on this node (stored but not yet visible) the current object
+     * for its key. Once the outcome is confirmed, no node serves an older version, and every node
      * can find the new version in the catalog.
      *
-     * @param others the IDs of the other edges that have also staged the upload
+     * @param others the IDs of the other nodes that have also staged the upload
      */
     void supersede(
             Held held, long version, List<Integer> others, Consumer<Cluster.Outcome> callback);
 
     /**
-     * An object that this edge holds.
+     * An object that this node holds.
      *
      * @param size the size of the body in bytes
      * @param checksum the CRC-32C of the body
@@ -60,7 +60,7 @@ public interface ObjectCatalog {
      * age without relying on a wall clock.
      *
      * @param size the size of the body in bytes
-     * @param holders the IDs of the edges that hold the object, in ascending order
+     * @param holders the IDs of the nodes that hold the object, in ascending order
      * @param putIndex the log index of the PUT that uploaded the object, or 0 if it was fetched
      *     from an origin
      * @param version the version of the uploaded object, or 0 if it was fetched from an origin
@@ -75,7 +75,7 @@ public interface ObjectCatalog {
             long version,
             boolean isExpendable) {
 
-        /** Returns whether the object was uploaded and at least one edge still holds it. */
+        /** Returns whether the object was uploaded and at least one node still holds it. */
         public boolean isUpload() {
             return putIndex > 0 && !holders.isEmpty();
         }

@@ -4,7 +4,7 @@ import io.neurocache.edge.http.rules.CacheKey;
 import java.util.List;
 
 /**
- * A request to remove content from the caches of all edges. It affects every matching response
+ * A request to remove content from the caches of all nodes. It affects every matching response
  * whose fetch started before the purge.
  *
  * @param names the keys, key prefixes or tags to purge, or an empty list to purge everything

@@ -1,6 +1,6 @@
 /**
- * Types that keep the edges in a cluster from serving purged content. They include the table of
- * active purges, the catalog of uploaded objects, and the lease, which is an edge's time-limited
+ * Types that keep the nodes in a cluster from serving purged content. They include the table of
+ * active purges, the catalog of uploaded objects, and the lease, which is a node's time-limited
  * permission to serve from its cache.
  *
  * <p>This package does not use clocks, threads or sockets, so its logic can run in a simulation.

@@ -103,7 +103,7 @@ public record FieldChanges(List<String> names, Fields added) {
      * listed under their status.
      *
      * <p>A rule can add to {@code Vary} but cannot remove anything from it. Otherwise, a downstream
-     * cache would mix up variants that the edge keeps apart.
+     * cache would mix up variants that the node keeps apart.
      */
     static FieldChanges of(Map<Target, List<String>> rule, int status) {
         boolean isLasting = status / 100 == 2 || status == 301 || status == 308;

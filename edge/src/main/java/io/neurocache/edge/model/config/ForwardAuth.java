@@ -11,7 +11,7 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An external authorization service that the edge asks to approve each request, as configured by
+ * An external authorization service that the node asks to approve each request, as configured by
  * {@code forward-auth}.
  *
  * @param target the path and query to request from the service

@@ -8,7 +8,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The edge's configurable limits, each with its unit, default value and allowed range. Exceeding a
+ * The node's configurable limits, each with its unit, default value and allowed range. Exceeding a
  * limit affects individual requests but never stops the daemon. See docs/reference/configuration.md
  * for the effects of setting a limit too low or too high.
  */

@@ -3,7 +3,7 @@ package io.neurocache.edge.model.config;
 import java.util.function.ToIntFunction;
 
 /**
- * The properties of routes that come from the edge that uses them, rather than from the
+ * The properties of routes that come from the node that uses them, rather than from the
  * configuration.
  *
  * @param series a thread-safe function that maps a route name to the index of its traffic counters
@@ -11,6 +11,6 @@ import java.util.function.ToIntFunction;
  */
 public record LocalState(ToIntFunction<String> series, LearnedCookies cookies) {
 
-    /** The default for routes that have been parsed but are not yet in use on an edge. */
+    /** The default for routes that have been parsed but are not yet in use on a node. */
     static final LocalState NONE = new LocalState(_ -> 0, new LearnedCookies());
 }

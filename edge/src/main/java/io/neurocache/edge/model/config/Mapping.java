@@ -8,7 +8,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A mapping of keys to values in a configuration file. This interface lets the edge read its
+ * A mapping of keys to values in a configuration file. This interface lets the node read its
  * settings without depending on the file format.
  *
  * <p>If a parser function throws {@link IllegalArgumentException}, an error is recorded at the

@@ -2,7 +2,7 @@ package io.neurocache.edge.model.config;
 
 /**
  * The degree of certainty with which a request matches a rule. Servers interpret the same request
- * in different ways, and the edge cannot know which interpretation the origin will use. To be safe,
+ * in different ways, and the node cannot know which interpretation the origin will use. To be safe,
  * restrictions apply even to a {@link #POSSIBLE} match, whereas settings that grant access or share
  * responses require a {@link #CERTAIN} match.
  */

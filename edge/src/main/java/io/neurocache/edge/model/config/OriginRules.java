@@ -63,7 +63,7 @@ public record OriginRules(
     }
 
     /**
-     * Determines when the edge uses HTTP/2 to talk to an origin. WebSocket connections always use
+     * Determines when the node uses HTTP/2 to talk to an origin. WebSocket connections always use
      * HTTP/1.1.
      */
     public enum Http2 {

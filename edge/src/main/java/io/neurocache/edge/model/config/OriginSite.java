@@ -4,7 +4,7 @@ import io.neurocache.edge.http.Fields;
 import java.util.List;
 
 /**
- * The site-specific settings that the edge needs to connect to a site's origins and check their
+ * The site-specific settings that the node needs to connect to a site's origins and check their
  * health.
  *
  * @param name the {@linkplain Route#site site} whose statistics include the requests to these

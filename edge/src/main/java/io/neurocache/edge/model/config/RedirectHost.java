@@ -5,7 +5,7 @@ import io.neurocache.edge.http.UrlPath;
 import io.neurocache.edge.http.address.OriginAddress;
 
 /**
- * An entry of {@code follow-redirects}, which names a server to which the edge may follow an
+ * An entry of {@code follow-redirects}, which names a server to which the node may follow an
  * origin's redirect.
  *
  * @param address the required scheme, host and port, and the directory that the path must be in

@@ -46,7 +46,7 @@ public record RequestValues(RequestHead request, Client client, Map<String, Stri
                     entry("request_id", Client::requestId),
                     entry("server_protocol", client -> "HTTP/" + client.version().number()));
 
-    /** Information about a request's client that the edge determines itself. */
+    /** Information about a request's client that the node determines itself. */
     public interface Client {
         /**
          * Returns the client's address followed by the addresses of any trusted proxies, separated
@@ -54,7 +54,7 @@ public record RequestValues(RequestHead request, Client client, Map<String, Stri
          */
         String forwardedFor();
 
-        /** Returns the request ID, or an empty string for the edge's own request. */
+        /** Returns the request ID, or an empty string for the node's own request. */
         String requestId();
 
         HttpVersion version();

@@ -77,8 +77,8 @@ public final class Route {
     private final List<String> wildcardTags;
 
     /**
-     * Determines what an edge does when it has lost contact with the cluster and may have missed
-     * purges. The setting takes effect once the edge's lease, its time-limited permission to serve
+     * Determines what a node does when it has lost contact with the cluster and may have missed
+     * purges. The setting takes effect once the node's lease, its time-limited permission to serve
      * from the cache, has expired.
      */
     public enum WhenPartitioned {
@@ -299,7 +299,7 @@ public final class Route {
     }
 
     /**
-     * Returns how long cached responses may be served after the edge's lease has expired, in
+     * Returns how long cached responses may be served after the node's lease has expired, in
      * nanoseconds.
      */
     public long staleWhenPartitionedNanos() {
@@ -584,7 +584,7 @@ public final class Route {
     }
 
     /**
-     * Returns whether the edge may prefetch objects for this route. Routes with access restrictions
+     * Returns whether the node may prefetch objects for this route. Routes with access restrictions
      * are excluded, because a prefetch has no client address or password with which to satisfy the
      * restrictions. So are observed sites, whose visitors would gain nothing.
      */
@@ -614,7 +614,7 @@ public final class Route {
     }
 
     /**
-     * Returns whether a response varies on a header that the edge sets differently for each client.
+     * Returns whether a response varies on a header that the node sets differently for each client.
      */
     public boolean isForOneClient(Fields response) {
         return requestFields.isForOneClient(storePolicy.keyFields().addToVary(response));
@@ -657,7 +657,7 @@ public final class Route {
     /**
      * Returns a hash of the settings that can affect the origin's response for a URL, such as the
      * origins, the changes made to requests, and the conditions that the request matched. The hash
-     * is a positive 48-bit number and is the same on every edge with the same configuration. A
+     * is a positive 48-bit number and is the same on every node with the same configuration. A
      * route serves only the responses that were stored with its identity.
      */
     public long identity() {

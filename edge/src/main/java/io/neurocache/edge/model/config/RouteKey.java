@@ -76,7 +76,7 @@ public final class RouteKey<T> {
             onOrOff("map-urls").byDefault(true).scope(Scope.OWN_ORIGIN);
 
     /**
-     * The servers to which the edge follows the origin's redirects instead of passing them to the
+     * The servers to which the node follows the origin's redirects instead of passing them to the
      * client.
      */
     public static final RouteKey<List<RedirectHost>> FOLLOW_REDIRECTS =
@@ -318,7 +318,7 @@ public final class RouteKey<T> {
             RouteKey.<String>supplied("share-hosts").byDefault("");
 
     /**
-     * Whether the edge compresses responses. Cached responses are compressed once, and pass-through
+     * Whether the node compresses responses. Cached responses are compressed once, and pass-through
      * responses are compressed on the fly.
      */
     public static final RouteKey<Boolean> COMPRESS = onOrOff("compress").byDefault(false);
@@ -352,7 +352,7 @@ public final class RouteKey<T> {
             duration("stale-when-partitioned", "0s", "1d").byDefault(Duration.ofHours(1));
 
     /**
-     * Whether all of a site's requests go to the origin, while the edge reports what it would have
+     * Whether all of a site's requests go to the origin, while the node reports what it would have
      * served from its cache.
      */
     public static final RouteKey<Boolean> OBSERVE = onOrOff("observe").byDefault(false);
@@ -392,7 +392,7 @@ public final class RouteKey<T> {
                     .addingUp(Match.POSSIBLE);
 
     /**
-     * The custom pages for errors that the edge generates, keyed by status code or status class.
+     * The custom pages for errors that the node generates, keyed by status code or status class.
      */
     public static final RouteKey<Map<String, ErrorPage>> ERROR_PAGE =
             RouteKey.<Map<String, ErrorPage>>of("error-page", RouteKey::errorPages)

@@ -28,7 +28,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The edge's complete routing table. A request for one of a site's hosts uses that site's rules.
+ * The node's complete routing table. A request for one of a site's hosts uses that site's rules.
  * All other requests use the <i>general rules</i>, which do not belong to any site. If there are no
  * general rules, objects under /cache/ use the rules of the catch-all site {@code "*"}.
  *
@@ -43,7 +43,7 @@ public final class Routes {
 
     public static final int MAX_TRUSTED_PROXIES = 64;
 
-    /** An empty routing table, with which the edge serves only uploaded objects. */
+    /** An empty routing table, with which the node serves only uploaded objects. */
     public static final Routes NONE = new Routes(List.of());
 
     /**
@@ -232,7 +232,7 @@ public final class Routes {
         return all;
     }
 
-    /** Returns a copy of this table for use by the edge that has the given state. */
+    /** Returns a copy of this table for use by the node that has the given state. */
     public Routes withLocalState(LocalState local) {
         return new Routes(
                 sites, list(), trustedProxies, sitesHaveListeners, areUploadsPrivate, local);
@@ -337,7 +337,7 @@ public final class Routes {
     }
 
     /**
-     * Removes a request's folder token if it is meant for this edge. That is the case if the route
+     * Removes a request's folder token if it is meant for this node. That is the case if the route
      * requires a signature, which is verified later. It is also the case for a genuine token on any
      * other route, because a signed folder may contain public files. Other tokens are left to the
      * origin.

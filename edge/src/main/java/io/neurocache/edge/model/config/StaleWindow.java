@@ -6,7 +6,7 @@ import java.time.Duration;
  * The value of the {@code stale-while-revalidate} setting.
  *
  * @param fixed how long every expired response may be served while it is revalidated
- * @param isAuto whether the edge instead decides for each object, based on how often it changes
+ * @param isAuto whether the node instead decides for each object, based on how often it changes
  */
 public record StaleWindow(Duration fixed, boolean isAuto) {
     public static final StaleWindow OFF = new StaleWindow(Duration.ZERO, false);

@@ -1,5 +1,5 @@
 /**
- * The edge's configuration, including its sites, routes, origins, listeners and limits.
+ * The node's configuration, including its sites, routes, origins, listeners and limits.
  *
  * <p>Parsers reject invalid values with an {@link IllegalArgumentException} whose message is shown
  * to the operator. Classes in this package are immutable unless documented otherwise.

@@ -7,12 +7,12 @@ import io.neurocache.edge.model.insight.CacheObserver;
 import io.neurocache.edge.model.insight.EdgeCounters;
 
 /**
- * The dependencies that all components of an edge share, including the counters and the observer
+ * The dependencies that all components of a node share, including the counters and the observer
  * that they report to.
  *
- * @param cluster the connection to the cluster, which delivers purges and permits the edge to serve
+ * @param cluster the connection to the cluster, which delivers purges and permits the node to serve
  *     from its cache
- * @param catalog the directory that records which edges hold each uploaded object
+ * @param catalog the directory that records which nodes hold each uploaded object
  */
 public record EdgeContext(
         EdgeEnvironment environment,

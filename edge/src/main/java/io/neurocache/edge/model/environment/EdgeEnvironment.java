@@ -3,7 +3,7 @@ package io.neurocache.edge.model.environment;
 import java.util.random.RandomGenerator;
 
 /**
- * Supplies an edge with clocks, random numbers and background threads, so that a simulation can
+ * Supplies a node with clocks, random numbers and background threads, so that a simulation can
  * control them. Request timers run on the event loops, and all other background work runs on a
  * {@link Worker}.
  */

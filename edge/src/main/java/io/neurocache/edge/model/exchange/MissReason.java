@@ -6,7 +6,7 @@ public enum MissReason {
     EXPIRED,
     /** The request, the response or the route does not allow caching. */
     UNCACHEABLE,
-    /** As far as the edge knows, nothing has been stored under this key before. */
+    /** As far as the node knows, nothing has been stored under this key before. */
     FIRST,
     /**
      * Responses are stored under this key, but only for other values of the headers listed in Vary.

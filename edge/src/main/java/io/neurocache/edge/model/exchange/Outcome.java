@@ -16,9 +16,9 @@ import java.util.stream.Stream;
  * predictor.
  */
 public enum Outcome {
-    /** The response was served from this edge's cache. */
+    /** The response was served from this node's cache. */
     HIT("hit"),
-    /** The response came from another edge's cache. */
+    /** The response came from another node's cache. */
     PEER("peer"),
     /**
      * A stale response was served from the cache, either during revalidation or because the origin
@@ -36,12 +36,12 @@ public enum Outcome {
     /** The response had a status of 500 or above, regardless of where it came from. */
     ERROR("error"),
     /**
-     * The edge generated the response itself, for example a redirect, a rejection or the result of
+     * The node generated the response itself, for example a redirect, a rejection or the result of
      * a write.
      */
     LOCAL("local"),
     /**
-     * The response was sent to another edge, which counts the original client request in its own
+     * The response was sent to another node, which counts the original client request in its own
      * statistics.
      */
     TO_PEER(""),
@@ -49,7 +49,7 @@ public enum Outcome {
     OPERATOR("");
 
     /**
-     * The outcomes of requests that were served from this edge's cache without waiting for an
+     * The outcomes of requests that were served from this node's cache without waiting for an
      * origin.
      */
     public static final List<Outcome> HITS = List.of(HIT, STALE);
@@ -94,7 +94,7 @@ public enum Outcome {
     }
 
     /**
-     * Returns whether the request came from an ordinary client rather than from another edge or an
+     * Returns whether the request came from an ordinary client rather than from another node or an
      * operator.
      */
     public boolean isFromEndClient() {

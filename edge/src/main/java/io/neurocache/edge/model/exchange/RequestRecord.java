@@ -8,7 +8,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The information that the edge reports about a request. The access log, metrics, events, the
+ * The information that the node reports about a request. The access log, metrics, events, the
  * {@code explain} command and the prefetch predictor all read this record, so they always agree.
  * Exchanges extend this class to avoid a separate allocation for each request. A record is valid
  * only for the duration of a {@link ResponseListener} callback.
@@ -144,7 +144,7 @@ public class RequestRecord {
     }
 
     public final Outcome outcome() {
-        // Do not count the edge's own 501 and 505 responses as errors, because port scanners
+        // Do not count the node's own 501 and 505 responses as errors, because port scanners
         // trigger them constantly.
         boolean isUnsupported = source == Outcome.LOCAL && (status == 501 || status == 505);
         return status >= 500 && source.isFromEndClient() && !isUnsupported ? Outcome.ERROR : source;

@@ -5,7 +5,7 @@ package io.neurocache.edge.model.exchange;
  *
  * @param id a hash of the variant's route and Vary values, which stays the same when the variant is
  *     fetched again
- * @param isRefreshable whether the edge can request this variant again in a background refresh
+ * @param isRefreshable whether the node can request this variant again in a background refresh
  */
 public record SelectedVariant(long id, boolean isRefreshable) {
     /** The placeholder for a response that is not stored. */

@@ -9,7 +9,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.function.LongSupplier;
 
 /**
- * Sends the small responses that the edge generates itself, such as error messages. Each method
+ * Sends the small responses that the node generates itself, such as error messages. Each method
  * must be called on the event loop of the given exchange.
  */
 public final class SyntheticResponses {

@@ -25,9 +25,9 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The original client of a request. The edge at which the request enters the cluster identifies the
+ * The original client of a request. The node at which the request enters the cluster identifies the
  * client from the connection or from a trusted proxy's headers. This information is forwarded to
- * peers, so access rules, limits, logs and origins see the same client no matter which edge handles
+ * peers, so access rules, limits, logs and origins see the same client no matter which node handles
  * the request. Instances are immutable.
  *
  * @param proxies the trusted proxies that the request passed through, starting with the proxy
@@ -63,7 +63,7 @@ public record Visitor(
     /**
      * An address that belongs to no client, because it is the retired 6to4 relay address (RFC
      * 7526). Unlike 0.0.0.0 and the documentation ranges, it is not commonly classified as private.
-     * An origin might trust a private address, or replace it with the edge's own address.
+     * An origin might trust a private address, or replace it with the node's own address.
      */
     public static final InetAddress STRANGER = InetAddress.ofLiteral("192.88.99.1");
 
@@ -71,7 +71,7 @@ public record Visitor(
     private static final String WITH_PORT = "CloudFront-Viewer-Address";
 
     /**
-     * The address headers that the edge's own requests have even if no proxy has been seen to use
+     * The address headers that the node's own requests have even if no proxy has been seen to use
      * them. CF-Connecting-IP is not among them, because an origin that is hosted at Cloudflare
      * rejects it.
      */
@@ -99,7 +99,7 @@ public record Visitor(
         this(address, proxies, scheme, version, ClientCertificate.NONE, 0);
     }
 
-    /** Returns a placeholder for requests that the edge initiates itself, such as prefetches. */
+    /** Returns a placeholder for requests that the node initiates itself, such as prefetches. */
     public static Visitor none(String scheme) {
         return new Visitor(NO_ADDRESS, List.of(), scheme, HttpVersion.HTTP_1_1);
     }
@@ -122,7 +122,7 @@ public record Visitor(
 
     /**
      * Returns a copy that also has the given stranger's proxies and address headers, as well as the
-     * common address headers. An origin that missed its header would use the edge's address, which
+     * common address headers. An origin that missed its header would use the node's address, which
      * it may trust.
      */
     public Visitor withProxiesOf(Visitor stranger) {
@@ -145,7 +145,7 @@ public record Visitor(
         return STRANGER.getHostAddress() + (name.equalsIgnoreCase(WITH_PORT) ? ":443" : "");
     }
 
-    /** Returns whether this visitor represents the edge itself rather than a client. */
+    /** Returns whether this visitor represents the node itself rather than a client. */
     public boolean isEdge() {
         return address.equals(NO_ADDRESS) || address.equals(STRANGER);
     }
@@ -287,7 +287,7 @@ public record Visitor(
     }
 
     /**
-     * Returns whether a request is a prefetch started by an edge. Sec-Purpose alone does not prove
+     * Returns whether a request is a prefetch started by a node. Sec-Purpose alone does not prove
      * this, because browsers send that header too.
      */
     public boolean isPrefetching(RequestHead request) {

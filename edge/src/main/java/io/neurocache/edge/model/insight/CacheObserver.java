@@ -22,7 +22,7 @@ public interface CacheObserver {
      * Describes the transfer that brought an object into the cache.
      *
      * @param bytes the size of the body
-     * @param peer the ID of the edge that sent the object, or {@link #ORIGIN} or {@link #CLIENT} if
+     * @param peer the ID of the node that sent the object, or {@link #ORIGIN} or {@link #CLIENT} if
      *     it did not come from a peer
      * @param tookMicros the time from the start of the request to the last byte of the body
      */
@@ -50,7 +50,7 @@ public interface CacheObserver {
     default void missed(String key, @Nullable Route route, RequestHead request, Visitor visitor) {}
 
     /**
-     * Called when this edge has caused an origin request, either directly or through peers, to
+     * Called when this node has caused an origin request, either directly or through peers, to
      * serve one of its clients or to revalidate a response in the background. The call is made once
      * per fetch, when the response starts or the fetch fails, even if all clients have
      * disconnected. Prefetches are not reported.
@@ -69,13 +69,13 @@ public interface CacheObserver {
     default void transferred(String key, Route route, long bodyBytes) {}
 
     /**
-     * Called when this edge has caused an origin request on behalf of another edge's client. The
-     * other edge reports the same request through {@link #forwarded}.
+     * Called when this node has caused an origin request on behalf of another node's client. The
+     * other node reports the same request through {@link #forwarded}.
      */
     default void forwardedForPeer(String key) {}
 
     /**
-     * Called when a purge by key that was submitted to this edge has removed at least one object.
+     * Called when a purge by key that was submitted to this node has removed at least one object.
      * This method may be called on any thread.
      */
     default void purgedKeys(List<String> keys, long index) {}

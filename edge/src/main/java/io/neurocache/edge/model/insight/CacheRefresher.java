@@ -33,7 +33,7 @@ public interface CacheRefresher {
         ABSENT,
         /**
          * The object cannot be refreshed, because its route or response does not allow it, its
-         * origin is failing, or the edge has lost contact with the cluster.
+         * origin is failing, or the node has lost contact with the cluster.
          */
         FORBIDDEN
     }
@@ -87,15 +87,15 @@ public interface CacheRefresher {
 
     /**
      * Returns whether an object may be copied from a peer, and a visitor would otherwise have to
-     * wait for it. An object that this edge has evicted is not wanted back. This method may block
+     * wait for it. An object that this node has evicted is not wanted back. This method may block
      * on disk I/O.
      */
     boolean wantsCopy(String key);
 
     /**
-     * Copies an object from a peer's cache. Neither this edge nor the peer contacts an origin.
+     * Copies an object from a peer's cache. Neither this node nor the peer contacts an origin.
      *
-     * @param holders the IDs of the edges that are believed to hold the object
+     * @param holders the IDs of the nodes that are believed to hold the object
      * @param whenDone a callback that runs once on an event loop, unless the edge has been closed.
      *     It receives {@link Outcome#PEER} if a peer supplied the object, even if it was not
      *     admitted, and the number of body bytes that arrived.

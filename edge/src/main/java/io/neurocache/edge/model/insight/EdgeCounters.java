@@ -4,7 +4,7 @@ import io.neurocache.base.Counters;
 import java.util.concurrent.atomic.LongAdder;
 
 /**
- * Counters for the edge's internal operations, which are exported as metrics. Request outcomes are
+ * Counters for the node's internal operations, which are exported as metrics. Request outcomes are
  * counted separately by {@link TrafficRecorder}.
  */
 public final class EdgeCounters extends Counters {

@@ -6,7 +6,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A snapshot of the recent requests for one cache key on this edge.
+ * A snapshot of the recent requests for one cache key on this node.
  *
  * @param response the origin's latest response, or null if no response has been recorded
  * @param error the latest origin failure, or null if the origin has not failed since its last

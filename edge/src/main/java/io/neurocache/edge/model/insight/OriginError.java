@@ -3,7 +3,7 @@ package io.neurocache.edge.model.insight;
 /**
  * Describes the origin's most recent failure to send a usable response for a URL.
  *
- * @param timeMillis the time of the failure according to the edge's monotonic clock, or according
+ * @param timeMillis the time of the failure according to the node's monotonic clock, or according
  *     to the wall clock when this record is part of a {@link UrlReport}
  * @param upstream the last address that was tried
  */
@@ -11,7 +11,7 @@ public record OriginError(long timeMillis, String upstream, String detail, Stage
     /** The stage at which the request failed. */
     public enum Stage {
         /**
-         * The edge could not connect to the origin. Such a failure affects all of that origin's
+         * The node could not connect to the origin. Such a failure affects all of that origin's
          * URLs.
          */
         CONNECTION,

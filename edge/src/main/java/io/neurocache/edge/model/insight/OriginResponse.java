@@ -12,11 +12,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * Describes the origin's most recent response for a URL, including whether it could be stored.
  *
- * @param timeMillis the arrival time according to the edge's monotonic clock, or according to the
+ * @param timeMillis the arrival time according to the node's monotonic clock, or according to the
  *     wall clock when this record is part of a {@link UrlReport}
  * @param status the status code, which is 304 if the origin revalidated a stored response
  * @param tookMillis the time that the origin took to respond. It is {@link #UNKNOWN} if the
- *     response was stored before this edge started or was not fetched for a client.
+ *     response was stored before this node started or was not fetched for a client.
  * @param upstream the address of the origin or peer that sent the response
  * @param reason the reason why the response was not stored, or null if it was cacheable
  * @param fields the headers that affect caching, with long values truncated. They are omitted if

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Remembers the recent requests and origin responses for the {@value #MAX_KEYS} most popular keys,
- * so that the edge can explain why a URL is or is not cached.
+ * so that the node can explain why a URL is or is not cached.
  *
  * <p>Hits are already counted elsewhere, so they are added in batches a few times per second
  * ({@link #addHits}) to keep the hit path fast. All other requests are added when their response

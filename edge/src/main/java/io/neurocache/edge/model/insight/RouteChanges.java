@@ -4,7 +4,7 @@ import io.neurocache.base.staleness.ContentKind;
 import io.neurocache.base.staleness.StaleRule;
 
 /**
- * One edge's statistics on how often a route's expired responses had changed, for one kind of
+ * One node's statistics on how often a route's expired responses had changed, for one kind of
  * content.
  */
 public record RouteChanges(String site, ContentKind kind, StaleRule.Counts counts) {}

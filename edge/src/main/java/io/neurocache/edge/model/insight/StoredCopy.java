@@ -4,7 +4,7 @@ import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.rules.Freshness;
 
 /**
- * Describes a response in this edge's cache for diagnostic reports.
+ * Describes a response in this node's cache for diagnostic reports.
  *
  * @param fields the headers that affect caching, with long values truncated
  * @param freshness the response's freshness, adjusted for any purges

@@ -85,7 +85,7 @@ public final class TrafficRecorder implements ResponseListener {
      *
      * @param starts a callback that is invoked when each response starts
      * @param next a listener that is notified after each response has been counted
-     * @param bytesToPeers the counter for body bytes sent to other edges
+     * @param bytesToPeers the counter for body bytes sent to other nodes
      */
     public TrafficRecorder(
             Consumer<RequestRecord> starts, ResponseListener next, LongAdder bytesToPeers) {

@@ -6,14 +6,14 @@ import io.neurocache.edge.model.config.Site;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Everything that this edge knows about a URL. The report is used to explain why the URL is or is
+ * Everything that this node knows about a URL. The report is used to explain why the URL is or is
  * not cached. All timestamps in the report are wall-clock times.
  *
  * @param request a sample request for the URL, without cookies or other special headers
  * @param key the cache key, which omits any parts of the URL that the route ignores
  * @param site the site that the URL belongs to, or null if it does not belong to a site
  * @param route the route for the sample request, or null if no route matches
- * @param copy the cached response, or null if this edge has not stored it
+ * @param copy the cached response, or null if this node has not stored it
  * @param isPersonalized whether the page was found to differ between visitors within the last hour
  */
 public record UrlReport(

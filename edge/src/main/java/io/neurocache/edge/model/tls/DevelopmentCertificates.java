@@ -36,7 +36,7 @@ import org.slf4j.LoggerFactory;
  * <ul>
  *   <li>{@code ca.pem} is the authority's certificate. To trust the server, import this file into a
  *       browser or pass it to {@code curl --cacert}.
- *   <li>{@code cert.pem} and {@code key.pem} are the certificate chain and key for the edge
+ *   <li>{@code cert.pem} and {@code key.pem} are the certificate chain and key for the node
  *       listener. The certificate is valid for two weeks, which is the maximum that Chromium allows
  *       for {@code serverCertificateHashes}. Renewals reuse the key so that key pins remain valid.
  *   <li>{@code hosts/NAME.pem} and {@code hosts/NAME-key.pem} are the certificate and key for one
@@ -82,7 +82,7 @@ public record DevelopmentCertificates(Path directory, ClusterAuthority authority
     }
 
     /**
-     * Returns a certificate for this machine's edge listener that is valid for at least three more
+     * Returns a certificate for this machine's node listener that is valid for at least three more
      * days, issuing a new certificate if necessary.
      *
      * @param otherHosts the host names or IP addresses to include besides the machine's local names

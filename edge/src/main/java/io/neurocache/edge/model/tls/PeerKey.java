@@ -7,14 +7,14 @@ import java.security.PrivateKey;
 import java.util.Base64;
 
 /**
- * The secret that an edge includes in its requests to authenticate itself to its peers. The secret
+ * The secret that a node includes in its requests to authenticate itself to its peers. The secret
  * is sent only to peers and only over encrypted connections. Peers verify it against a fingerprint
  * that the cluster distributes.
  *
  * @param text the secret in Base64, or an unverified value received from a client
  */
 public record PeerKey(String text) {
-    /** The placeholder for an edge that has no certificate. Peers never accept this key. */
+    /** The placeholder for a node that has no certificate. Peers never accept this key. */
     public static final PeerKey NONE = new PeerKey("");
 
     /**

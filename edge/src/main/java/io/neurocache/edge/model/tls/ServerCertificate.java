@@ -63,12 +63,12 @@ public record ServerCertificate(PrivateKey key, List<X509Certificate> chain) {
                 .toList();
     }
 
-    /** Returns the fingerprint of the public key, which peers use to identify this edge. */
+    /** Returns the fingerprint of the public key, which peers use to identify this node. */
     public KeyFingerprint fingerprint() {
         return KeyFingerprint.of(leaf());
     }
 
-    /** Returns the secret that this edge uses to authenticate its requests to peers. */
+    /** Returns the secret that this node uses to authenticate its requests to peers. */
     public PeerKey peerKey() {
         return PeerKey.of(key);
     }

@@ -1,5 +1,5 @@
 /**
- * The edge's TLS certificates, which are read from the operator's PEM files or issued by the
+ * The node's TLS certificates, which are read from the operator's PEM files or issued by the
  * cluster's own certificate authority. This package uses only the JDK's cryptography.
  *
  * <pre>{@code

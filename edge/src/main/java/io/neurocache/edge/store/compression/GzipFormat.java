@@ -5,7 +5,7 @@ import java.nio.ByteOrder;
 import java.util.zip.Deflater;
 
 /**
- * The framing of the gzip streams that the edge writes (RFC 1952). Their data ends on a byte
+ * The framing of the gzip streams that the node writes (RFC 1952). Their data ends on a byte
  * boundary and is followed by an empty last block, so that several streams can be joined into one.
  */
 final class GzipFormat {
