@@ -13,7 +13,7 @@ updates:
         exclude-patterns: ["io.netty*"]
         update-types: [minor, patch]
   - package-ecosystem: npm
-    directories: [/web, /.ci/applications/sites/apollo, /.ci/applications/sites/astro, /.ci/applications/sites/ipx, /.ci/applications/sites/nextjs]
+    directories: [/web, /neurod/acceptance/applications/sites/apollo, /neurod/acceptance/applications/sites/astro, /neurod/acceptance/applications/sites/ipx, /neurod/acceptance/applications/sites/nextjs]
     schedule: { interval: weekly }
     groups:
       npm:

@@ -9,7 +9,7 @@ from pathlib import Path
 from browser import Browser
 from node import SITE, Node, cluster
 from system import (
-    INSTALLS, SUITE, background, eventually, expect, install_conda_package, install_debian_packages,
+    DAY, INSTALLS, background, eventually, expect, install_conda_package, install_debian_packages,
     install_npm_project, run)
 
 ORIGIN = "s3://sites/docs"
@@ -27,7 +27,7 @@ SCRIPT = "document.body.append(`At ${location.pathname} with order ${getComputed
 def install():
     install_debian_packages(["awscli", "chromium", "mkdocs"])
     install_conda_package("seaweedfs")
-    install_npm_project(SUITE / "day/recorder")
+    install_npm_project(DAY / "recorder")
 
 
 def check(directory, logs, record):

@@ -6,7 +6,7 @@ import zlib
 
 from day.content import LAST_MODIFIED, MIB
 from node import ORIGIN_PORT
-from system import SUITE, eventually, expect_listener
+from system import DAY, eventually, expect_listener
 
 APPLICATION_PORT = ORIGIN_PORT + 1
 # The web server handles this folder itself, so that the scanner does not make the application render error pages.
@@ -31,7 +31,7 @@ class Gateway:
         (self.directory / ARCHIVES[1:]).mkdir(parents=True)
         for path in RELEASES:
             self.publish(path)
-        text = (SUITE / "day/gateway.conf").read_text()
+        text = (DAY / "gateway.conf").read_text()
         values = {"GATEWAY_PORT": ORIGIN_PORT, "APPLICATION_PORT": APPLICATION_PORT, "ACCESS_LOG": self.access_log}
         for name, value in values.items():
             text = text.replace(name, str(value))

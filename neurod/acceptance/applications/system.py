@@ -12,7 +12,8 @@ from contextlib import contextmanager
 from pathlib import Path
 
 SUITE = Path(__file__).resolve().parent
-REPOSITORY = SUITE.parents[1]
+REPOSITORY = SUITE.parents[2]
+DAY = REPOSITORY / "bench/day"
 BUILD = Path(os.environ.get("NEURO_APPLICATIONS_BUILD", REPOSITORY)).resolve()
 INSTALLS = Path(os.environ.get("NEURO_APPLICATIONS_DIR", REPOSITORY / "target/application-installs")).resolve()
 

@@ -12,7 +12,7 @@ from urllib.parse import urlsplit
 from browser import Browser
 from day.content import CACHE_MIB
 from node import ORIGIN_PORT, SITE, Node
-from system import SUITE, Failure, background, eventually, expect, expect_clean_logs, expect_listener, stop
+from system import DAY, Failure, background, eventually, expect, expect_clean_logs, expect_listener, stop
 
 PORT = urlsplit(SITE).port
 # A photo averages 0.5 MiB, so displacing this many means that about three times the cache's size was fetched.
@@ -55,7 +55,7 @@ class Cache(ExitStack, ABC):
 
     def _configure(self, suffix):
         """Copies the common configuration and the site's own part to a directory that the cache's user can read."""
-        source = SUITE / "day" / self.name.lower()
+        source = DAY / self.name.lower()
         self.directory.mkdir(exist_ok=True)
         common = (source / f"common{suffix}").read_text()
         (self.directory / f"common{suffix}").write_text(common.replace("CACHE_SIZE", f"{CACHE_MIB}m"))

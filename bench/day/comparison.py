@@ -17,7 +17,7 @@ from day.replay import Replay
 from day.sites import DjangoMagazine, GhostMagazine, NextJsMagazine, WordPressShop
 from node import SITE
 from report import Table
-from system import SUITE, Failure, expect, install_debian_packages, install_npm_project, run
+from system import DAY, Failure, expect, install_debian_packages, install_npm_project, run
 
 SITES = {site.key: site for site in (WordPressShop, GhostMagazine, NextJsMagazine, DjangoMagazine)}
 CACHES = [NeuroCache, Nginx, Varnish]
@@ -28,7 +28,7 @@ CLONE_NEWNET = 0x40000000
 
 def install_tools():
     install_debian_packages(["brotli", "chromium", "mariadb-server", "nginx", "varnish", "zstd"])
-    install_npm_project(SUITE / "day/recorder")
+    install_npm_project(DAY / "recorder")
 
 
 def check(logs_by_site, minutes, chart_file):
