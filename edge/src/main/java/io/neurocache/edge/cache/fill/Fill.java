@@ -912,12 +912,17 @@ final class Fill implements OriginListener {
     /** Passes a response through to the initiator only. */
     private void pass(Received received, Pass plan) {
         Passing passing = stopSharing();
-        WaitingRequest initiator = Objects.requireNonNull(waiting.takeInitiator());
+        WaitingRequest initiator = waiting.takeInitiator();
         waiting.takeJoined().forEach(WaitingRequest::retry);
         ResponseHead head = received.head();
         OriginListener receiver =
-                initiator.pass(
-                        head, passing.call(), () -> close(Fill::deliverNothing), plan.reason());
+                initiator == null
+                        ? null
+                        : initiator.pass(
+                                head,
+                                passing.call(),
+                                () -> close(Fill::deliverNothing),
+                                plan.reason());
         if (receiver == null) {
             close(Fill::deliverNothing);
         } else {

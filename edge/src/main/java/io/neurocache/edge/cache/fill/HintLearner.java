@@ -62,9 +62,12 @@ record HintLearner(KeyHints hints) implements FillOutcome.Observer {
     private static boolean isUnconfirmed(Responded responded) {
         ResponsePlan plan = responded.plan();
         // A 304 that was meant for another version leaves no decision.
-        return plan.step() instanceof Freshen
-                ? plan.decision() == null && responded.doubt() != null
-                : plan.decision() != null && plan.decision().notStored() != null;
+        if (plan.step() instanceof Freshen) {
+            return plan.decision() == null && responded.doubt() != null;
+        }
+        return (plan.decision() != null && plan.decision().notStored() != null)
+                || (plan.step() instanceof Unstored unstored
+                        && unstored.reason() == Reason.OVER_ALLOWANCE);
     }
 
     /** Learns whether the next fetch should have a range, and whether requests should share it. */
@@ -78,7 +81,7 @@ record HintLearner(KeyHints hints) implements FillOutcome.Observer {
             return;
         }
         Reason reason = unstored.reason();
-        if (reason == Reason.TOO_LARGE || reason == Reason.NO_ROOM) {
+        if (!isUselessPart && (reason == Reason.TOO_LARGE || reason == Reason.NO_ROOM)) {
             hints.suspendReplacing(request);
         }
         // Later requests should not wait for a response that they probably cannot share.
