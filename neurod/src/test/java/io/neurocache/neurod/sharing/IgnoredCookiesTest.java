@@ -45,6 +45,7 @@ class IgnoredCookiesTest {
                                         body));
                     }));
 
+    @SuppressWarnings("NullAway.Init") // Each test starts the node with its own settings.
     private VirtualEdge rig;
 
     private void start(String settings) throws Exception {
