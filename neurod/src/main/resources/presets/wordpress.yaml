@@ -30,7 +30,7 @@ routes:
   - query: "{preview,nocache,add-to-cart,wc-ajax,wc-api,edd_action}"
     cache: off
 
-# An entry may match a response that a stranger can get only if it says expire-soon.
+# An entry that says expire-site may match only responses that editors alone can get.
 purge-after:
   # The REST API sends an Expires date in 1984 only to signed-in users and with errors, which
   # _envelope turns into status 200. A form could replace the route with one for subscribers.
