@@ -8,6 +8,7 @@ import io.neurocache.base.InvariantViolation;
 import io.neurocache.edge.cache.fill.FillOutcome.Ended;
 import io.neurocache.edge.cache.fill.FillOutcome.Failed;
 import io.neurocache.edge.cache.fill.FillOutcome.Responded;
+import io.neurocache.edge.cache.fill.FillOutcome.ServedFromMemory;
 import io.neurocache.edge.cache.fill.FillOutcome.Stage;
 import io.neurocache.edge.cache.fill.FillOutcome.Unread;
 import io.neurocache.edge.cache.fill.FillState.AwaitingHead;
@@ -775,6 +776,7 @@ final class Fill implements OriginListener {
         passing.response().start(candidate.buffer(), received, candidate.bodyLength(), null);
         delivery.serveUnstored(
                 candidate.buffered(), sourceOf(passing.call()), candidate.vary(), reason);
+        announce(new ServedFromMemory(reason));
     }
 
     /**

@@ -3,6 +3,7 @@ package io.neurocache.edge.cache.fill;
 import io.neurocache.edge.cache.upstream.Coverage;
 import io.neurocache.edge.client.OriginFailure;
 import io.neurocache.edge.http.ResponseHead;
+import io.neurocache.edge.http.rules.Storability;
 import io.neurocache.edge.model.exchange.Outcome;
 import org.jspecify.annotations.Nullable;
 
@@ -54,6 +55,9 @@ sealed interface FillOutcome {
      * @param wasBeingStored whether the body was being written to the cache
      */
     record Unread(boolean wasBeingStored) implements FillOutcome {}
+
+    /** A cacheable response was handed to the initiator from memory instead of being stored. */
+    record ServedFromMemory(Storability.Reason reason) implements FillOutcome {}
 
     /**
      * The fill has ended. This is the last outcome of every fill.

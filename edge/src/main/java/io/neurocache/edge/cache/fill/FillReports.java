@@ -3,6 +3,7 @@ package io.neurocache.edge.cache.fill;
 import io.neurocache.edge.cache.fill.FillOutcome.Ended;
 import io.neurocache.edge.cache.fill.FillOutcome.Failed;
 import io.neurocache.edge.cache.fill.FillOutcome.Responded;
+import io.neurocache.edge.cache.fill.FillOutcome.ServedFromMemory;
 import io.neurocache.edge.cache.fill.FillOutcome.Stage;
 import io.neurocache.edge.cache.fill.FillOutcome.Unread;
 import io.neurocache.edge.cache.fill.ResponsePlan.Buffer;
@@ -70,6 +71,7 @@ final class FillReports implements FillOutcome.Observer {
                     notStored(request.key(), Storability.Reason.NOT_READ);
                 }
             }
+            case ServedFromMemory(var reason) -> notStored(request.key(), reason);
             case Ended(var source, long bodyBytes, boolean wasCacheable) -> {
                 if (source == Outcome.MISS && wasCacheable) {
                     transferred(request, bodyBytes);
@@ -84,7 +86,6 @@ final class FillReports implements FillOutcome.Observer {
         ResponseHead head = responded.head();
         String upstream = responded.source().address();
         switch (responded.plan().step()) {
-            case Buffer(var reason) -> notStored(request.key(), reason);
             case Pass pass -> count(pass.reason());
             case Drop(var reason, var next) -> {
                 count(reason);
@@ -99,7 +100,7 @@ final class FillReports implements FillOutcome.Observer {
                     replacedError(request.key(), upstream, head.status());
                 }
             }
-            case Store _, Freshen _, RequestWhole _ -> {}
+            case Store _, Buffer _, Freshen _, RequestWhole _ -> {}
         }
     }
 

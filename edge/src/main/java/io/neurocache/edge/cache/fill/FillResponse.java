@@ -223,10 +223,8 @@ final class FillResponse {
      * @param startNanos when the fill started
      */
     void commit(long startNanos) {
-
         fetchNanos = Math.max(0, clock.nanoTime() - startNanos);
         writer.finish(object -> {
-
             // Always admit the metadata of a sliced response, because its slices cannot be found
             // without it.
             isAdmitted = head.isSliced() || admission.makeRoom(object.written());
@@ -247,7 +245,6 @@ final class FillResponse {
         } else if (isPublished) {
             hints.stored(placement.cacheKey());
             try (ObjectRef object = Objects.requireNonNull(writer.share(head))) {
-
                 fillStore.published(object, number);
                 var how = new CacheObserver.FillInfo(object.bodyLength(), peer, fetchNanos / 1_000);
                 reports.stored(placement.cacheKey(), object, how);

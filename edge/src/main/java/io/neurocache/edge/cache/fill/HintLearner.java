@@ -3,6 +3,7 @@ package io.neurocache.edge.cache.fill;
 import io.neurocache.edge.cache.fill.FillOutcome.Ended;
 import io.neurocache.edge.cache.fill.FillOutcome.Failed;
 import io.neurocache.edge.cache.fill.FillOutcome.Responded;
+import io.neurocache.edge.cache.fill.FillOutcome.ServedFromMemory;
 import io.neurocache.edge.cache.fill.FillOutcome.Stage;
 import io.neurocache.edge.cache.fill.FillOutcome.Unread;
 import io.neurocache.edge.cache.fill.KeyHints.Hint;
@@ -35,7 +36,7 @@ record HintLearner(KeyHints hints) implements FillOutcome.Observer {
                 }
             }
             case Unread _ -> hints.add(request.key(), Hint.UNREAD);
-            case Ended _ -> {}
+            case ServedFromMemory _, Ended _ -> {}
         }
     }
 
