@@ -86,10 +86,6 @@ final class Slots<T extends Slots.Holder> {
         }
     }
 
-    int size() {
-        return holders.size();
-    }
-
     int heldBy(Object client) {
         return byClient.getOrDefault(client, 0);
     }
