@@ -23,7 +23,7 @@ const IDS = [1, 2, 3];
 const ORIGINS = { app: 9001, media: 9002, api: 9003 };
 const REQUESTS_PER_SECOND = 240;
 const START_MS = 180_000;
-/** Until the edges have what visitors request. */
+/** Until the nodes have what visitors request. */
 const WARM_UP_MS = 30_000;
 
 const FILES = {

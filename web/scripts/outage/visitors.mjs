@@ -1,4 +1,4 @@
-// Visitors of a demo shop, who come through a load balancer in front of the edges.
+// Visitors of a demo shop, who come through a load balancer in front of the nodes.
 
 import { Agent, get } from "node:http";
 
@@ -7,7 +7,7 @@ export const HOST = "shop.example.com";
 const TICK_MS = 25;
 const MAX_IN_PROGRESS = 200;
 const TIMEOUT_MS = 10_000;
-/** How long the load balancer avoids an edge that did not answer. */
+/** How long the load balancer avoids a node that did not answer. */
 const AVOID_MS = 1_000;
 
 const STYLES = ["aurora", "birch", "copper", "dune", "ember", "fjord"];
@@ -43,7 +43,7 @@ export class Visitors {
     #inProgress = 0;
     #timer;
 
-    /** @param ports of the edges, on this host */
+    /** @param ports of the nodes, on this host */
     constructor(ports) {
         this.#edges = ports.map((port) => ({ port, avoidUntil: 0 }));
     }

@@ -38,7 +38,7 @@ interface TrafficFlowProps {
 }
 
 /**
- * Draws an animated diagram of requests flowing from the clients through the edge nodes to the
+ * Draws an animated diagram of requests flowing from the clients through the nodes to the
  * origins.
  */
 export function TrafficFlow({ traffic, peak, purgedAt, isCurrent }: TrafficFlowProps) {

@@ -71,7 +71,7 @@ test("a node that is down has no traffic, and the others' rates add up", () => {
     expect(app?.errors).toBeGreaterThan(5);
 });
 
-test("origins are those that the edges report, in the order of the routes", () => {
+test("origins are those that the nodes report, in the order of the routes", () => {
     const rows = ["http://b:1", "http://a:1", "http://z:1"].map((origin) => ({ origin }));
     const events = [event("stats", { stats: { origins: rows } })];
     const route = { pattern: "**", host: null, origins: ["http://z:1", "http://old:1"] };

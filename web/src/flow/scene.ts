@@ -2,7 +2,7 @@ import { OUTCOMES, type Outcomes } from "../domain/traffic";
 import type { Calls, EdgeTraffic, OriginTraffic, Traffic } from "../domain/trafficNow";
 
 /**
- * The data shown in the traffic diagram, with edges and origins in display order. All rates are per
+ * The data shown in the traffic diagram, with nodes and origins in display order. All rates are per
  * second.
  */
 export interface Scene {
@@ -12,7 +12,7 @@ export interface Scene {
 }
 
 export interface SceneEdge extends Omit<EdgeTraffic, "calls"> {
-    /** This edge's request rates to each origin, in the order of `Scene.origins`. */
+    /** This node's request rates to each origin, in the order of `Scene.origins`. */
     calls: readonly Calls[];
 }
 

@@ -12,7 +12,7 @@ function cacheOf(response) {
   return status === null ? "none" : (status.split(";")[1] ?? status).trim();
 }
 
-// Bypasses the browser's cache but not the edge's. Without the header the browser would add no-cache.
+// Bypasses the browser's cache but not the node's. Without the header the browser would add no-cache.
 const bypassBrowserCache = { cache: "no-store", headers: { "Cache-Control": "max-age=86400" } };
 
 async function load(path) {

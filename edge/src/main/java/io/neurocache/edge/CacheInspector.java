@@ -128,7 +128,7 @@ public final class CacheInspector {
     }
 
     /**
-     * Returns whether this edge holds a staged (complete but unpublished) upload for the key, and
+     * Returns whether this node holds a staged (complete but unpublished) upload for the key, and
      * that upload may already be listed in the cluster's object catalog.
      */
     public boolean isStaged(String key) {
@@ -180,7 +180,7 @@ public final class CacheInspector {
             long expiresMillis) {}
 
     /**
-     * Returns the resources that requests currently hold. On an idle edge, any result other than
+     * Returns the resources that requests currently hold. On an idle node, any result other than
      * {@link InUse#NOTHING} indicates a leak.
      */
     public InUse inUse() {
@@ -273,7 +273,7 @@ public final class CacheInspector {
         String key = request.key();
         StoredCopy copy = copy(key, request);
         if (copy == null && CacheKey.schemeLength(key) > 0) {
-            // Try the other scheme as well, because an edge behind a TLS-terminating proxy may see
+            // Try the other scheme as well, because a node behind a TLS-terminating proxy may see
             // http while visitors see https.
             String other = withOtherScheme(key);
             copy = copy(other, request);

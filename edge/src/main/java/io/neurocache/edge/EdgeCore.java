@@ -162,9 +162,9 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
      * Opens the slab and recovers the objects in it. Purges may be passed to {@link #apply} as soon
      * as this constructor returns.
      *
-     * @param cluster coordinates purges with the other edges. The caller must pass the cluster's
+     * @param cluster coordinates purges with the other nodes. The caller must pass the cluster's
      *     purges to {@link #apply}, and must close the cluster before closing the edge.
-     * @param objectCatalog records which edges hold each uploaded object
+     * @param objectCatalog records which nodes hold each uploaded object
      * @throws IOException if the slab cannot be opened
      */
     public EdgeCore(
@@ -313,7 +313,7 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
      * Starts the background tasks and returns the handler for all requests. This method may be
      * called only once.
      *
-     * @param key the key that identifies this edge to its peers
+     * @param key the key that identifies this node to its peers
      * @param operations the handler for health checks, metrics, events, the dashboard and the admin
      *     API
      */
@@ -456,7 +456,7 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
     }
 
     /**
-     * Reports what this edge knows about a URL, without contacting the origin.
+     * Reports what this node knows about a URL, without contacting the origin.
      *
      * @param url a URL as typed into a browser's address bar, or just its path
      * @param question the operator's request, which supplies the host for a bare path if no other
@@ -492,12 +492,12 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
         history.addHits(key, count);
     }
 
-    /** Returns the number of other edges that this one may fetch from. */
+    /** Returns the number of other nodes that this one may fetch from. */
     public int peerCount() {
         return upstreams.peerCount();
     }
 
-    /** Returns this edge's current view of the edges in the cluster. */
+    /** Returns this node's current view of the nodes in the cluster. */
     public PeerSet peers() {
         return upstreams.peerSet();
     }
@@ -668,11 +668,11 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
         return store.slab().recovery();
     }
 
-    /** Replaces the set of peers that this edge may fetch from on a cache miss. */
+    /** Replaces the set of peers that this node may fetch from on a cache miss. */
     public void replacePeers(PeerSet peerSet) {
         upstreams.replacePeers(peerSet);
         if (!routes().sitesHaveListeners()) {
-            // A page that this edge fetches for a peer is stored under that peer's port, so purges
+            // A page that this node fetches for a peer is stored under that peer's port, so purges
             // must match the peers' ports too.
             keyRules.rememberPorts(names().ports(), inspections);
         }

@@ -23,7 +23,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A persistent record of the {@link KeyRule}s and ports that an edge has used in current and past
+ * A persistent record of the {@link KeyRule}s and ports that a node has used in current and past
  * configurations. Both affect a URL's cache key, so a purge needs this history to match objects
  * that were cached under an earlier configuration.
  *
@@ -89,8 +89,8 @@ final class KeyRuleFile {
     }
 
     /**
-     * Expands a purge to every name under which this edge may have stored the matching objects.
-     * This is necessary because the edge that submitted the purge may use different rules and
+     * Expands a purge to every name under which this node may have stored the matching objects.
+     * This is necessary because the node that submitted the purge may use different rules and
      * ports. This method does not block.
      */
     Purge asStored(Purge purge) {

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests that an edge keeps caching when a part that it can do without throws. */
+/** Tests that a node keeps caching when a part that it can do without throws. */
 @MayLogError(OptionalPartsTest.PLANTED)
 class OptionalPartsTest {
     static final String PLANTED = "planted by the test";

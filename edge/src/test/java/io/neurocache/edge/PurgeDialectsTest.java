@@ -458,7 +458,7 @@ final class PurgeDialectsTest {
                 .hasSize(warnings);
     }
 
-    /** Restarts the edge in a cluster whose replies the test controls. */
+    /** Restarts the node in a cluster whose replies the test controls. */
     private void restartInCluster() throws IOException {
         rig.close();
         rig =

@@ -25,7 +25,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.Set;
 
-/** The origin and a peer of an edge. They respond step by step, as the test decides. */
+/** The origin and a peer of a node. They respond step by step, as the test decides. */
 final class SimulatedUpstreams implements OriginClient, PeerClient {
     /** The member ID of the peer. */
     static final int PEER = 2;

@@ -77,8 +77,8 @@ final class HeapTrim {
     }
 
     /**
-     * Returns the number of requests that an edge has served. Requests from peers count too,
-     * because a node in a shield zone may have no visitors of its own.
+     * Returns the number of requests that a node has served. Requests from peers count too, because
+     * a node in a shield zone may have no visitors of its own.
      */
     static long requestsOf(EdgeCore edge) {
         return edge.traffic().total().requests(Outcome.OF_VISITORS)

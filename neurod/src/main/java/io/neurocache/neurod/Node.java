@@ -355,7 +355,7 @@ final class Node implements AutoCloseable {
     }
 
     /**
-     * Passes the routes to the admin API and to prediction, and announces this edge's address and
+     * Passes the routes to the admin API and to prediction, and announces this node's address and
      * key fingerprints to its peers.
      */
     void publish(Origins origins, ServerCertificate certificate) {

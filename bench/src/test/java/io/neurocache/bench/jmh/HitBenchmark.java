@@ -75,7 +75,7 @@ public class HitBenchmark extends Measured {
         int responses = 0;
         while (responses < PIPELINED) {
             int length = client.getInputStream().read(received);
-            Check.state(length > 0, "the edge closed the connection");
+            Check.state(length > 0, "the node closed the connection");
             for (int i = 0; i < length; i++) {
                 responses += received[i] == END ? 1 : 0;
             }

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Tests what an edge serves with and without a lease. */
+/** Tests what a node serves with and without a lease. */
 class CacheLeaseTest {
     private static final String PATH = "/cache/img/a";
     private static final String BEARER = "Bearer " + EdgeRig.TOKEN;
@@ -47,7 +47,7 @@ class CacheLeaseTest {
                 folder, new Routes(List.of(route)), edge -> new FakeCluster(edge::apply));
     }
 
-    /** Returns an edge that serves nothing without a lease. */
+    /** Returns a node that serves nothing without a lease. */
     private VirtualEdge rig(TaggedOrigin origin) throws Exception {
         Rule plain = Rules.of(Glob.of("**"), List.of(origin.origin().address()));
         Rule route = plain.with(RouteKey.STALE_WHEN_PARTITIONED, Duration.ZERO);
@@ -99,7 +99,7 @@ class CacheLeaseTest {
     }
 
     /**
-     * The purge completes while the edge has no lease, and the next lease carries the purge's log
+     * The purge completes while the node has no lease, and the next lease carries the purge's log
      * index.
      */
     @ParameterizedTest

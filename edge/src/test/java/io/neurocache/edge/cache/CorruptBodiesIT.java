@@ -45,7 +45,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests what happens when an object is corrupted in the slab of the edge that fetched it. */
+/** Tests what happens when an object is corrupted in the slab of the node that fetched it. */
 @SuppressWarnings("NullAway.Init") // Initialized by start().
 @Tag("long")
 @ParameterizedClass

@@ -29,7 +29,7 @@ import net.jqwik.api.lifecycle.BeforeContainer;
 /**
  * Checks that requests with the same cache key look the same to the origin. The origin echoes the
  * request headers that are listed in Vary, and confirms every revalidation. If two requests that
- * look different to the origin shared a response on either edge, the second would receive the
+ * look different to the origin shared a response on either node, the second would receive the
  * headers of the first.
  */
 class EqualRequestsProperties {
@@ -62,7 +62,7 @@ class EqualRequestsProperties {
         }
     }
 
-    /** The field lines of a request, and the edge that gets it. */
+    /** The field lines of a request, and the node that gets it. */
     record Visit(List<String> lines, int edge) {}
 
     @BeforeContainer

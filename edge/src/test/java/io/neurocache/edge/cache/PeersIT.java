@@ -61,7 +61,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Tests edges that fetch objects from each other. */
+/** Tests nodes that fetch objects from each other. */
 @Tag("long")
 @ParameterizedClass
 @EnumSource(PeerTransport.class)
@@ -141,14 +141,14 @@ class PeersIT {
                         body));
     }
 
-    /** Returns the edge that fetches a key for the whole cluster. */
+    /** Returns the node that fetches a key for the whole cluster. */
     private int fetcher(String key) {
         for (int member = 1; member <= EDGES; member++) {
             if (PeerSets.of(member, peers).ahead(key, _ -> true).isEmpty()) {
                 return member;
             }
         }
-        throw new AssertionError("no edge fetches this key");
+        throw new AssertionError("no node fetches this key");
     }
 
     private int other(int... members) {
@@ -161,7 +161,7 @@ class PeersIT {
                 return member;
             }
         }
-        throw new AssertionError("no other edge");
+        throw new AssertionError("no other node");
     }
 
     @Test
@@ -206,7 +206,7 @@ class PeersIT {
         for (CompletableFuture<HttpResponse<String>> answer : answers) {
             assertEquals("v1", answer.get(20, TimeUnit.SECONDS).body());
         }
-        // On a busy machine a peer may time out; the edge then uses the origin.
+        // On a busy machine a peer may time out; the node then uses the origin.
         long failedCalls = rigs.stream().mapToLong(PeersIT::failedPeerCalls).sum();
         int fetches = origin.requests().size();
         assertTrue(
@@ -426,7 +426,7 @@ class PeersIT {
         String hit = EdgeRig.status(edge(other(fetcher)).get("/cache/site/a"));
         String prefix = "NeuroCache; hit; ttl=";
         assertThat(hit).startsWith(prefix);
-        // Each of the two edges may round the age by a second.
+        // Each of the two nodes may round the age by a second.
         long passed = Duration.between(start, Instant.now()).toSeconds() + 2;
         assertThat(Long.parseLong(hit.substring(prefix.length()))).isBetween(593 - passed, 593L);
     }
@@ -518,8 +518,8 @@ class PeersIT {
     }
 
     /**
-     * An edge may have cached the page under another edge's port when it fetched the page for that
-     * edge.
+     * A node may have cached the page under another node's port when it fetched the page for that
+     * node.
      */
     @Test
     void nameWithoutAPortMatchesAllEdgePorts() {
@@ -837,7 +837,7 @@ class PeersIT {
         assertEquals(1, origin.requests().size());
     }
 
-    /** This happens while a new origins.yaml is being rolled out to one edge at a time. */
+    /** This happens while a new origins.yaml is being rolled out to one node at a time. */
     @Test
     void aPeerWithOtherOriginsIsNotUsed() throws Exception {
         FakeOrigin.Script fresh =
@@ -848,7 +848,7 @@ class PeersIT {
                                 + "v2");
         try (FakeOrigin next = FakeOrigin.start(fresh)) {
             edge(1).edge().replaceRoutes(new Routes(List.of(route(next))));
-            // Use keys that edge 2 fetches itself, so that no other edge holds them.
+            // Use keys that node 2 fetches itself, so that no other node holds them.
             List<String> keys =
                     IntStream.range(0, 100)
                             .mapToObj(i -> "site/" + i)

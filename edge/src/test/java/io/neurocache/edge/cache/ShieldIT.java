@@ -69,7 +69,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Tests a chain of three edges: the edge that the visitor contacts, the key's owner in that zone,
+ * Tests a chain of three nodes: the node that the visitor contacts, the key's owner in that zone,
  * and the origin shield.
  */
 @SuppressWarnings("NullAway.Init") // Initialized by start().
@@ -105,7 +105,7 @@ class ShieldIT {
     private volatile String validator = "ETag: \"e\"\r\n";
 
     /**
-     * Records which edges report an origin request for /p, because such requests earn prefetch
+     * Records which nodes report an origin request for /p, because such requests earn prefetch
      * budget.
      */
     private final class Reports implements CacheObserver {
@@ -172,7 +172,7 @@ class ShieldIT {
         front = rigs.getFirst();
         shield = rigs.getLast();
         // Finish the handshakes first, so that they do not affect tests that measure time or stop
-        // an edge.
+        // a node.
         for (int i = 0; shield.edge().counters().peerRequests.sum() < 8 && i < 1_000; i++) {
             front.ask("GET", "a", "/connect" + i);
         }
@@ -211,7 +211,7 @@ class ShieldIT {
         hasAllowList = true;
         for (int round = 0; round < 2; round++) {
             for (EdgeRig rig : rigs) {
-                page = "round " + round + " on edge " + rigs.indexOf(rig);
+                page = "round " + round + " on node " + rigs.indexOf(rig);
                 assertThat(rig.ask("GET", "a", "/intranet")).endsWith(page);
             }
         }
@@ -309,7 +309,7 @@ class ShieldIT {
                 rig -> Await.until(() -> rig.edge().counters().sweeps.sum() > 0, () -> "no sweep"));
     }
 
-    /** Requests the page twice, because the front edge does not own it. */
+    /** Requests the page twice, because the front node does not own it. */
     private void storeOnEveryEdge() throws IOException {
         front.ask("GET", "a", "/p");
         assertGets("; stored", page, front.ask("GET", "a", "/p"));

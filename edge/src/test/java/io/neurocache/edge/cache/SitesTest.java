@@ -30,7 +30,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Tests several sites behind one edge, including the headers that their origins receive and the
+ * Tests several sites behind one node, including the headers that their origins receive and the
  * isolation of their pages.
  */
 class SitesTest {

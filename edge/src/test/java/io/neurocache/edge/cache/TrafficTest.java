@@ -31,7 +31,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests the edge's request counters. */
+/** Tests the node's request counters. */
 class TrafficTest {
     @TempDir Path folder;
 

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests what an edge serves while its wall clock, or that of its origin, is wrong. */
+/** Tests what a node serves while its wall clock, or that of its origin, is wrong. */
 class WrongClockTest {
 
     /** A page with a five-minute lifetime from an origin whose clock is years behind. */

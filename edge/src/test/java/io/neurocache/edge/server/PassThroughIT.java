@@ -56,7 +56,7 @@ class PassThroughIT {
     private static final String HOST = "shop.example";
     private static final String TOKEN = "abcXYZ019-_.!#$%&'*+^`|~";
 
-    /** The edge removes this field from headers, so it must not forward it as a trailer either. */
+    /** The node removes this field from headers, so it must not forward it as a trailer either. */
     private static final String FORGED_TRAILER = "x-real-ip: 192.0.2.1";
 
     /** Header lines that must be forwarded unchanged. */

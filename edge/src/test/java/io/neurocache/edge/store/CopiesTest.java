@@ -22,7 +22,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The slab has space for about 500 objects. Other edges own the keys that begin with "copy". */
+/** The slab has space for about 500 objects. Other nodes own the keys that begin with "copy". */
 class CopiesTest {
     private static final byte[] BODY = new byte[15_000];
 

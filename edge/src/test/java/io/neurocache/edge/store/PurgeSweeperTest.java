@@ -141,7 +141,7 @@ class PurgeSweeperTest {
         }
     }
 
-    /** After the restart, the edge no longer has a record of the purges. */
+    /** After the restart, the node no longer has a record of the purges. */
     @Test
     void purgeEffectsPersistAfterPurgesAreDropped() throws Exception {
         try (TaggedOrigin origin = TaggedOrigin.inMemory()) {

@@ -48,7 +48,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests how a staged upload is resolved, even if the edge that holds it is never notified. */
+/** Tests how a staged upload is resolved, even if the node that holds it is never notified. */
 @SuppressWarnings("NullAway.Init") // Initialized by open().
 @Tag("long")
 class StagedPutsTest {

@@ -66,7 +66,7 @@ public final class Call {
             socket.getOutputStream().write(content);
             isSent = true;
         } catch (IOException e) {
-            // This failure matters only if there is no response, because the edge may respond
+            // This failure matters only if there is no response, because the node may respond
             // before it has read the whole body.
             failure = e;
         }
@@ -186,7 +186,7 @@ public final class Call {
         isStalled = true;
     }
 
-    /** Closes the connection, and returns once the edge has noticed. */
+    /** Closes the connection, and returns once the node has noticed. */
     public void disconnect() {
         isStalled = false;
         socket.close();

@@ -221,9 +221,9 @@ public final class EdgeRig implements AutoCloseable {
     }
 
     /**
-     * By default, an edge asks the origin if the handshake with a peer takes a second, which
-     * happens on a busy machine. These timeouts still expire before those of the rig's client,
-     * because an edge may miss the last packet of a peer that a test stops.
+     * By default, a node asks the origin if the handshake with a peer takes a second, which happens
+     * on a busy machine. These timeouts still expire before those of the rig's client, because a
+     * node may miss the last packet of a peer that a test stops.
      */
     private static PeerOptions patientWithPeers() {
         Duration wait = Duration.ofSeconds(10);
@@ -269,7 +269,7 @@ public final class EdgeRig implements AutoCloseable {
         return (FakeCluster) cluster;
     }
 
-    /** Returns the address under which peers reach this edge. */
+    /** Returns the address under which peers reach this node. */
     public PeerAddress peerAddress() {
         return new PeerAddress(
                 "127.0.0.1",
@@ -278,10 +278,10 @@ public final class EdgeRig implements AutoCloseable {
     }
 
     /**
-     * Makes this edge accept requests from another edge, and returns the header line that the other
-     * edge must send.
+     * Makes this node accept requests from another node, and returns the header line that the other
+     * node must send.
      *
-     * @param routeHash the settings hash of the other edge's route
+     * @param routeHash the settings hash of the other node's route
      */
     public String expectPeer(long routeHash) {
         return expectPeer(edge, routeHash);

@@ -53,7 +53,7 @@ public final class FakeCluster implements Cluster {
 
     // ---- Methods that tests call.
 
-    /** Applies a purge from another edge. */
+    /** Applies a purge from another node. */
     public synchronized long apply(Purge purge) {
         return execute(purge).index();
     }
@@ -78,7 +78,7 @@ public final class FakeCluster implements Cluster {
         index++;
     }
 
-    /** Purges everything, as happens when an edge has missed purges. */
+    /** Purges everything, as happens when a node has missed purges. */
     public void missed() {
         apply(new Purge(Purge.Target.ALL, List.of(), false));
     }

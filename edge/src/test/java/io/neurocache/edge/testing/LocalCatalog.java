@@ -12,7 +12,7 @@ import java.util.function.LongFunction;
 import java.util.function.Supplier;
 
 /**
- * The catalog of an edge without peers: it lists only an upload that is the last entry of a {@link
+ * The catalog of a node without peers: it lists only an upload that is the last entry of a {@link
  * FakeCluster}. This class is thread-safe.
  */
 public final class LocalCatalog implements ObjectCatalog {

@@ -11,7 +11,7 @@ import java.util.stream.Collectors;
 public final class PeerSets {
     private PeerSets() {}
 
-    /** Creates a set of edges that are all in service, without a cluster ID. */
+    /** Creates a set of nodes that are all in service, without a cluster ID. */
     public static PeerSet of(int self, List<Peer> edges) {
         return new PeerSet(
                 self,

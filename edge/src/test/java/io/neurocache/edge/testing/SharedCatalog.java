@@ -10,7 +10,7 @@ import java.util.TreeSet;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Consumer;
 
-/** A catalog that the edges of a test share. Each PUT adds an entry. This class is thread-safe. */
+/** A catalog that the nodes of a test share. Each PUT adds an entry. This class is thread-safe. */
 public final class SharedCatalog {
     private record Entry(long size, Set<Integer> holders, long putIndex, long version) {}
 

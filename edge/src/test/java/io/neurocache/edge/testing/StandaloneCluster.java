@@ -9,7 +9,7 @@ import java.util.function.Consumer;
 import java.util.function.ToIntBiFunction;
 
 /**
- * A cluster of one edge, without a log: purges take effect immediately and the lease never expires.
+ * A cluster of one node, without a log: purges take effect immediately and the lease never expires.
  * This class is thread-safe.
  */
 public final class StandaloneCluster implements Cluster {

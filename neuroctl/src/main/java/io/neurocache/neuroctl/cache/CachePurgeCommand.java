@@ -20,8 +20,8 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /**
- * The {@code cache purge} command. It sends the purge to an edge (a node's HTTP server) rather than
- * to the Raft port, because only the edge knows the routes that map a URL to its cache keys.
+ * The {@code cache purge} command. It sends the purge to a node's HTTP port rather than to the Raft
+ * port, because only the HTTP server knows the routes that map a URL to its cache keys.
  */
 @Command(
         name = "cache purge",
@@ -33,7 +33,7 @@ import picocli.CommandLine.Parameters;
             "neuroctl cache purge --tag release-7 --tag release-8",
             "neuroctl cache purge --prefix https://example.com/img/ --dry-run"
         })
-@Action.Timeout("15s") // Lets the edge time out first and report what went wrong.
+@Action.Timeout("15s") // Lets the node time out first and report what went wrong.
 public final class CachePurgeCommand implements Action.OnEdge {
     @Parameters(
             paramLabel = "KEY",

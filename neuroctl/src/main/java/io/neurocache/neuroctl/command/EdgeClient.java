@@ -35,8 +35,8 @@ import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An HTTP client for a single edge (a node's HTTP server). Each request uses a new connection. A
- * token is sent to another host only over TLS, even if the address specifies {@code http://}.
+ * An HTTP client for a single node's HTTP port. Each request uses a new connection. A token is sent
+ * to another host only over TLS, even if the address specifies {@code http://}.
  *
  * <p>This class uses {@link HttpURLConnection} because it loads four times faster than {@code
  * java.net.http}. Instances are immutable.
@@ -56,13 +56,13 @@ public final class EdgeClient {
     // These properties must be set early, because the JDK reads them only when HttpURLConnection is
     // first used.
     static {
-        // Allow overriding Host, because a page request is sent to the edge's address but must name
+        // Allow overriding Host, because a page request is sent to the node's address but must name
         // the page's host.
         System.setProperty("sun.net.http.allowRestrictedHeaders", "true");
         // Never retry a POST automatically, because a purge or reload may have been applied even
         // though no response arrived.
         System.setProperty("sun.net.http.retryPost", "false");
-        // Disable keep-alive, because the edge could close an idle connection just as it is being
+        // Disable keep-alive, because the node could close an idle connection just as it is being
         // reused.
         System.setProperty("http.keepAlive", "false");
     }
@@ -81,7 +81,7 @@ public final class EdgeClient {
     /**
      * Creates a client without opening a connection.
      *
-     * @param address the edge's address, as HOST:PORT or as a URL
+     * @param address the node's address, as HOST:PORT or as a URL
      */
     EdgeClient(String address, Settings settings) throws CommandException {
         Matcher parts = ADDRESS.matcher(address.strip());
@@ -108,7 +108,7 @@ public final class EdgeClient {
     }
 
     /**
-     * Returns a client for a member's edge, as {@link #ofMember} does.
+     * Returns a client for a member's HTTP port, as {@link #ofMember} does.
      *
      * @throws CommandException if the member has no usable HTTP address
      */
@@ -120,8 +120,8 @@ public final class EdgeClient {
     }
 
     /**
-     * Returns a client for the edge of a cluster member. If neuroctl reaches the cluster through
-     * one node's admin API, as it does after a login, that node relays the requests.
+     * Returns a client for the HTTP port of a cluster member. If neuroctl reaches the cluster
+     * through one node's admin API, as it does after a login, that node relays the requests.
      *
      * @throws CommandException if the address is invalid or cannot be trusted with the token
      */
@@ -133,11 +133,11 @@ public final class EdgeClient {
     }
 
     /**
-     * Returns a client for the first edge whose health check shows a working connection to the
-     * cluster. If there is no such edge, falls back to any reachable edge, preferring one that has
+     * Returns a client for the first node whose health check shows a working connection to the
+     * cluster. If there is no such node, falls back to any reachable node, preferring one that has
      * not stalled. A single address is used without a health check.
      *
-     * @throws CommandException if an address is invalid or no edge can be reached
+     * @throws CommandException if an address is invalid or no node can be reached
      */
     public static EdgeClient firstHealthy(List<String> addresses, Settings settings)
             throws CommandException {
@@ -210,13 +210,13 @@ public final class EdgeClient {
         return scheme.equals("https://");
     }
 
-    /** Returns the address of the target edge as HOST:PORT. */
+    /** Returns the address of the target node as HOST:PORT. */
     public String address() {
         return member.isEmpty() ? edge.toString() : member;
     }
 
     /**
-     * Returns the base URL at which a browser can reach the edge.
+     * Returns the base URL at which a browser can reach the node.
      *
      * @throws IOException if the host name cannot be resolved
      */
@@ -311,9 +311,9 @@ public final class EdgeClient {
 
     /**
      * Requests a cached object. A page is requested with its own scheme and host. The first attempt
-     * for a page omits the token, because an edge that does not recognize the token would forward
-     * it to the origin. If the edge responds with 421 because its sites have dedicated listeners,
-     * the request is repeated with the token.
+     * for a page omits the token, because a node that does not recognize the token would forward it
+     * to the origin. If the node responds with 421 because its sites have dedicated listeners, the
+     * request is repeated with the token.
      *
      * @throws IOException if no response is received
      */
@@ -464,7 +464,7 @@ public final class EdgeClient {
         try {
             out = connection.getOutputStream();
         } catch (ProtocolException _) {
-            // The edge rejected the request early. The caller will see why from the status.
+            // The node rejected the request early. The caller will see why from the status.
             return;
         }
         // Leave the stream open after an error, because closing it would make a truncated body look
@@ -509,13 +509,12 @@ public final class EdgeClient {
     }
 
     /**
-     * An HTTP response from an edge. The connection is closed once the body has been read or
-     * closed.
+     * An HTTP response from a node. The connection is closed once the body has been read or closed.
      */
     public record Response(Endpoint edge, HttpURLConnection connection, int status) {
 
         /**
-         * Returns whether the edge itself responded with 421. A response from an origin would have
+         * Returns whether the node itself responded with 421. A response from an origin would have
          * a {@code Cache-Status} header.
          */
         private boolean isMisdirected() {
@@ -565,7 +564,7 @@ public final class EdgeClient {
         /**
          * Returns this response if its status is one of the expected values.
          *
-         * @throws CommandException if the status is unexpected, with the edge's error message and a
+         * @throws CommandException if the status is unexpected, with the node's error message and a
          *     matching exit code
          * @throws IOException if the error message cannot be read
          */

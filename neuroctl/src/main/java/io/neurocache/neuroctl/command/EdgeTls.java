@@ -30,11 +30,11 @@ import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509ExtendedTrustManager;
 
 /**
- * A socket factory for TLS connections to an edge (a node's HTTP server).
+ * A socket factory for TLS connections to a node's HTTP port.
  *
- * <p>The edge's certificate is accepted if it was issued by the cluster's CA, which is identified
+ * <p>The node's certificate is accepted if it was issued by the cluster's CA, which is identified
  * by the token or the cluster secret. Otherwise it must come from a trusted CA and be valid for the
- * requested host, which may differ from the edge's address. If the settings identify no CA, an edge
+ * requested host, which may differ from the node's address. If the settings identify no CA, a node
  * on this host may present any certificate, because the connection does not cross a network.
  */
 final class EdgeTls extends SSLSocketFactory {

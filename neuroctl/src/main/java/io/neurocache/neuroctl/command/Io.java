@@ -20,7 +20,7 @@ import java.util.function.Function;
 
 /**
  * The context in which a command runs. It provides the standard streams, the settings, and clients
- * for the Raft port and for the edges (the nodes' HTTP servers).
+ * for the Raft port and for the nodes' HTTP ports.
  *
  * @param out stdout, which is used only for data
  * @param err stderr, which is used for messages
@@ -204,7 +204,7 @@ public record Io(
     }
 
     /**
-     * Returns a client for the edge given by {@code --edge}, or for the first healthy edge by
+     * Returns a client for the node given by {@code --edge}, or for the first healthy node by
      * default.
      */
     public EdgeClient edge() throws IOException {
@@ -240,7 +240,7 @@ public record Io(
     }
 
     /**
-     * Returns a client for the edge given by {@code --edge}, or for the node on this host by
+     * Returns a client for the node given by {@code --edge}, or for the node on this host by
      * default. The addresses in the saved login are never used.
      *
      * @throws CommandException if no local node is found

@@ -28,9 +28,9 @@ import org.jspecify.annotations.Nullable;
  * environment variable, the saved login or the default.
  *
  * <p>If a URL is set, all requests go to that node's admin API. If endpoints are set, requests go
- * to those Raft ports and to the edges (HTTP servers) that they report. If neither is set, neuroctl
- * looks for a local node, first in {@code NEURO_DATA_DIR} or {@code /var/lib/neurocache} and then
- * among the running nodes that the current user has started.
+ * to those Raft ports and to the HTTP addresses that they report. If neither is set, neuroctl looks
+ * for a local node, first in {@code NEURO_DATA_DIR} or {@code /var/lib/neurocache} and then among
+ * the running nodes that the current user has started.
  *
  * <p>A Raft port accepts only a few kinds of requests without a credential. If the port belongs to
  * a {@link LocalNode}, all other requests are sent to that node's admin API with its token.
@@ -308,8 +308,8 @@ public final class Settings {
     }
 
     /**
-     * Returns the token to send to an edge, or an empty string if no token is available. If no
-     * token is configured, a local node's token is read from its data directory, provided that the
+     * Returns the token to send to a node, or an empty string if no token is available. If no token
+     * is configured, a local node's token is read from its data directory, provided that the
      * current user has access.
      *
      * @param resolved the address to which the request will be sent

@@ -37,22 +37,22 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps this edge's entries in the catalog up to date. The catalog is the replicated table that
- * records which edges hold the uploaded objects and the most popular cached objects.
+ * Keeps this node's entries in the catalog up to date. The catalog is the replicated table that
+ * records which nodes hold the uploaded objects and the most popular cached objects.
  *
- * <p>The edge does not report every response that it caches. Instead, keys are queued in the three
- * cases below, and each report describes what the slab (the edge's object store) holds under those
+ * <p>The node does not report every response that it caches. Instead, keys are queued in the three
+ * cases below, and each report describes what the slab (the node's object store) holds under those
  * keys when the report is sent.
  *
  * <ul>
  *   <li>An uploaded object is stored or removed. The change is reported promptly, because other
- *       edges use the catalog to find uploaded objects.
- *   <li>An object is among those with the most hits. The edges of a zone share a budget of {@value
- *       #MAX_LISTED} such keys per minute, so the delay between an edge's reports grows with the
- *       size of its last report and with the number of edges. {@linkplain LongUrls Long keys} are
+ *       nodes use the catalog to find uploaded objects.
+ *   <li>An object is among those with the most hits. The nodes of a zone share a budget of {@value
+ *       #MAX_LISTED} such keys per minute, so the delay between a node's reports grows with the
+ *       size of its last report and with the number of nodes. {@linkplain LongUrls Long keys} are
  *       never listed, because any client can create them.
- *   <li>The edge performs its once-a-minute review of the catalog. A review removes the entries for
- *       objects that the edge has evicted. If the edge has more than {@value #MAX_LISTED} entries,
+ *   <li>The node performs its once-a-minute review of the catalog. A review removes the entries for
+ *       objects that the node has evicted. If the node has more than {@value #MAX_LISTED} entries,
  *       the review removes the oldest ones too. The review also makes up for reports that were lost
  *       to a crash or a full queue.
  * </ul>
@@ -62,7 +62,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class CatalogReporter {
     /**
-     * The maximum number of objects that an edge lists in the catalog, not counting uploaded
+     * The maximum number of objects that a node lists in the catalog, not counting uploaded
      * objects. This is also the maximum number of keys in a report and the page size for reading
      * the catalog.
      */
@@ -142,7 +142,7 @@ public final class CatalogReporter {
     private final Map<String, Long> expiries = new HashMap<>();
 
     /**
-     * The keys of the uploaded objects that the last report declared lost on this edge. Once the
+     * The keys of the uploaded objects that the last report declared lost on this node. Once the
      * log has been applied up to {@link #reportedIndex}, the catalog shows whether other copies
      * remain.
      */
@@ -188,7 +188,7 @@ public final class CatalogReporter {
      * Creates a reporter that runs from the call to {@link #start} until the edge is closed.
      *
      * @param member this node's ID
-     * @param zoneSize supplies the number of edges in this zone, including this edge
+     * @param zoneSize supplies the number of nodes in this zone, including this node
      * @param nanoClock a monotonic clock in nanoseconds
      */
     public CatalogReporter(
@@ -346,7 +346,7 @@ public final class CatalogReporter {
     }
 
     /**
-     * Counts and logs the uploaded objects that no longer exist anywhere because this edge lost the
+     * Counts and logs the uploaded objects that no longer exist anywhere because this node lost the
      * last copy.
      */
     private void countLosses() {
@@ -415,8 +415,8 @@ public final class CatalogReporter {
     }
 
     /**
-     * Handles the entry for an object that no edge holds. The leader removes such entries, because
-     * edges do not report the copies that disappear when a node leaves or the whole cache is
+     * Handles the entry for an object that no node holds. The leader removes such entries, because
+     * nodes do not report the copies that disappear when a node leaves or the whole cache is
      * purged. An uploaded object stays listed for at least a week, in case a node that held it
      * rejoins, unless the object is expendable.
      */
@@ -452,7 +452,7 @@ public final class CatalogReporter {
     }
 
     /**
-     * Returns the object that this edge can offer to its peers under the key, or null if the object
+     * Returns the object that this node can offer to its peers under the key, or null if the object
      * is missing or is an expired upload.
      */
     private @Nullable StoredObject find(String key) {

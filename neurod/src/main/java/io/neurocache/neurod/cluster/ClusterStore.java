@@ -96,7 +96,7 @@ public record ClusterStore(ClusterAccess cluster) {
     }
 
     /**
-     * Waits until every edge has either applied all earlier writes or lost its lease (its
+     * Waits until every node has either applied all earlier writes or lost its lease (its
      * time-limited permission to serve from the cache). A purge provides exactly this guarantee, so
      * this method purges a key that is never cached. It may block for one lease duration in
      * addition to the request timeout.

@@ -4,7 +4,7 @@ import java.util.Optional;
 
 /**
  * Notifies the daemon when a Raft log entry changes the cluster's configuration or certificates,
- * and withholds new leases until the daemon has activated the change. A lease is the edge's
+ * and withholds new leases until the daemon has activated the change. A lease is the node's
  * time-limited permission to serve from its cache.
  *
  * <p>No change is reported as pending until the first lease arrives. Before that, the replicated

@@ -31,7 +31,7 @@ import org.slf4j.LoggerFactory;
  * Tracks the edges that are registered in the cluster's replicated state, and registers this node's
  * edge there so that peers can fetch from it. To register, the node sends an announcement that
  * contains the edge's address, key fingerprints, zone and cache size. The announcement is repeated
- * until the cluster has recorded it. An edge that starts with an empty cache says so, and announces
+ * until the cluster has recorded it. A node that starts with an empty cache says so, and announces
  * itself again when it has stored something. Its peers can therefore tell whether it may hold
  * objects whose keys move to them.
  *
@@ -56,15 +56,15 @@ public final class EdgeMembership {
     private volatile Set<Integer> unable = Set.of();
     private volatile PeerSet published = PeerSet.ALONE;
 
-    /** The address and key fingerprints that this edge announces. */
+    /** The address and key fingerprints that this node announces. */
     private record Own(HostPort address, List<ByteString> keys) {}
 
     /**
      * Creates the membership tracker for this node's edge.
      *
      * @param member this node's ID
-     * @param place this edge's zone and its cache size in bytes
-     * @param isEmpty tests whether this edge's cache is empty, and must not block
+     * @param place this node's zone and its cache size in bytes
+     * @param isEmpty tests whether this node's cache is empty, and must not block
      * @param peers receives the set of peers immediately and again after every change, and must not
      *     block
      */
@@ -91,7 +91,7 @@ public final class EdgeMembership {
         return members;
     }
 
-    /** Returns the IDs of the edges that are in service, grouped by zone and in ascending order. */
+    /** Returns the IDs of the nodes that are in service, grouped by zone and in ascending order. */
     public SortedMap<String, List<Integer>> zones() {
         SortedMap<String, List<Integer>> zones = new TreeMap<>();
         for (KnownEdge each : edges) {
@@ -103,16 +103,16 @@ public final class EdgeMembership {
         return zones;
     }
 
-    /** Returns the number of edges that are in service in this zone, which is always at least 1. */
+    /** Returns the number of nodes that are in service in this zone, which is always at least 1. */
     public int zoneSize() {
         return zones().getOrDefault(place.zone(), List.of(member)).size();
     }
 
     /**
-     * Announces this edge to the cluster without waiting for a reply.
+     * Announces this node to the cluster without waiting for a reply.
      *
-     * @param address the address at which peers can reach this edge
-     * @param keys the fingerprints of the keys with which this edge authenticates to its peers
+     * @param address the address at which peers can reach this node
+     * @param keys the fingerprints of the keys with which this node authenticates to its peers
      */
     public void announce(HostPort address, Set<KeyFingerprint> keys) {
         List<ByteString> fingerprints =
@@ -125,7 +125,7 @@ public final class EdgeMembership {
     }
 
     /**
-     * Announces a new host for this edge, keeping the same port. Does nothing before the first
+     * Announces a new host for this node, keeping the same port. Does nothing before the first
      * announcement.
      */
     public void moveTo(String host) {
@@ -141,12 +141,12 @@ public final class EdgeMembership {
         unable = Set.copyOf(members);
     }
 
-    /** Returns the edges of the other members. */
+    /** Returns the other members that have announced an HTTP address. */
     public PeerSet peers() {
         return published;
     }
 
-    /** Returns whether any edge in the cluster has announced a key with this fingerprint. */
+    /** Returns whether any node in the cluster has announced a key with this fingerprint. */
     public boolean hasKey(KeyFingerprint key) {
         ByteString bytes = ByteString.wrap(key.bytes());
         return edges.stream().anyMatch(each -> each.identity().fingerprints().contains(bytes));
@@ -156,7 +156,7 @@ public final class EdgeMembership {
         return edges.stream().anyMatch(each -> each.member() == member && each.isDrained());
     }
 
-    /** Announces that this edge is shutting down, so that peers stop sending requests to it. */
+    /** Announces that this node is shutting down, so that peers stop sending requests to it. */
     public void announceShutdown() {
         isShuttingDown = true;
         announce();
@@ -217,8 +217,8 @@ public final class EdgeMembership {
         List<PeerSet.Peer> others = new ArrayList<>();
         List<PeerSet.Peer> drained = new ArrayList<>();
         Set<KeyFingerprint> keys = new HashSet<>();
-        // Use the zone and cache size from the log even for this edge, because all edges must agree
-        // on which edge owns each key.
+        // Use the zone and cache size from the log even for this node, because all nodes must agree
+        // on which node owns each key.
         PeerSet.Place logged = place;
         for (KnownEdge each : edges) {
             PeerSet.Place its =

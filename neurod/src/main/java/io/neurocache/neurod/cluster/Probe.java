@@ -112,11 +112,11 @@ public record Probe(
     }
 
     /**
-     * The edge to which a probe is sent.
+     * The node to which a probe is sent.
      *
-     * @param keys the public keys with which the edge may identify itself. The set is empty for a
-     *     lost member whose keys the cluster no longer knows; such an edge is probed only over TCP,
-     *     and any key is accepted.
+     * @param keys the public keys with which the node may identify itself. The set is empty for a
+     *     lost member whose keys the cluster no longer knows; such a member is probed only over
+     *     TCP, and any key is accepted.
      */
     public record Destination(HostPort socket, Set<KeyFingerprint> keys) {
         @Override

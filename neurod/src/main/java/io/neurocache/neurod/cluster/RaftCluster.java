@@ -33,7 +33,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Implements the edge's view of the cluster on top of Raft. It submits purges, tracks the active
- * purges, and holds the edge's lease, which is its time-limited permission to serve from the cache.
+ * purges, and holds the node's lease, which is its time-limited permission to serve from the cache.
  * The {@link #listener} keeps this view up to date as the local Raft server applies log entries.
  *
  * <p>This class is thread-safe. The listener is called on Raft's event loop.
@@ -77,7 +77,7 @@ public final class RaftCluster implements Cluster {
     private volatile long appliedIndex;
 
     /**
-     * The log index up to which a peer must have applied purges before this edge may fetch from it.
+     * The log index up to which a peer must have applied purges before this node may fetch from it.
      * The index is raised before a purge is applied locally, so that the resulting miss cannot
      * fetch the purged object back from a lagging peer.
      */

@@ -24,7 +24,7 @@ public final class Shields {
      */
     public static String problem(Set<String> zones, Routes routes) {
         if (zones.isEmpty()) {
-            return ""; // No edge has announced itself yet.
+            return ""; // No node has announced itself yet.
         }
         List<Route> all = routes.all().stream().map(Routes.Listed::route).toList();
         String missing =

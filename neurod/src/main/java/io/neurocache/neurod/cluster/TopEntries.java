@@ -13,7 +13,7 @@ import java.util.function.ToDoubleFunction;
 
 /**
  * A single-use search for the highest-ranked entries in this node's replica of the catalog, the
- * table that records which edges hold which objects. The search runs on Raft's event loop and reads
+ * table that records which nodes hold which objects. The search runs on Raft's event loop and reads
  * only one page of entries per iteration, so that it does not delay other work.
  */
 public final class TopEntries {

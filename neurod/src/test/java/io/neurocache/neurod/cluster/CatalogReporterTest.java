@@ -341,7 +341,7 @@ class CatalogReporterTest {
         edge.pass(SECOND);
         commit(new EdgeRequest.Purge(1, EdgeRequest.Purge.Target.ALL, List.of(), false));
         afterListing = () -> supersede("a", 82);
-        // Advance the edge's log index, so that its report is newer than the second upload.
+        // Advance the node's log index, so that its report is newer than the second upload.
         while (edge.cluster().appliedIndex() <= state.appliedIndex()) {
             evict("b");
         }

@@ -97,7 +97,7 @@ class RaftClusterTest {
     }
 
     /**
-     * The edge and the cluster protocol do not depend on each other, so each defines these limits.
+     * The node and the cluster protocol do not depend on each other, so each defines these limits.
      */
     @Test
     void theEdgeSplitsPurgesAtTheLimitsOfTheProtocol() {

@@ -18,7 +18,7 @@ class TopEntriesTest {
             new CacheObject(1, ByteString.wrap(new byte[CacheObject.HASH_BYTES]), 0);
 
     /**
-     * Returns an entry whose key and hit count are the given number. No edge holds the odd-numbered
+     * Returns an entry whose key and hit count are the given number. No node holds the odd-numbered
      * entries.
      */
     private static CacheEntry entry(int number) {

@@ -120,7 +120,7 @@ class CatalogSlowIT {
     }
 
     /**
-     * Each node has served eight requests, and the third node another 20. Requests between edges do
+     * Each node has served eight requests, and the third node another 20. Requests between nodes do
      * not count.
      */
     private static void addsUpTheTraffic(NeurodCluster cluster) throws Exception {

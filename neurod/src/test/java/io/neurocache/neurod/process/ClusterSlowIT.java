@@ -101,7 +101,7 @@ class ClusterSlowIT {
             assertThat(health(last)).contains("\"reason\":\"no leader is known\"");
             last.await(() -> health(last).contains("\"no-leader"), "the problem is listed");
             assertEquals(200, last.get("/health").statusCode());
-            // Objects without an origin cannot be revalidated by a partitioned edge.
+            // Objects without an origin cannot be revalidated by a partitioned node.
             last.await(() -> status(last, "/cache/a") == 503, "the lease has expired");
             assertEquals(503, last.put("/cache/b", Bytes.of(2, 100)).statusCode());
         }

@@ -18,7 +18,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests what happens to cached objects on edges that join, leave or do not vote. */
+/** Tests what happens to cached objects on nodes that join, leave or do not vote. */
 class MembershipSlowIT {
     private static final Duration TIMEOUT = Duration.ofSeconds(20);
     private static final byte[] BODY = Bytes.of(7, 5_000);
@@ -82,7 +82,7 @@ class MembershipSlowIT {
 
             client.removeMember(4);
             again.await(() -> status(again, "/health") == 503, "n4 was removed");
-            // An edge outside the cluster serves no uploads.
+            // A node outside the cluster serves no uploads.
             again.await(() -> status(again, "/cache/mine") == 503, "the lease has expired");
             assertEquals(0, again.metric("held"));
             assertEquals(1, cluster.node(0).metric("held"));
@@ -108,7 +108,7 @@ class MembershipSlowIT {
             assertTrue(client.members().get(1).isDrained());
             assertArrayEquals(BODY, drained.get("/cache/a").body());
             awaitPut(cluster, drained, "/cache/b");
-            // Uploads are the only objects for which peers still ask a drained edge.
+            // Uploads are the only objects for which peers still ask a drained node.
             cluster.await(() -> isAt(cluster, "b", 2), () -> "n2 has reported b");
 
             awaitFromPeer(cluster, cluster.node(0), "/cache/b");
@@ -148,12 +148,12 @@ class MembershipSlowIT {
 
     /** Waits until a peer serves the object, which requires the peer list and the catalog. */
     private static void awaitFromPeer(NeurodCluster cluster, NeurodProcess node, String path) {
-        cluster.await(() -> status(node, path) == 200, () -> path + " comes from another edge");
+        cluster.await(() -> status(node, path) == 200, () -> path + " comes from another node");
     }
 
     /**
-     * Waits until no edge serves it. An edge that reported its copy during the purge stays in the
-     * catalog until it reports the removal. Until then, other edges try it and return 503.
+     * Waits until no node serves it. A node that reported its copy during the purge stays in the
+     * catalog until it reports the removal. Until then, other nodes try it and return 503.
      */
     private static void awaitGone(NeurodProcess node, String path) {
         node.await(
@@ -162,7 +162,7 @@ class MembershipSlowIT {
                     assertTrue(status == 404 || status == 503, () -> path + ": " + status);
                     return status == 404;
                 },
-                path + " is on no edge");
+                path + " is on no node");
     }
 
     private static boolean isAt(NeurodCluster cluster, String key, int member) {

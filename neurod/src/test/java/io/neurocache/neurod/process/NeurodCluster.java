@@ -308,8 +308,8 @@ final class NeurodCluster implements AutoCloseable {
     }
 
     /**
-     * Lets each edge fetch from all others, which requires an origin for {@code /warm/**}. A first
-     * connection may take longer than an edge waits for a peer.
+     * Lets each node fetch from all others, which requires an origin for {@code /warm/**}. A first
+     * connection may take longer than a node waits for a peer.
      */
     void connectPeers() throws IOException, InterruptedException {
         for (int node = 0; node < size(); node++) {
@@ -335,7 +335,7 @@ final class NeurodCluster implements AutoCloseable {
             Matcher filler =
                     FILLER.matcher(EdgeRig.status(client.send(request, BodyHandlers.discarding())));
             if (!filler.find() || !reached.add(filler.group(1))) {
-                // Slow down, so that these objects do not fill the slab while an edge is backing
+                // Slow down, so that these objects do not fill the slab while a node is backing
                 // off.
                 LockSupport.parkNanos(10 * POLL_NANOS);
             }

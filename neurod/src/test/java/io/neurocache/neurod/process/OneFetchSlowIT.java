@@ -39,8 +39,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * Clients of three edges request the same uncached objects in different orders, each order on all
- * edges at once. The origin must get one request per object.
+ * Clients of three nodes request the same uncached objects in different orders, each order on all
+ * nodes at once. The origin must get one request per object.
  *
  * <p>{@code -Dfetch.clients=300 -Dfetch.objects=1000} increases the load, {@code
  * -Dfetch.origin-ms=20} the latency of the origin.

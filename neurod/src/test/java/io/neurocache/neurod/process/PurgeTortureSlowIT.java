@@ -20,8 +20,8 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /**
  * Publishers update objects at an origin and purge them, or replace them with PUT, while readers
- * use every edge and nodes are killed, paused or disconnected. Once a purge or PUT is confirmed, no
- * edge may serve an older version. While it is pending, only the nodes that the 202 response listed
+ * use every node and nodes are killed, paused or disconnected. Once a purge or PUT is confirmed, no
+ * node may serve an older version. While it is pending, only the nodes that the 202 response listed
  * may do so.
  *
  * <p>{@code -Dpurge.seconds=600} runs longer, {@code -Dpurge.seed=N} repeats the faults of a run.

@@ -60,19 +60,19 @@ final class PurgeTraffic {
     private final AtomicBoolean isStopped = new AtomicBoolean();
     private volatile boolean isPublishing = true;
 
-    /** For each edge and key, the oldest version that the edge may serve. */
+    /** For each node and key, the oldest version that the node may serve. */
     private final List<AtomicIntegerArray> settled = new ArrayList<>();
 
-    /** For each key, the newest version that a response has acknowledged for any edge. */
+    /** For each key, the newest version that a response has acknowledged for any node. */
     private final AtomicIntegerArray committed = new AtomicIntegerArray(KEYS);
 
-    /** The edges that have confirmed a change since the last call to {@link #expectRecovery}. */
+    /** The nodes that have confirmed a change since the last call to {@link #expectRecovery}. */
     private final Set<Integer> confirming = ConcurrentHashMap.newKeySet();
 
-    /** The edges that have served a hit since the last call to {@link #expectRecovery}. */
+    /** The nodes that have served a hit since the last call to {@link #expectRecovery}. */
     private final Set<Integer> hitting = ConcurrentHashMap.newKeySet();
 
-    /** For each edge, the keys that it served as hits while the changes were paused. */
+    /** For each node, the keys that it served as hits while the changes were paused. */
     private final List<Set<Integer>> cachedKeys = new ArrayList<>();
 
     private final List<Future<?>> running = new ArrayList<>();
@@ -140,7 +140,7 @@ final class PurgeTraffic {
         this.isPublishing = isPublishing;
     }
 
-    /** Returns whether an edge has served half of the origin's objects as hits during a pause. */
+    /** Returns whether a node has served half of the origin's objects as hits during a pause. */
     boolean isWarm(int edge) {
         return cachedKeys.get(edge).size() >= FETCHED / 2;
     }
@@ -157,7 +157,7 @@ final class PurgeTraffic {
     }
 
     /**
-     * Returns whether every edge has confirmed a change and served a hit. Fails if a client has
+     * Returns whether every node has confirmed a change and served a hit. Fails if a client has
      * failed.
      */
     boolean hasRecovered() {
@@ -181,7 +181,7 @@ final class PurgeTraffic {
             for (int i = 0; i < READERS_PER_EDGE * nodes; i++) {
                 int edge = i % nodes;
                 SplittableRandom own = random.split();
-                // Reads of an upload wait while its PUT is pending, so one reader per edge skips
+                // Reads of an upload wait while its PUT is pending, so one reader per node skips
                 // the uploads.
                 int keys = i < nodes ? FETCHED : KEYS;
                 running.add(threads.submit(() -> read(edge, keys, own)));
@@ -256,7 +256,7 @@ final class PurgeTraffic {
     }
 
     /**
-     * Purges or puts until an edge confirms it. Returns false if the time is up first, or if the
+     * Purges or puts until a node confirms it. Returns false if the time is up first, or if the
      * publisher leaves a purge pending. It does so for half of the purges, so that new purges also
      * start in the middle of a fault.
      */
@@ -311,7 +311,7 @@ final class PurgeTraffic {
                 return false;
             }
         }
-        throw new AssertionError("no edge acknowledged a purge of " + name(key));
+        throw new AssertionError("no node acknowledged a purge of " + name(key));
     }
 
     private HttpRequest.Builder change(int edge, int key, int version, SplittableRandom random) {

@@ -124,7 +124,7 @@ final class SimulatedFaults {
                     .as("another fault named %s", scenario)
                     .isNull();
         }
-        // The simulation's edges and origin inject these faults themselves.
+        // The simulation's nodes and origin inject these faults themselves.
         faults.put("OLD_SLAB", () -> rollBack(victim, "slab"));
         faults.put("EVICTION", this::overfillCache);
         faults.put("ORIGIN_DOWN", this::stopOrigin);

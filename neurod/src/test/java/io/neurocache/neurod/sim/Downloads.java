@@ -18,7 +18,7 @@ import java.util.stream.IntStream;
 
 /**
  * Simulates clients that download more files than a slab can hold, and the server that has those
- * files. Their sizes include zero and the boundaries at which the edge changes how it stores or
+ * files. Their sizes include zero and the boundaries at which the node changes how it stores or
  * transfers a body. After the faults have stopped, this class checks the rule {@code BecomesAHit}.
  *
  * <p>The server also has a release, which it often replaces right after it has begun to send it. A
@@ -196,7 +196,7 @@ final class Downloads {
         throw new Violation("BecomesAHit", "n" + node + " does not cache " + file.path());
     }
 
-    /** Downloads a file, and waits until the edge has finished storing it. */
+    /** Downloads a file, and waits until the node has finished storing it. */
     private boolean isHit(int node, File file) {
         List<ResponseHead> responses = new ArrayList<>();
         download(node, file, responses::add);

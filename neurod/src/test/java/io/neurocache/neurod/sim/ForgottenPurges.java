@@ -6,10 +6,10 @@ import java.util.List;
 import java.util.function.LongConsumer;
 
 /**
- * Watches what the cluster tells one edge's cache, in order to know which uploads the edge was
+ * Watches what the cluster tells one node's cache, in order to know which uploads the node was
  * right to discard.
  *
- * <p>An edge whose last checkpoint is older than the cluster's purge history must discard every
+ * <p>A node whose last checkpoint is older than the cluster's purge history must discard every
  * object that predates the history. The simulation provokes this by shrinking the history from 256
  * MiB to a few hundred bytes. More recent uploads must survive.
  */

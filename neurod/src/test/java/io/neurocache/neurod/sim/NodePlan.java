@@ -9,12 +9,12 @@ import io.neurocache.raft.sim.SimRandom;
 import java.util.List;
 
 /**
- * The parameters of the edges and their clients in a run, drawn from its seed.
+ * The parameters of the nodes and their clients in a run, drawn from its seed.
  *
  * @param focus which faults are frequent
  * @param staleMillis {@code stale-when-partitioned} of the pages below /a/; 0 for the others
  * @param purgedNames the size of the table of active purges
- * @param loops the number of event loops of an edge
+ * @param loops the number of event loops of a node
  * @param pages the number of keys with an origin
  * @param uploads the number of keys without an origin, stored by PUT
  * @param readMillis the mean time between two bursts of reads

@@ -136,7 +136,7 @@ final class NodeSimulation implements Edges {
     }
 
     /**
-     * Runs a simulation with enough traffic for the edges to check their hits against the origin.
+     * Runs a simulation with enough traffic for the nodes to check their hits against the origin.
      *
      * @param counts receives the number of times that each kind of event occurred
      */
@@ -146,7 +146,7 @@ final class NodeSimulation implements Edges {
     }
 
     /**
-     * Runs a simulation in which the edges compress the responses that they store.
+     * Runs a simulation in which the nodes compress the responses that they store.
      *
      * @param counts receives the number of times that each kind of event occurred
      */
@@ -156,7 +156,7 @@ final class NodeSimulation implements Edges {
     }
 
     /**
-     * Runs a simulation in which the edges copy pages from each other. Odd seeds include {@link
+     * Runs a simulation in which the nodes copy pages from each other. Odd seeds include {@link
      * SiteVisitors}.
      *
      * @param counts receives the number of times that each kind of event occurred
@@ -184,7 +184,7 @@ final class NodeSimulation implements Edges {
         return counts;
     }
 
-    /** Returns edges without clients or faults of their own, for a test that provides both. */
+    /** Returns nodes without clients or faults of their own, for a test that provides both. */
     static NodeSimulation scripted(ServerSimulation simulation, long seed, Path directory) {
         NodeSimulation nodes =
                 new NodeSimulation(
@@ -329,7 +329,7 @@ final class NodeSimulation implements Edges {
         return confirmedIndex;
     }
 
-    /** Checks that an edge is not allowed to serve content that a confirmed purge has removed. */
+    /** Checks that a node is not allowed to serve content that a confirmed purge has removed. */
     void checkEdge(int id) {
         if (mayServeBefore(id, confirmedIndex)) {
             world().violated(
@@ -391,7 +391,7 @@ final class NodeSimulation implements Edges {
 
     @Override
     public void check(List<Integer> all) {
-        // Each step is followed by reads on all edges.
+        // Each step is followed by reads on all nodes.
         List<Integer> members = isLarge() ? List.of(all.getFirst()) : all;
         // A removed node may keep serving until its lease and its stale-when-partitioned period
         // have expired.
@@ -466,7 +466,7 @@ final class NodeSimulation implements Edges {
         LoggedErrors.assertNone();
     }
 
-    /** Waits until a response has arrived and its edge has no fetch in progress. */
+    /** Waits until a response has arrived and its node has no fetch in progress. */
     void awaitResponse(int id, String path, BooleanSupplier hasArrived) {
         simulation.await(
                 "n" + id + " does not serve " + path,
@@ -564,7 +564,7 @@ origins:
         return this;
     }
 
-    /** Sends the edges enough requests that they check their hits against the origin. */
+    /** Sends the nodes enough requests that they check their hits against the origin. */
     NodeSimulation withChecks() {
 
         hasChecks = true;
@@ -576,7 +576,7 @@ origins:
         return this;
     }
 
-    /** Lets the edges copy popular pages from each other. */
+    /** Lets the nodes copy popular pages from each other. */
     NodeSimulation withCopies() {
         hasCopies = true;
         return this;
@@ -649,7 +649,7 @@ origins:
         return losses + simulation.configurationIndex();
     }
 
-    /** Records a purge that an edge has applied. A PUT appears in the log as a purge of its key. */
+    /** Records a purge that a node has applied. A PUT appears in the log as a purge of its key. */
     void applied(long index, Purge purge) {
         lastPurgeIndex = Math.max(lastPurgeIndex, index);
         purge.names().forEach(name -> purgeIndexes.merge(name, index, Math::max));

@@ -22,7 +22,7 @@ final class Origin {
     /** The header that contains the page's version at the time of the response. */
     static final String VERSION = "X-Version";
 
-    /** The field with the log index that the edge had applied when it sent its request. */
+    /** The field with the log index that the node had applied when it sent its request. */
     static final String ASKED_INDEX = "X-Asked-Index";
 
     static final String PASSING = "passing";
@@ -49,7 +49,7 @@ final class Origin {
     }
 
     /**
-     * Returns headers from which an edge guesses the given lifetime, which is a tenth of the
+     * Returns headers from which a node guesses the given lifetime, which is a tenth of the
      * content's age.
      */
     static Fields suggestingLifetime(int seconds) {
@@ -126,7 +126,7 @@ final class Origin {
             fields.set("Date", HttpDate.format(PAST_MILLIS));
         }
         if (key.number() % 4 == 1 && !isFilm(key) && version % 3 != 0) {
-            // These versions expire on arrival, so that the edges see them unchanged often enough
+            // These versions expire on arrival, so that the nodes see them unchanged often enough
             // to serve them stale before the next purge.
             fields.add("Age", "1");
         }

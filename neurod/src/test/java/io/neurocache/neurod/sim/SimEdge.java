@@ -397,7 +397,7 @@ final class SimEdge implements EdgeEnvironment, EdgeClock {
                 worker("watchdog"));
     }
 
-    /** Hides the slab file until the edge has marked its disk as failed. */
+    /** Hides the slab file until the node has marked its disk as failed. */
     void failDisk() {
         Path hidden = disk.file().resolveSibling("hidden");
         NodeSimulation.unchecked(() -> Files.move(disk.file(), hidden));
@@ -423,7 +423,7 @@ final class SimEdge implements EdgeEnvironment, EdgeClock {
     }
 
     /**
-     * Returns whether the edge may serve, either under a lease or in the stale-when-partitioned
+     * Returns whether the node may serve, either under a lease or in the stale-when-partitioned
      * period.
      */
     boolean mayServe() {
@@ -434,7 +434,7 @@ final class SimEdge implements EdgeEnvironment, EdgeClock {
         return cluster.appliedIndex();
     }
 
-    /** Accepts a request; returns null if the edge does not listen yet. */
+    /** Accepts a request; returns null if the node does not listen yet. */
     @Nullable SimExchange accept(RequestHead request, String body, SimExchange.Receiver receiver) {
         ExchangeHandler serving = handler;
         if (serving == null) {
@@ -511,7 +511,7 @@ final class SimEdge implements EdgeEnvironment, EdgeClock {
     }
 
     /**
-     * Occasionally stalls the running thread. If the edge has missed a purge, the stall lasts until
+     * Occasionally stalls the running thread. If the node has missed a purge, the stall lasts until
      * it regains its lease.
      */
     private void stallSometimes(boolean awaitsLease) {

@@ -186,7 +186,7 @@ final class SimUpstreams implements OriginClient, PeerClient {
     }
 
     /**
-     * Returns whether a response is a peer's stored copy that is older than a purge that this edge
+     * Returns whether a response is a peer's stored copy that is older than a purge that this node
      * may have applied.
      */
     private boolean isOvertakenCopy(ResponseHead head) {

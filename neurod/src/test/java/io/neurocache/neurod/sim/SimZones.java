@@ -44,7 +44,7 @@ final class SimZones {
     private final int count;
     private final @Nullable String shield;
 
-    /** Whether the edges disagree about the weights and the shield. */
+    /** Whether the nodes disagree about the weights and the shield. */
     private boolean isConfused;
 
     private boolean wasConfused;
@@ -95,8 +95,8 @@ final class SimZones {
     }
 
     /**
-     * Returns an edge's view of what the cluster has published. While the edges disagree, each one
-     * overestimates the others' weights, and so believes that another edge is the owner. It also
+     * Returns a node's view of what the cluster has published. While the nodes disagree, each one
+     * overestimates the others' weights, and so believes that another node is the owner. It also
      * mistakes a random zone for the shield.
      */
     PeerSet view(PeerSet real) {
@@ -175,7 +175,7 @@ final class SimZones {
 
     // ---- After the faults have stopped.
 
-    /** Sets whether the edges disagree about the weights and the shield. */
+    /** Sets whether the nodes disagree about the weights and the shield. */
     void confuse(boolean confused) {
         isConfused = confused;
         wasConfused |= confused;
@@ -198,7 +198,7 @@ final class SimZones {
         Key key = newKey(0);
         round(members, key, id -> read(id, key));
         if (unserved > 0) {
-            world.violated("NoDeadlock", unserved + " edges do not serve " + key);
+            world.violated("NoDeadlock", unserved + " nodes do not serve " + key);
         }
         watched = null;
     }
@@ -226,7 +226,7 @@ final class SimZones {
         return bodiesFromPeers == 0 ? failure : failure + "a revalidation transfers bodies";
     }
 
-    /** Ages the cached responses, and waits one second for the edges to notice. */
+    /** Ages the cached responses, and waits one second for the nodes to notice. */
     void skip(long millis) {
         skippedMillis += millis;
         await(() -> false, 1_100 * World.MILLI);
@@ -254,9 +254,9 @@ final class SimZones {
     /**
      * Returns the zone of each request that the origin should get, in alphabetical order.
      *
-     * <p>The client that sends random requests sometimes drains an edge, and no peer asks a drained
-     * edge for a page. A zone whose edges are all drained therefore cannot be the shield, and has
-     * no owner that could combine the requests of its edges.
+     * <p>The client that sends random requests sometimes drains a node, and no peer asks a drained
+     * node for a page. A zone whose nodes are all drained therefore cannot be the shield, and has
+     * no owner that could combine the requests of its nodes.
      */
     private List<String> expectedZones(List<Integer> members) {
         List<String> inService =

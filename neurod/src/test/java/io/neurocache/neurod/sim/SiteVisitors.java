@@ -127,7 +127,7 @@ final class SiteVisitors {
         return rules;
     }
 
-    /** Checks a request of an edge, and returns the application's response. */
+    /** Checks a request of a node, and returns the application's response. */
     Origin.Response respond(RequestHead request) {
         if (request.target().equals("/")) {
             // The preset for Next.js polls the home page to check for a new build.

@@ -25,8 +25,8 @@ import java.util.zip.GZIPInputStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The clients: readers at every edge, publishers that change the origin and purge, and writers that
- * PUT and DELETE. Each confirmed change is followed by reads at every edge. Only 200, 201, 204 and
+ * The clients: readers at every node, publishers that change the origin and purge, and writers that
+ * PUT and DELETE. Each confirmed change is followed by reads at every node. Only 200, 201, 204 and
  * the 404 of a DELETE confirm a change for all nodes, while a 202 confirms a purge for the nodes
  * that it does not list. Single-threaded.
  */
@@ -135,7 +135,7 @@ final class Traffic {
         }
     }
 
-    /** Sends many reads to one edge, because it takes about a thousand hits to earn a check. */
+    /** Sends many reads to one node, because it takes about a thousand hits to earn a check. */
     private void readAsCrowd() {
         int node = anyNode();
         for (int i = 0; i < 600; i++) {
@@ -160,7 +160,7 @@ final class Traffic {
         return (visitor % 3 == 0 ? own.add("Cookie", "visitor=" + visitor) : own).build();
     }
 
-    /** Reads a key at every edge at once, and at one of them later. */
+    /** Reads a key at every node at once, and at one of them later. */
     private void probe(Key key) {
         for (int node = 1; node <= simulation.maxId(); node++) {
             read(node, key, _ -> {});
@@ -168,7 +168,7 @@ final class Traffic {
         readWithin(plan.leaseMillis(), anyNode(), key);
     }
 
-    /** Reads every page at an edge, soon. */
+    /** Reads every page at a node, soon. */
     void readAll(int node) {
         for (int page = 0; page < plan.pages(); page++) {
             readWithin(100, node, new Key(page, false));
@@ -275,7 +275,7 @@ final class Traffic {
     // ---- Publishers.
 
     /**
-     * Lets every edge fetch or validate a page, and purges it while the responses are on their way.
+     * Lets every node fetch or validate a page, and purges it while the responses are on their way.
      */
     private void raceWithFills(Key key) {
         boolean isSoft = random.chance(650);

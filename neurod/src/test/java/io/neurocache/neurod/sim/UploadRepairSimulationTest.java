@@ -363,9 +363,7 @@ class UploadRepairSimulationTest {
                 });
     }
 
-    /**
-     * Looks at an edge every millisecond, and fails if a copy follows the previous one too soon.
-     */
+    /** Looks at a node every millisecond, and fails if a copy follows the previous one too soon. */
     private final class PauseCheck implements Runnable {
         /** Allows for the sampling interval and for clocks that run fast. */
         private static final int TOLERANCE_MILLIS = 2;

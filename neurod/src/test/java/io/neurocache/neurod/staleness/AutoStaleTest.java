@@ -101,7 +101,7 @@ class AutoStaleTest {
         return rig.ask("GET", "example.com", path, fields);
     }
 
-    /** Lets the edge see a page unchanged several times, and leaves its copy just expired. */
+    /** Lets the node see a page unchanged several times, and leaves its copy just expired. */
     private void learn(String path) throws IOException {
         for (int i = 0; i < 4; i++) {
             getPath(path);

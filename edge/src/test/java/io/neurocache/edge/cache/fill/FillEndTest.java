@@ -209,7 +209,7 @@ class FillEndTest {
                                 EdgeRig.routes(origin.address()),
                                 edge -> new FakeCluster(edge::apply))) {
             rig.get("/a");
-            // Without a lease, the edge may have missed a purge, so it must not serve the stored
+            // Without a lease, the node may have missed a purge, so it must not serve the stored
             // response on an error.
             rig.cluster().loseLease(Long.MAX_VALUE);
             var first = rig.begin("/a");

@@ -135,7 +135,7 @@ class RequestBodyLengthTest {
     }
 
     /**
-     * After many cancellations, the edge normally keeps a request open until the origin responds.
+     * After many cancellations, the node normally keeps a request open until the origin responds.
      */
     @Test
     void discardsTheUnsentBodyOfAClientThatHasLeft() {

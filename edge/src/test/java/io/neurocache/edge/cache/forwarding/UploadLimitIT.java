@@ -36,7 +36,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** Tests how much of a request body reaches the origin if its length is not declared. */
 @Tag("long")
 class UploadLimitIT {
-    /** This limit exceeds the amount that the edge buffers before it contacts the origin. */
+    /** This limit exceeds the amount that the node buffers before it contacts the origin. */
     private static final int LIMIT = 200_000;
 
     @TempDir Path folder;

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests WebSockets and other tunnels through the edge. */
+/** Tests WebSockets and other tunnels through the node. */
 class WebSocketIT {
     private static final String ACCEPTED =
             "HTTP/1.1 101 Switching Protocols\r\nUpgrade: websocket\r\nConnection: Upgrade\r\n"
@@ -238,7 +238,7 @@ class WebSocketIT {
     }
 
     /**
-     * The data exceeds the socket buffers, so the edge has to wait for the half-closed side to read
+     * The data exceeds the socket buffers, so the node has to wait for the half-closed side to read
      * it.
      */
     @ParameterizedTest
@@ -343,7 +343,7 @@ class WebSocketIT {
                         return isStuck.get();
                     },
                     () -> "sent " + sent);
-            assertTrue(sent.get() < total / 2, "the edge has buffered " + sent);
+            assertTrue(sent.get() < total / 2, "the node has buffered " + sent);
             assertEquals(total, client.getInputStream().readAllBytes().length);
         }
     }

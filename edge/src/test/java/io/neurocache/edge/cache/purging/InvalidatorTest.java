@@ -31,7 +31,7 @@ class InvalidatorTest {
     private static final String FLOODER = "192.0.2.66";
     private static final String VISITOR = "192.0.2.1";
 
-    /** The names of this many pages exceed the 76 KiB that an edge may purge in six seconds. */
+    /** The names of this many pages exceed the 76 KiB that a node may purge in six seconds. */
     private static final int FLOOD = 400;
 
     private final FakeOrigin origin =
@@ -58,7 +58,7 @@ class InvalidatorTest {
         }
     }
 
-    /** An edge without peers purges only what it has stored. */
+    /** A node without peers purges only what it has stored. */
     private void change(String target, String address) throws IOException {
         rig.get(target);
         rig.send("POST", target, "x", "X-Forwarded-For", address);
@@ -79,7 +79,7 @@ class InvalidatorTest {
         rig.pass(Duration.ofSeconds(2));
         assertEquals(List.of(47), purgedNames().stream().map(String::length).toList());
 
-        // Cache the pages now, to simulate another edge that holds them when it applies the purge.
+        // Cache the pages now, to simulate another node that holds them when it applies the purge.
         Purge purge = rig.cluster().submitted().getFirst();
         for (String stored : List.of(target, target + "b", "/")) {
             rig.get(stored);

@@ -50,7 +50,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Tests large objects on a single edge. Closing the edge checks that no slices or origin calls have
+ * Tests large objects on a single node. Closing the edge checks that no slices or origin calls have
  * leaked.
  */
 class SlicesTest {

@@ -56,7 +56,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Edges 1 to 4 are in syd, 5 to 7 in fra and 8 in iad. The weights rank lower IDs first. */
+/** Nodes 1 to 4 are in syd, 5 to 7 in fra and 8 in iad. The weights rank lower IDs first. */
 class FetchPathTest {
     private static final List<String> ZONES =
             List.of("syd", "syd", "syd", "syd", "fra", "fra", "fra", "iad");

@@ -30,7 +30,7 @@ class PeerSetTest {
         return edges;
     }
 
-    /** Returns the edge that fetches a key: the only one without another edge ahead of it. */
+    /** Returns the node that fetches a key: the only one without another node ahead of it. */
     private static int fetcher(String key, int... members) {
         List<Integer> first = new ArrayList<>();
         for (int member : members) {

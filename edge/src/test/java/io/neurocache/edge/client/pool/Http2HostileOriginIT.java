@@ -30,7 +30,7 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests origins that violate HTTP/2 or abuse it to attack the edge. */
+/** Tests origins that violate HTTP/2 or abuse it to attack the node. */
 @Tag("long")
 class Http2HostileOriginIT {
     private static final int NO_ERROR = 0;

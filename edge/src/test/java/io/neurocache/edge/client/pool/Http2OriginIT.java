@@ -312,7 +312,7 @@ class Http2OriginIT {
         assertThat(chunked.await().text()).as(chunked::text).endsWith(" 3");
     }
 
-    /** The edge cannot rely on an announced limit, because nginx does not announce its own. */
+    /** The node cannot rely on an announced limit, because nginx does not announce its own. */
     @Test
     void largeHeadersDoNotShareAConnectionWithOrdinaryRequests() {
         OriginGroup group = group(false, Http2.ON);

@@ -64,7 +64,7 @@ class OrderedPutTest {
         rig.cluster().cutOff(new PendingNode(7, 8000, 0));
         Call get = rig.begin(PATH);
         rig.pass(Duration.ofSeconds(1));
-        assertFalse(get.isDone(), "another edge may still serve the old one");
+        assertFalse(get.isDone(), "another node may still serve the old one");
         assertFalse(put.isDone());
 
         held.answer().accept(done);
@@ -125,7 +125,7 @@ class OrderedPutTest {
         assertEquals(404, status(get));
     }
 
-    /** An edge without a lease may be about to join a cluster, which would empty its cache. */
+    /** A node without a lease may be about to join a cluster, which would empty its cache. */
     @Test
     void doesNotAssumeASingleEdgeWithoutALease() throws Exception {
         rig.send("PUT", PATH, "old");

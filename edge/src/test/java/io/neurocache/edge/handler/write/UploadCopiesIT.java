@@ -36,7 +36,7 @@ import org.junit.jupiter.params.Parameter;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Tests how uploads are replicated to a second edge, and how other edges locate them. */
+/** Tests how uploads are replicated to a second node, and how other nodes locate them. */
 @Tag("long")
 @ParameterizedClass
 @EnumSource(PeerTransport.class)
@@ -170,7 +170,7 @@ class UploadCopiesIT {
     void anUploadIsRejectedIfNoPeerCanBeReached() throws Exception {
         start(SMALL, SMALL);
         kill(2);
-        // With a lease, the edge would keep retrying for several seconds.
+        // With a lease, the node would keep retrying for several seconds.
         edge(1).cluster().loseLease(0);
 
         HttpResponse<String> put = edge(1).send("PUT", PATH, "new");

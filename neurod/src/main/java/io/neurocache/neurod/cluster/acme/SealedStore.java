@@ -113,7 +113,7 @@ final class SealedStore {
         store.delete(PREFIX + name);
     }
 
-    /** Writes a value and waits until it has been replicated to the edges. */
+    /** Writes a value and waits until it has been replicated to the nodes. */
     void publish(String name, String text) throws IOException, InterruptedException {
         write(name, text);
         store.awaitEdges();

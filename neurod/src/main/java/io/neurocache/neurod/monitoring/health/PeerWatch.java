@@ -306,8 +306,8 @@ final class PeerWatch {
     }
 
     /**
-     * Returns the members that were left out of a cluster recovery but whose edges still respond,
-     * each with a recent answer.
+     * Returns the members that were left out of a cluster recovery but whose HTTP ports still
+     * respond, each with a recent answer.
      */
     synchronized Map<Integer, Probe.Answer> runningLostMembers() {
         Map<Integer, Probe.Answer> running = new TreeMap<>();

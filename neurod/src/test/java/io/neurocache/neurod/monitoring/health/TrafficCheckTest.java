@@ -16,7 +16,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Checks the problems that are derived from an edge's traffic. */
+/** Checks the problems that are derived from a node's traffic. */
 class TrafficCheckTest {
 
     @Test

@@ -199,26 +199,26 @@ public final class RaftClient implements AutoCloseable {
     }
 
     /**
-     * Takes a member's edge (its HTTP cache) out of service until {@link #undrain} is called.
+     * Takes a member's HTTP cache out of service until {@link #undrain} is called.
      *
-     * @throws IOException if the edge is unknown, or if the request fails or times out
+     * @throws IOException if the node is unknown, or if the request fails or times out
      */
     public void drain(int member) throws IOException {
         call(Reply.Written.class, id -> new EdgeRequest.Drain(id, member, true));
     }
 
     /**
-     * Puts a drained edge back into service.
+     * Puts a drained member back into service.
      *
-     * @throws IOException if the edge is unknown, or if the request fails or times out
+     * @throws IOException if the node is unknown, or if the request fails or times out
      */
     public void undrain(int member) throws IOException {
         call(Reply.Written.class, id -> new EdgeRequest.Drain(id, member, false));
     }
 
     /**
-     * Asks edges to prefetch the named objects, and returns the log index of the request. An edge
-     * is free to ignore the request.
+     * Asks nodes to prefetch the named objects, and returns the log index of the request. A node is
+     * free to ignore the request.
      *
      * @param members the members that should prefetch the objects, or an empty list for all members
      * @throws IOException if the names are invalid, or if the request fails or times out

@@ -9,10 +9,10 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * An entry in the cluster's catalog. It records which edges (the members' HTTP caches) hold a copy
- * of an uploaded or frequently requested object.
+ * An entry in the cluster's catalog. It records which members hold a copy of an uploaded or
+ * frequently requested object.
  *
- * @param accessCount the number of hits that edges have reported
+ * @param accessCount the number of hits that nodes have reported
  * @param index the index of the latest log entry that recorded a copy of the object
  * @param putIndex the log index of the latest PUT, which replaced all copies, or 0 if the object
  *     was not uploaded
@@ -32,7 +32,7 @@ public record CacheEntry(
         List<Integer> edges,
         @JsonProperty("expendable") @Default boolean isExpendable) {
     /**
-     * The maximum number of edges in an entry. Adding another edge drops the edge with the lowest
+     * The maximum number of nodes in an entry. Adding another node drops the node with the lowest
      * ID.
      */
     public static final int MAX_EDGES = 64;

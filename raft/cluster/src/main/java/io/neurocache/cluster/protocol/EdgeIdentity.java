@@ -8,18 +8,18 @@ import io.neurocache.raft.wire.Encoded;
 import java.util.List;
 
 /**
- * The information that a member announces about its edge (its HTTP cache), so that other edges can
- * reach and authenticate that edge.
+ * The information that a member announces about its edge (its HTTP cache), so that other nodes can
+ * reach and authenticate it.
  *
  * @param address the edge's host:port address, used for both QUIC and TCP
  * @param fingerprints the SHA-256 hashes of the 1 to {@value #MAX_FINGERPRINTS} public keys that
- *     the edge may present, each {@value #FINGERPRINT_BYTES} bytes long
- * @param isDraining whether the edge is shutting down and should not receive new requests
- * @param zone the name of the edge's zone (a group of nearby nodes), or an empty string for the
+ *     the node may present, each {@value #FINGERPRINT_BYTES} bytes long
+ * @param isDraining whether the node is shutting down and should not receive new requests
+ * @param zone the name of the node's zone (a group of nearby nodes), or an empty string for the
  *     default zone
- * @param cacheBytes the size of the edge's cache, which determines the edge's share of the keys
+ * @param cacheBytes the size of the node's cache, which determines the node's share of the keys
  *     within the zone
- * @param isEmpty whether the edge started with an empty cache and has not stored anything since
+ * @param isEmpty whether the node started with an empty cache and has not stored anything since
  */
 public record EdgeIdentity(
         int member,

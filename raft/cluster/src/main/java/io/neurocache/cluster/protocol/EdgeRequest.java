@@ -14,14 +14,11 @@ import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A replicated write that affects the members' edges (their HTTP caches) or the objects that they
- * store.
- */
+/** A replicated write that affects the members' HTTP caches or the objects that they store. */
 public sealed interface EdgeRequest extends Request, Request.Write {
 
     /**
-     * Purges cached objects on every edge.
+     * Purges cached objects on every node.
      *
      * @param names the names to purge. Depending on the target, the list contains 1 to {@link
      *     Limits#MAX_PURGE_NAMES} keys or tags, contains a single prefix, or is empty to purge
@@ -122,17 +119,17 @@ public sealed interface EdgeRequest extends Request, Request.Write {
     }
 
     /**
-     * Reports which uploaded and frequently requested objects an edge holds. Only servers may send
+     * Reports which uploaded and frequently requested objects a node holds. Only servers may send
      * this request. If it is retried, its hits are counted twice.
      *
      * @param member the ID of the reporting member
-     * @param applied the log index that the edge had applied when it collected the report
-     * @param placed up to {@link Limits#MAX_PLACED} objects that the edge holds
-     * @param removed the keys of up to {@link Limits#MAX_PLACED} objects that the edge has evicted
+     * @param applied the log index that the node had applied when it collected the report
+     * @param placed up to {@link Limits#MAX_PLACED} objects that the node holds
+     * @param removed the keys of up to {@link Limits#MAX_PLACED} objects that the node has evicted
      *     or no longer reports
      * @param expired up to {@link Limits#MAX_PLACED} uploaded objects that have expired; the
-     *     cluster stops listing any edge as holding them
-     * @param lost the keys of up to {@link Limits#MAX_PLACED} uploaded objects that the edge has
+     *     cluster stops listing any node as holding them
+     * @param lost the keys of up to {@link Limits#MAX_PLACED} uploaded objects that the node has
      *     lost through a failure
      */
     @JsonTypeName("place")
@@ -201,7 +198,7 @@ public sealed interface EdgeRequest extends Request, Request.Write {
             members = Limits.checkMembers(members);
         }
 
-        /** Returns the purge that removes the object's old copies from every edge. */
+        /** Returns the purge that removes the object's old copies from every node. */
         public Purge purge() {
             return new Purge(id, Purge.Target.KEYS, List.of(placed.key()), false);
         }
@@ -225,9 +222,8 @@ public sealed interface EdgeRequest extends Request, Request.Write {
     }
 
     /**
-     * Drains a member's edge or puts it back into service. A drained edge receives no new requests
-     * from other edges and reports itself as unavailable to load balancers. The request is
-     * idempotent.
+     * Drains a member or puts it back into service. A drained member receives no new requests from
+     * other nodes and reports itself as unavailable to load balancers. The request is idempotent.
      *
      * @param member the ID of the member, whose edge must already have been announced
      */
@@ -240,7 +236,7 @@ public sealed interface EdgeRequest extends Request, Request.Write {
     }
 
     /**
-     * Asks edges to prefetch objects.
+     * Asks nodes to prefetch objects.
      *
      * @param keys the cache keys of 1 to {@link Limits#MAX_PURGE_NAMES} objects
      * @param members the members that should prefetch the objects, or an empty list for all members

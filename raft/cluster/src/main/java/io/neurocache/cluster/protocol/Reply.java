@@ -169,8 +169,8 @@ public sealed interface Reply {
      * A member of the cluster.
      *
      * @param edge the address of the member's edge (its HTTP cache), or an empty string
-     * @param isDrained whether an operator has taken the edge out of service
-     * @param zone the zone that the edge belongs to, or an empty string if it is in the default
+     * @param isDrained whether an operator has taken the node out of service
+     * @param zone the zone that the node belongs to, or an empty string if it is in the default
      *     zone or has not been announced yet
      */
     record Member(

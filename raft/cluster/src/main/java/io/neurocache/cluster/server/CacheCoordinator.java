@@ -96,8 +96,8 @@ final class CacheCoordinator {
     }
 
     /**
-     * Passes the current list of edges (the members' HTTP caches) to the local cache, after an edge
-     * or the membership has changed.
+     * Passes the current list of nodes to the local cache, after a node or the membership has
+     * changed.
      */
     void edgesChanged(KvStateMachine kv) {
         reportedEdgesVersion = kv.edges().version();
@@ -117,13 +117,13 @@ final class CacheCoordinator {
         }
     }
 
-    /** Returns whether the list of edges may have changed since it was last passed to the cache. */
+    /** Returns whether the list of nodes may have changed since it was last passed to the cache. */
     boolean hasNewEdges(KvStateMachine kv) {
         return kv.edges().version() != reportedEdgesVersion;
     }
 
     /**
-     * Reports the applied index to the cache, along with the list of edges if that list has
+     * Reports the applied index to the cache, along with the list of nodes if that list has
      * changed.
      */
     void applied(KvStateMachine kv) {

@@ -49,8 +49,8 @@ public interface CacheListener {
     boolean purged(KvPurge purge);
 
     /**
-     * Called with the addresses and public keys of the cluster's edges, after {@link #restored} and
-     * whenever they change. The local edge is included once it has announced itself.
+     * Called with the addresses and public keys of the cluster's nodes, after {@link #restored} and
+     * whenever they change. The local node is included once it has announced itself.
      */
     void edgesChanged(List<KnownEdge> edges);
 

@@ -68,7 +68,7 @@ final class PurgePacer {
     }
 
     /**
-     * Queues a server's purge. The cache is not consulted, because edges throttle their own purges.
+     * Queues a server's purge. The cache is not consulted, because nodes throttle their own purges.
      */
     void proposeForServer(EdgeRequest.Purge purge, ByteString command, PendingRequest request) {
         propose(purge, command, request, () -> true);

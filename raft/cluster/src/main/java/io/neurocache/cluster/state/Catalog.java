@@ -11,13 +11,12 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Records which edges (the members' HTTP caches) hold the uploaded objects and the most frequently
- * requested objects. The catalog is part of the replicated state and is stored in the same table as
- * the key-value data.
+ * Records which members hold the uploaded objects and the most frequently requested objects. The
+ * catalog is part of the replicated state and is stored in the same table as the key-value data.
  *
  * <p>The entry for an uploaded object specifies which version is current and where it is stored.
  * The number of such entries is bounded by the size of the caches. All other entries are only
- * hints, and each edge limits how many of them it reports.
+ * hints, and each node limits how many of them it reports.
  */
 final class Catalog {
     private final KvTable table;
@@ -37,7 +36,7 @@ final class Catalog {
     /** The part of the catalog's state that is not stored in the table. */
     record Position(long count, long clearedAt) {}
 
-    /** Returns the number of entries, including entries for objects that no edge holds anymore. */
+    /** Returns the number of entries, including entries for objects that no node holds anymore. */
     long count() {
         return count;
     }
@@ -75,7 +74,7 @@ final class Catalog {
 
     /**
      * Returns the entry for a cache key, or null if the key is not listed. The entry's list of
-     * edges may be empty.
+     * nodes may be empty.
      */
     @Nullable CacheEntry get(ByteString key) {
         KvEntry cell = table.get(CatalogCells.key(key));
@@ -182,7 +181,7 @@ final class Catalog {
         switch (purge.target()) {
             case KEYS -> purge.names().forEach(key -> drop(CatalogCells.key(key)));
             case ALL -> clearedAt = index;
-            // There is nothing to do here, because each edge reports the objects that it removes.
+            // There is nothing to do here, because each node reports the objects that it removes.
             case PREFIX, TAGS -> {}
         }
     }

@@ -17,10 +17,10 @@ import java.util.List;
  * <pre>
  * key     0x01, then the cache key; a key that is too long is shortened to a prefix and its SHA-256
  * value   size (8 bytes), hash (4), expires (8), access count (8), index and version of the PUT
- *         (8 each), number of edges (1), edge IDs (4 each), the full cache key if it was shortened
+ *         (8 each), number of nodes (1), node IDs (4 each), the full cache key if it was shortened
  * </pre>
  *
- * <p>The highest bit of the number of edges is set if the entry is expendable.
+ * <p>The highest bit of the number of nodes is set if the entry is expendable.
  */
 final class CatalogCells {
     static final byte MARK = 1;

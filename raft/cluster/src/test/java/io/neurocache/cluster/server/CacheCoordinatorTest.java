@@ -140,7 +140,7 @@ class CacheCoordinatorTest {
         assertEquals(ErrorCode.INVALID_REQUEST, assertInstanceOf(Reply.Failed.class, reply).code());
     }
 
-    /** Otherwise that edge would not announce itself again, and its peers would reject it. */
+    /** Otherwise that node would not announce itself again, and its peers would reject it. */
     @Test
     void reportsRemovalOfAnEdgeThatWasReadded() {
         RaftNode node = leader();

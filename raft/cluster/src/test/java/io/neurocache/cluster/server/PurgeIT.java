@@ -207,7 +207,7 @@ class PurgeIT {
                 EdgeRequest.Purge seen = cache.purges.get(purged.index());
                 assertEquals(List.of(ByteString.utf8("release-" + id)), seen.names());
             }
-            assertFalse(purged.found(), "no edge searches for a tag");
+            assertFalse(purged.found(), "no node searches for a tag");
         }
     }
 
@@ -338,7 +338,7 @@ class PurgeIT {
                         request(
                                 leader,
                                 id -> new EdgeRequest.Supersede(id, leader, put, 81, List.of())));
-        // The reply comes when every edge has applied it, so all servers know it by then.
+        // The reply comes when every node has applied it, so all servers know it by then.
         for (int id = 1; id <= 3; id++) {
             assertEquals(object, located(id, "a").object());
             assertEquals(List.of(leader), located(id, "a").edges());

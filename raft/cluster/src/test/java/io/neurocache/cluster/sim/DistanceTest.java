@@ -36,10 +36,10 @@ class DistanceTest {
     }
 
     private static void start(ServerSimulation simulation) {
-        // Keep the edges from changing their routes.
+        // Keep the nodes from changing their routes.
         simulation.edges().stopClients();
         simulation.hosts().forEach(SimHost::start);
-        simulation.await("some edges get no lease", 30, () -> isEveryEdgeLeased(simulation));
+        simulation.await("some nodes get no lease", 30, () -> isEveryEdgeLeased(simulation));
     }
 
     private static boolean isEveryEdgeLeased(ServerSimulation simulation) {

@@ -46,13 +46,11 @@ public interface Edges {
     /** Drops what the host of an edge has not synced. Its process has ended. */
     default void lostPower(int id) {}
 
-    /**
-     * Returns whether an edge holds a lease, although it has not applied the log up to an index.
-     */
+    /** Returns whether a node holds a lease, although it has not applied the log up to an index. */
     boolean isLeasedBefore(int id, long index);
 
     /**
-     * Works like {@link #isLeasedBefore}, but includes an edge that keeps serving after its lease
+     * Works like {@link #isLeasedBefore}, but includes a node that keeps serving after its lease
      * has expired.
      */
     default boolean mayServeBefore(int id, long index) {
@@ -65,6 +63,6 @@ public interface Edges {
     /** Stops the clients when the failures end. */
     default void stopClients() {}
 
-    /** Checks that the edges of these members work again, and what their clients saw. */
+    /** Checks that the nodes of these members work again, and what their clients saw. */
     default void check(List<Integer> members) {}
 }

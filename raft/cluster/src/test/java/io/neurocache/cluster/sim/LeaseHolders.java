@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Edges without a cache. Each knows up to which index it has applied purges, and when its lease
+ * Nodes without a cache. Each knows up to which index it has applied purges, and when its lease
  * ends. The simulation of whole nodes in {@code neurod} has the real ones. Single-threaded.
  */
 final class LeaseHolders implements Edges {
@@ -39,7 +39,7 @@ final class LeaseHolders implements Edges {
         this.random = SimRandom.of(simulation.plan().seed(), STREAM);
     }
 
-    /** Sets how long an edge wants to keep serving after its lease expires. */
+    /** Sets how long a node wants to keep serving after its lease expires. */
     void setStale(int id, Duration time) {
         chosenStaleNanos.put(id, time.toNanos());
     }
@@ -48,7 +48,7 @@ final class LeaseHolders implements Edges {
         return purged.getOrDefault(id, List.of());
     }
 
-    /** Sets whether the edges have applied the configuration. */
+    /** Sets whether the nodes have applied the configuration. */
     void setConfigured(boolean configured) {
         isConfigured = configured;
     }

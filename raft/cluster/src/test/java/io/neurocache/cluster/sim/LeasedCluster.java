@@ -22,7 +22,7 @@ import java.util.function.Consumer;
 import java.util.function.LongFunction;
 
 /**
- * Three real servers and a spare one in virtual time, with exact clocks and edges that store
+ * Three real servers and a spare one in virtual time, with exact clocks and nodes that store
  * nothing. Single-threaded.
  */
 final class LeasedCluster implements AutoCloseable {

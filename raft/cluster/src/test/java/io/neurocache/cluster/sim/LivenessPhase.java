@@ -7,7 +7,7 @@ import java.util.List;
 
 /**
  * The final phase of a run, after all faults have stopped. Within time limits there must be a
- * leader, each client must be served, each edge must hold a lease, and all members must reach the
+ * leader, each client must be served, each node must hold a lease, and all members must reach the
  * same state. Single-threaded.
  */
 final class LivenessPhase {
@@ -49,7 +49,7 @@ final class LivenessPhase {
         simulation.await("some clients are not served", SERVED_SECONDS, () -> served() > before);
         clients.forEach(RegisterClient::stop);
         simulation.await(
-                "some edges get no lease",
+                "some nodes get no lease",
                 CONVERGED_SECONDS,
                 () ->
                         simulation.hosts().stream().noneMatch(SimHost::isCutOff)

@@ -31,7 +31,7 @@ import io.neurocache.raft.store.StorageConfig;
  *     then, as the cluster may not lose another voter
  * @param damagesDisk whether one server's disk suffers {@link DiskCorruption}, with the same
  *     restriction
- * @param storesObjects whether edges report stored objects
+ * @param storesObjects whether nodes report stored objects
  * @param troubledSeconds the length of the first phase, in which anything may fail
  * @param cutSeconds how long all connections are cut at the end of that phase; 0 for none
  * @param absenceMillis the time after which the leader drops a node, if the hosts are {@link

@@ -192,7 +192,7 @@ public final class ServerSimulation implements AutoCloseable {
 
     private void awaitLeases() {
         await(
-                "some edges get no lease",
+                "some nodes get no lease",
                 30,
                 () ->
                         hosts.stream()
@@ -504,7 +504,7 @@ public final class ServerSimulation implements AutoCloseable {
         }
     }
 
-    /** Checks that an edge cannot serve content that has been reported as purged from it. */
+    /** Checks that a node cannot serve content that has been reported as purged from it. */
     void checkPurges(int id) {
         long index = confirmed.getOrDefault(id, 0L);
         if (edges.mayServeBefore(id, index)) {

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * <ul>
  *   <li>a client that sends every operation with random and boundary values
  *   <li>an operator who changes the members, transfers the leadership and takes snapshots
- *   <li>edges that purge up to 1,000 objects through any server, and report stored objects
+ *   <li>nodes that purge up to 1,000 objects through any server, and report stored objects
  * </ul>
  *
  * <p>Single-threaded.

@@ -114,7 +114,7 @@ class CatalogTest {
         put(3, 1, 1, "a");
         place(4, 2, 1, "a");
         put(6, 1, 2, "a");
-        // Both edges observed the object before the second PUT, but their reports arrive after it.
+        // Both nodes observed the object before the second PUT, but their reports arrive after it.
         place(7, 1, 5, 1, "a");
         place(8, 2, 4, 1, "a");
         tellGone(9, 1, 5, "a");
@@ -220,7 +220,7 @@ class CatalogTest {
         assertEquals(List.of(2), edges("b"));
         assertEquals(1, entry("b").accessCount());
         assertEquals(2, catalog.count());
-        // Any member may remove an entry without edges.
+        // Any member may remove an entry without nodes.
         remove(6, 3, "c");
         remove(7, 3, "b");
         assertEquals(1, catalog.count());
