@@ -18,6 +18,7 @@ import io.neurocache.edge.cache.purging.BuildWatcher;
 import io.neurocache.edge.cache.purging.Invalidator;
 import io.neurocache.edge.cache.purging.WritePurges;
 import io.neurocache.edge.cache.request.CacheRequest;
+import io.neurocache.edge.cache.request.StoredResponses;
 import io.neurocache.edge.cache.upstream.OriginProbe;
 import io.neurocache.edge.cache.upstream.PeerSet;
 import io.neurocache.edge.cache.upstream.UpstreamSelector;
@@ -124,6 +125,7 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
     private final Worker inspections;
     private final Refresher refresher;
     private final ReadAhead readAhead;
+    private final Auditor auditor;
     private final BuildWatcher builds;
     private final ObjectApi objectApi;
     private final RefusedPurges refusedPurges;
@@ -257,18 +259,21 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
                         allowance,
                         upstreams.origins(),
                         routes::get);
+        var stored = new StoredResponses(store, objects.variants());
+        auditor = new Auditor(context, stored, upstreams, inspections);
         var features =
                 new Cache.Features(
                         new WritePurges(context.clock(), invalidator, routes::get),
-                        (stored, forwarder) ->
+                        forwarder ->
                                 new Observer(
                                         context,
                                         stored,
                                         fills,
                                         hints,
+                                        changes,
                                         invalidator,
                                         forwarder,
-                                        new Auditor(context, stored, upstreams, inspections)),
+                                        auditor),
                         List.of(readAhead::requested));
         cache =
                 new Cache(
@@ -393,6 +398,7 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
         purgeNewTrials(previous, next);
         accessControl.setAwaitingConfiguration(next.equals(Routes.PENDING));
         cache.routesReplaced();
+        auditor.routesReplaced();
         counters.audit.routesReplaced(routes.get());
         refusedPurges.clear();
         originRefusals.clear();

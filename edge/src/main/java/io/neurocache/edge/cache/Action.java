@@ -4,7 +4,7 @@ package io.neurocache.edge.cache;
  * The ways to handle a request for which a stored response was found. {@link RequestRules} chooses
  * the action, and {@link Lookup} carries it out.
  */
-enum Action {
+public enum Action {
     /** Serve the stored response. */
     SERVE,
     /** Serve the response although it is stale. */
@@ -12,23 +12,11 @@ enum Action {
     /** Serve the response although it is stale, and validate it in the background. */
     SERVE_AND_REVALIDATE,
 
-    /** Do the same under {@code stale-while-revalidate: auto}, which has a budget. */
+    /**
+     * Do the same under {@code stale-while-revalidate: auto}, or {@link #VALIDATE} if the budget
+     * for that is used up.
+     */
     SERVE_AUTO_STALE,
-
-    /** Forward a hit to compare the origin's response with the stored one. Checks have a budget. */
-    CHECK,
-
-    /** Forward the request of a trial, and count it as a hit. */
-    OBSERVE_HIT,
-
-    /** Forward the request of a trial in place of {@link #SERVE_AND_REVALIDATE}. */
-    OBSERVE_STALE,
-
-    /** Forward the request of a trial in place of {@link #SERVE_AUTO_STALE}, on the same budget. */
-    OBSERVE_AUTO_STALE,
-
-    /** Forward the request of a trial, and count it as a miss. */
-    OBSERVE_MISS,
     /** Validate the response first. The stale response may still be served if the origin fails. */
     VALIDATE,
     /**

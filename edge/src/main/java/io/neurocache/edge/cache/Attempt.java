@@ -6,16 +6,15 @@ package io.neurocache.edge.cache;
  * @param earlier how many times the request has already waited, either for a fill (a shared
  *     upstream fetch) or for a backoff delay
  * @param hasWaitedForPrefetch whether the request has already waited for a prefetch
- * @param mayBeChecked whether the {@code HitChecker} may select the request for a check. Retries
- *     are not selected, so that checks never send a request's credentials twice.
+ * @param mayBeTakenOver whether the request is offered to the {@link Interceptor}. Retries are not
+ *     offered, so that a feature never sends a request's credentials a second time.
  */
-record Attempt(int earlier, boolean hasWaitedForPrefetch, boolean mayBeChecked) {
-    static final Attempt FIRST = new Attempt(0, false, /* mayBeChecked= */ true);
-    static final Attempt AFTER_FAILED_CHECK = new Attempt(0, false);
+record Attempt(int earlier, boolean hasWaitedForPrefetch, boolean mayBeTakenOver) {
+    static final Attempt FIRST = new Attempt(0, false, /* mayBeTakenOver= */ true);
 
     /** Creates the state for a retry. */
     Attempt(int earlier, boolean hasWaitedForPrefetch) {
-        this(earlier, hasWaitedForPrefetch, /* mayBeChecked= */ false);
+        this(earlier, hasWaitedForPrefetch, /* mayBeTakenOver= */ false);
     }
 
     boolean isFirst() {

@@ -6,7 +6,6 @@ import io.neurocache.edge.cache.fill.KeyHints;
 import io.neurocache.edge.cache.fill.OriginAllowance;
 import io.neurocache.edge.cache.forwarding.ChangeDetector;
 import io.neurocache.edge.cache.forwarding.Forwarder;
-import io.neurocache.edge.cache.forwarding.HitChecker;
 import io.neurocache.edge.cache.purging.Invalidator;
 import io.neurocache.edge.cache.request.CacheRequest;
 import io.neurocache.edge.cache.request.OriginLog;
@@ -43,7 +42,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
-import java.util.function.BiFunction;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
@@ -145,20 +144,20 @@ public final class Cache {
     private final Responder responder;
     private final Forwarder forwarder;
     private final SliceSource sliceSource;
-    private final HitChecker checker;
+    private final Interceptor interceptor;
     private final Lookup lookup;
     private final List<BiConsumer<Exchange, CacheRequest>> requestObservers;
 
     /**
      * The optional features, which the cache knows only through these interfaces.
      *
-     * @param checker creates the checker from the cache's own view of the store and its forwarder
+     * @param interceptor creates the interceptor, which may use the cache's forwarder
      * @param requestObservers see each request of a client after its lookup has started. They run
      *     on the exchange's event loop, and must not block.
      */
     public record Features(
             ChangeDetector changeDetector,
-            BiFunction<StoredResponses, Forwarder, HitChecker> checker,
+            Function<Forwarder, Interceptor> interceptor,
             List<BiConsumer<Exchange, CacheRequest>> requestObservers) {}
 
     /**
@@ -248,7 +247,7 @@ public final class Cache {
                                 exchange,
                                 request,
                                 attempt);
-        this.checker = features.checker().apply(stored, forwarder);
+        this.interceptor = features.interceptor().apply(forwarder);
         this.lookup =
                 new Lookup(
                         context,
@@ -263,7 +262,7 @@ public final class Cache {
                         responder,
                         slicedBodies,
                         errors,
-                        checker,
+                        interceptor,
                         misses);
     }
 
@@ -273,7 +272,6 @@ public final class Cache {
      */
     public void routesReplaced() {
         hints.routesReplaced();
-        checker.routesReplaced();
     }
 
     /**
@@ -357,9 +355,7 @@ public final class Cache {
                                 ? CacheStatus.Reason.REQUEST
                                 : CacheStatus.Reason.METHOD;
         exchange.missed(MissReason.UNCACHEABLE);
-        if (request.isObserved()) {
-            checker.bypassed(exchange, request, reason);
-        } else {
+        if (!interceptor.takesOver(exchange, request, reason)) {
             forwarder.forward(exchange, request, reason);
         }
     }

@@ -1,9 +1,7 @@
 package io.neurocache.edge.cache;
 
 import io.neurocache.base.InvariantViolation;
-import io.neurocache.edge.cache.RequestRules.AutoStale;
 import io.neurocache.edge.cache.RequestRules.LeaseRule;
-import io.neurocache.edge.cache.RequestRules.Mode;
 import io.neurocache.edge.cache.RequestRules.OriginState;
 import io.neurocache.edge.cache.RequestRules.Requester;
 import io.neurocache.edge.cache.RequestRules.Source;
@@ -12,7 +10,6 @@ import io.neurocache.edge.cache.fill.KeyHints;
 import io.neurocache.edge.cache.fill.KeyHints.Hint;
 import io.neurocache.edge.cache.fill.StaleResponse;
 import io.neurocache.edge.cache.fill.StaleResponse.Fallback;
-import io.neurocache.edge.cache.forwarding.HitChecker;
 import io.neurocache.edge.cache.purging.Invalidator;
 import io.neurocache.edge.cache.request.CacheRequest;
 import io.neurocache.edge.cache.request.Expiry;
@@ -47,6 +44,7 @@ import io.neurocache.edge.store.SelectedResponse;
 import io.neurocache.edge.store.StoredHead;
 import io.neurocache.edge.store.compression.Compressor;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -87,8 +85,12 @@ final class Lookup {
     private final Responder responder;
     private final SlicedBody.Factory slicedBodies;
     private final CacheErrors errors;
-    private final HitChecker checker;
+    private final Interceptor interceptor;
     private final Miss.Factory misses;
+
+    /** Looks up a request that the interceptor has given back, without offering it again. */
+    private final BiConsumer<Exchange, CacheRequest> resume =
+            (exchange, request) -> start(exchange, request, new Attempt(0, false));
 
     Lookup(
             EdgeContext context,
@@ -103,7 +105,7 @@ final class Lookup {
             Responder responder,
             SlicedBody.Factory slicedBodies,
             CacheErrors errors,
-            HitChecker checker,
+            Interceptor interceptor,
             Miss.Factory misses) {
         this.clock = context.clock();
         this.cluster = context.cluster();
@@ -121,7 +123,7 @@ final class Lookup {
         this.responder = responder;
         this.slicedBodies = slicedBodies;
         this.errors = errors;
-        this.checker = checker;
+        this.interceptor = interceptor;
         this.misses = misses;
     }
 
@@ -150,8 +152,8 @@ final class Lookup {
     /** Handles a request for which nothing is stored that its sender may get. */
     private void absent(
             Exchange exchange, CacheRequest request, Attempt attempt, Consumer<Miss> start) {
-        if (request.isObserved()) {
-            checker.miss(exchange, request);
+        if (attempt.mayBeTakenOver()
+                && interceptor.takesOver(exchange, request, CacheStatus.Reason.URI_MISS)) {
             return;
         }
         if (attempt.isFirst()) {
@@ -226,60 +228,15 @@ final class Lookup {
             action = adjust(action, requester, request);
         }
 
-        AutoStale auto =
-                RequestRules.isMerelyExpired(action, reuse, verdict, leased)
-                                && stalePolicy.allowsAutoStale(
-                                        exchange, request, directives, object)
-                        ? AutoStale.ALLOWED
-                        : AutoStale.DENIED;
-        action =
-                decide(
-                        exchange,
-                        request,
-                        object,
-                        action,
-                        auto,
-                        modeOf(exchange, request, attempt, object));
+        if (RequestRules.isMerelyExpired(action, reuse, verdict, leased)
+                && stalePolicy.allowsAutoStale(exchange, request, directives, object)) {
+            action = Action.SERVE_AUTO_STALE;
+        }
         perform(exchange, request, attempt, action, object, verdict, leaseDetail(leased, mayServe));
     }
 
-    private Mode modeOf(
-            Exchange exchange, CacheRequest request, Attempt attempt, ObjectRef object) {
-        if (request.isObserved()) {
-            return Mode.OBSERVING;
-        }
-        return attempt.mayBeChecked() && checker.isDue(exchange, request, object)
-                ? Mode.CHECKING
-                : Mode.SERVING;
-    }
-
     /**
-     * Asks the rules for the final action and claims its budget. If that fails, the rules decide
-     * again without that option.
-     */
-    private Action decide(
-            Exchange exchange,
-            CacheRequest request,
-            ObjectRef object,
-            Action base,
-            AutoStale auto,
-            Mode mode) {
-        Action action = RequestRules.forMode(base, auto, mode);
-        return switch (action) {
-            case CHECK ->
-                    checker.tryClaim(exchange, request)
-                            ? action
-                            : decide(exchange, request, object, base, auto, Mode.SERVING);
-            case SERVE_AUTO_STALE, OBSERVE_AUTO_STALE ->
-                    stalePolicy.tryCountAutoStale(exchange, request, object)
-                            ? action
-                            : RequestRules.forMode(base, AutoStale.DENIED, mode);
-            default -> action;
-        };
-    }
-
-    /**
-     * Carries out an action, taking ownership of the reference.
+     * Carries out an action unless the interceptor takes over, taking ownership of the reference.
      *
      * @param detail the detail to add to the {@code Cache-Status} of a hit, or an empty string
      */
@@ -291,32 +248,22 @@ final class Lookup {
             ObjectRef object,
             Verdict verdict,
             String detail) {
+        if (attempt.mayBeTakenOver()
+                && interceptor.takesOver(exchange, request, action, object, resume)) {
+            return;
+        }
         switch (action) {
             case SERVE, SERVE_STALE, SERVE_AND_REVALIDATE ->
                     hit(exchange, request, attempt, action, object, detail);
-            case SERVE_AUTO_STALE -> hit(exchange, request, attempt, action, object, AUTO_STALE);
-            // The fallback repeats the lookup, because the response may be purged in the meantime.
-            case CHECK ->
-                    checker.check(
-                            exchange,
-                            request,
-                            object,
-                            () -> start(exchange, request, Attempt.AFTER_FAILED_CHECK));
-            case OBSERVE_HIT -> checker.hit(exchange, request, object);
-            case OBSERVE_STALE, OBSERVE_AUTO_STALE -> checker.staleHit(exchange, request, object);
-            case OBSERVE_MISS -> {
-                object.close();
-                checker.miss(exchange, request);
-            }
-            case VALIDATE, REFETCH, REMOVE, REJECT, GATEWAY_TIMEOUT, BAD_GATEWAY -> {
-                countMiss(exchange, request, attempt, whyUnusable(verdict));
-                if (verdict == Verdict.CURRENT) {
-                    StoredHead head = object.head();
-                    exchange.missed(
-                            MissReason.EXPIRED, Obstacle.ofStale(head.fields(), head.freshness()));
+            case SERVE_AUTO_STALE -> {
+                if (stalePolicy.tryCountAutoStale(exchange, request, object)) {
+                    hit(exchange, request, attempt, action, object, AUTO_STALE);
+                } else {
+                    replace(exchange, request, attempt, Action.VALIDATE, object, verdict);
                 }
-                replace(exchange, request, attempt, action, object);
             }
+            case VALIDATE, REFETCH, REMOVE, REJECT, GATEWAY_TIMEOUT, BAD_GATEWAY ->
+                    replace(exchange, request, attempt, action, object, verdict);
         }
     }
 
@@ -494,7 +441,13 @@ final class Lookup {
             CacheRequest request,
             Attempt attempt,
             Action action,
-            ObjectRef object) {
+            ObjectRef object,
+            Verdict verdict) {
+        countMiss(exchange, request, attempt, whyUnusable(verdict));
+        if (verdict == Verdict.CURRENT) {
+            StoredHead head = object.head();
+            exchange.missed(MissReason.EXPIRED, Obstacle.ofStale(head.fields(), head.freshness()));
+        }
         if (action == Action.VALIDATE || action == Action.REFETCH) {
             Fallback fallback = action == Action.VALIDATE ? Fallback.ALLOWED : Fallback.FORBIDDEN;
             miss(exchange, request, attempt).fetch(new StaleResponse(object, fallback));

@@ -7,7 +7,6 @@ import static io.neurocache.edge.cache.Action.REJECT;
 import static io.neurocache.edge.cache.Action.REMOVE;
 import static io.neurocache.edge.cache.Action.SERVE;
 import static io.neurocache.edge.cache.Action.SERVE_AND_REVALIDATE;
-import static io.neurocache.edge.cache.Action.SERVE_AUTO_STALE;
 import static io.neurocache.edge.cache.Action.SERVE_STALE;
 import static io.neurocache.edge.cache.Action.VALIDATE;
 
@@ -17,12 +16,11 @@ import io.neurocache.edge.model.coherence.ActivePurges.Verdict;
 /**
  * Decides how to handle a request for which a stored response was found.
  *
- * <p>The decision is made in three stages. First, {@link #forResponse} considers the active purges,
+ * <p>The decision is made in two stages. First, {@link #forResponse} considers the active purges,
  * the HTTP caching rules and the lease (the node's time-limited permission to serve from its
  * cache). Then {@link #forRequester} adjusts the result for the requester and the origin's health.
  * The second stage changes {@link Action#SERVE} only when a peer is refreshing its copy, so
- * ordinary hits can skip that stage. Finally, {@link #forMode} applies {@code
- * stale-while-revalidate: auto}, checks and observe mode. Nothing overrides its result.
+ * ordinary hits can skip that stage.
  *
  * <p>All methods are pure functions: they do not read the clock, update counters or perform I/O.
  */
@@ -62,24 +60,6 @@ final class RequestRules {
          * recovered.
          */
         PROBE
-    }
-
-    /** Whether a request's hit is served or compared with the origin. */
-    enum Mode {
-        SERVING,
-        /** The {@code HitChecker} would like to check this request. */
-        CHECKING,
-        /** The site has {@code observe: on}. */
-        OBSERVING
-    }
-
-    /**
-     * Whether {@code stale-while-revalidate: auto} allows a {@linkplain #isMerelyExpired merely
-     * expired} response.
-     */
-    enum AutoStale {
-        ALLOWED,
-        DENIED
     }
 
     /** The properties of a request's sender that affect the decision. */
@@ -209,29 +189,6 @@ final class RequestRules {
      */
     static boolean isMerelyExpired(Action action, Reuse reuse, Verdict verdict, boolean isLeased) {
         return action == VALIDATE && reuse == Reuse.STALE && verdict == Verdict.CURRENT && isLeased;
-    }
-
-    /** Turns the result of {@link #forRequester} into the final action. */
-    static Action forMode(Action base, AutoStale auto, Mode mode) {
-        Action served = base == VALIDATE && auto == AutoStale.ALLOWED ? SERVE_AUTO_STALE : base;
-        return switch (mode) {
-            case SERVING -> served;
-            // Stale hits qualify too, because a page with a short lifetime may have no other hits.
-            case CHECKING ->
-                    served == SERVE || served == SERVE_AND_REVALIDATE || served == SERVE_AUTO_STALE
-                            ? Action.CHECK
-                            : served;
-            case OBSERVING -> observed(served);
-        };
-    }
-
-    private static Action observed(Action served) {
-        return switch (served) {
-            case SERVE, SERVE_STALE -> Action.OBSERVE_HIT;
-            case SERVE_AND_REVALIDATE -> Action.OBSERVE_STALE;
-            case SERVE_AUTO_STALE -> Action.OBSERVE_AUTO_STALE;
-            default -> Action.OBSERVE_MISS;
-        };
     }
 
     private static Action renewFor(Peer peer) {

@@ -149,30 +149,6 @@ class RequestRulesTest {
     }
 
     @ParameterizedTest
-    @CsvSource({
-        // base, auto, serving, checking, observing
-        "SERVE, ALLOWED DENIED, SERVE, CHECK, OBSERVE_HIT",
-        "SERVE_STALE, ALLOWED DENIED, SERVE_STALE, SERVE_STALE, OBSERVE_HIT",
-        "SERVE_AND_REVALIDATE, ALLOWED DENIED, SERVE_AND_REVALIDATE, CHECK, OBSERVE_STALE",
-        "VALIDATE, ALLOWED, SERVE_AUTO_STALE, CHECK, OBSERVE_AUTO_STALE",
-        "VALIDATE, DENIED, VALIDATE, VALIDATE, OBSERVE_MISS",
-        "REFETCH, ALLOWED DENIED, REFETCH, REFETCH, OBSERVE_MISS",
-        "REMOVE, ALLOWED DENIED, REMOVE, REMOVE, OBSERVE_MISS",
-        "REJECT, ALLOWED DENIED, REJECT, REJECT, OBSERVE_MISS",
-        "GATEWAY_TIMEOUT, ALLOWED DENIED, GATEWAY_TIMEOUT, GATEWAY_TIMEOUT, OBSERVE_MISS",
-        "BAD_GATEWAY, ALLOWED DENIED, BAD_GATEWAY, BAD_GATEWAY, OBSERVE_MISS",
-    })
-    void choosesTheActionForEachMode(
-            Action base, String autos, Action serving, Action checking, Action observing) {
-        for (String name : autos.split(" ", -1)) {
-            var auto = RequestRules.AutoStale.valueOf(name);
-            assertThat(RequestRules.Mode.values())
-                    .extracting(mode -> RequestRules.forMode(base, auto, mode))
-                    .containsExactly(serving, checking, observing);
-        }
-    }
-
-    @ParameterizedTest
     @EnumSource
     void autoAppliesOnlyToAnExpiredCopyThatIsLeasedAndNotPurged(Reuse reuse) {
         for (Verdict verdict : Verdict.values()) {

@@ -3,14 +3,16 @@ package io.neurocache.edge.cache.audit;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.neurocache.base.staleness.ContentKind;
+import io.neurocache.edge.cache.Action;
+import io.neurocache.edge.cache.Interceptor;
 import io.neurocache.edge.cache.fill.ActiveFills;
+import io.neurocache.edge.cache.fill.ChangeTracker;
 import io.neurocache.edge.cache.fill.FillRequest;
 import io.neurocache.edge.cache.fill.KeyHints;
 import io.neurocache.edge.cache.fill.KeyHints.Hint;
 import io.neurocache.edge.cache.fill.Outlook;
 import io.neurocache.edge.cache.fill.StaleResponse;
 import io.neurocache.edge.cache.forwarding.Forwarder;
-import io.neurocache.edge.cache.forwarding.HitChecker;
 import io.neurocache.edge.cache.forwarding.PassThrough;
 import io.neurocache.edge.cache.purging.Invalidator;
 import io.neurocache.edge.cache.request.CacheRequest;
@@ -41,6 +43,7 @@ import java.io.ByteArrayOutputStream;
 import java.util.Objects;
 import java.util.OptionalInt;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -55,7 +58,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>This class is thread-safe. Each request is handled on its exchange's event loop.
  */
-public final class Observer implements HitChecker {
+public final class Observer implements Interceptor {
     /**
      * How much of an HTML page counts toward the waiting time. Some applications send the headers
      * before they render the page, so the body must count too. Beyond this size, the time depends
@@ -67,13 +70,14 @@ public final class Observer implements HitChecker {
     private final StoredResponses stored;
     private final ActiveFills fills;
     private final KeyHints hints;
+    private final ChangeTracker changes;
     private final FetchPlanner planner;
     private final Invalidator invalidator;
     private final Forwarder forwarder;
     private final Auditor auditor;
 
     /** How a request would be handled if its route were not observed. */
-    private enum Plan {
+    enum Plan {
         /** Serve the stored response. */
         HIT,
         /** Serve a stale response, and revalidate it in the background. */
@@ -93,6 +97,7 @@ public final class Observer implements HitChecker {
             StoredResponses stored,
             ActiveFills fills,
             KeyHints hints,
+            ChangeTracker changes,
             Invalidator invalidator,
             Forwarder forwarder,
             Auditor auditor) {
@@ -100,6 +105,7 @@ public final class Observer implements HitChecker {
         this.stored = stored;
         this.fills = fills;
         this.hints = hints;
+        this.changes = changes;
         this.planner = new FetchPlanner(context.clock(), hints, fills);
         this.invalidator = invalidator;
         this.forwarder = forwarder;
@@ -107,38 +113,75 @@ public final class Observer implements HitChecker {
     }
 
     @Override
-    public boolean isDue(Exchange exchange, CacheRequest request, ObjectRef copy) {
-        return auditor.isDue(exchange, request, copy);
+    public boolean takesOver(
+            Exchange exchange,
+            CacheRequest request,
+            Action action,
+            ObjectRef copy,
+            BiConsumer<Exchange, CacheRequest> giveBack) {
+        if (request.isObserved()) {
+            observe(exchange, request, action, copy);
+            return true;
+        }
+        if (auditor.isDue(exchange, request, copy)
+                && isCheckable(action)
+                && auditor.tryClaim(exchange, request)) {
+            check(exchange, request, copy, () -> giveBack.accept(exchange, request));
+            return true;
+        }
+        return false;
     }
 
     @Override
-    public boolean tryClaim(Exchange exchange, CacheRequest request) {
-        return auditor.tryClaim(exchange, request);
+    public boolean takesOver(Exchange exchange, CacheRequest request, CacheStatus.Reason reason) {
+        if (!request.isObserved()) {
+            return false;
+        }
+        if (reason == CacheStatus.Reason.URI_MISS) {
+            forward(exchange, request, Plan.FETCH, OptionalInt.empty());
+        } else {
+            bypass(exchange, request, reason);
+        }
+        return true;
     }
 
-    @Override
-    public void routesReplaced() {
-        auditor.routesReplaced();
+    /**
+     * Returns whether a request with the given action may be checked. Stale hits qualify too,
+     * because a page with a short lifetime may have no other hits.
+     */
+    static boolean isCheckable(Action action) {
+        return action == Action.SERVE || planOf(action) == Plan.HIT_AND_FETCH;
     }
 
-    @Override
-    public void hit(Exchange exchange, CacheRequest request, ObjectRef object) {
-        forward(exchange, request, Plan.HIT, release(object));
+    static Plan planOf(Action action) {
+        return switch (action) {
+            case SERVE, SERVE_STALE -> Plan.HIT;
+            case SERVE_AND_REVALIDATE, SERVE_AUTO_STALE -> Plan.HIT_AND_FETCH;
+            case VALIDATE, REFETCH, REMOVE, REJECT, GATEWAY_TIMEOUT, BAD_GATEWAY -> Plan.FETCH;
+        };
     }
 
-    @Override
-    public void staleHit(Exchange exchange, CacheRequest request, ObjectRef object) {
-        forward(exchange, request, Plan.HIT_AND_FETCH, release(object));
+    /** Forwards the request of a trial, which spends the same budget as a served one would. */
+    private void observe(Exchange exchange, CacheRequest request, Action action, ObjectRef copy) {
+        Route route = Objects.requireNonNull(request.route());
+        boolean isOverBudget =
+                action == Action.SERVE_AUTO_STALE
+                        && !changes.tryCount(route, copy, exchange.visitor());
+        Plan plan = isOverBudget ? Plan.FETCH : planOf(action);
+        if (plan == Plan.FETCH) {
+            copy.close();
+            forward(exchange, request, plan, OptionalInt.empty());
+        } else {
+            forward(exchange, request, plan, release(copy));
+        }
     }
 
-    @Override
-    public void miss(Exchange exchange, CacheRequest request) {
-        forward(exchange, request, Plan.FETCH, OptionalInt.empty());
-    }
-
-    /** Leaves out the request's validators, because a 304 response cannot be compared. */
-    @Override
-    public void check(
+    /**
+     * Forwards a hit without its validators, because a 304 response cannot be compared.
+     *
+     * @param fallback serves the request if the origin fails or is slow to respond
+     */
+    private void check(
             Exchange exchange, CacheRequest request, ObjectRef object, Runnable fallback) {
         OptionalInt checksum = release(object);
         forwarder.forwardHit(
@@ -149,8 +192,7 @@ public final class Observer implements HitChecker {
                 fallback);
     }
 
-    @Override
-    public void bypassed(Exchange exchange, CacheRequest request, CacheStatus.Reason reason) {
+    private void bypass(Exchange exchange, CacheRequest request, CacheStatus.Reason reason) {
         forwarder.forward(
                 exchange,
                 request,
