@@ -88,9 +88,8 @@ final class Lookup {
     private final Interceptor interceptor;
     private final Miss.Factory misses;
 
-    /** Looks up a request that the interceptor has given back, without offering it again. */
-    private final BiConsumer<Exchange, CacheRequest> resume =
-            (exchange, request) -> start(exchange, request, new Attempt(0, false));
+    /** Refers to {@link #resume}. It is created only once, so that a hit does not allocate it. */
+    private final BiConsumer<Exchange, CacheRequest> giveBack = this::resume;
 
     Lookup(
             EdgeContext context,
@@ -147,6 +146,11 @@ final class Lookup {
         } else {
             absent(exchange, request, attempt, Miss::start);
         }
+    }
+
+    /** Looks up a request that the interceptor has given back, without offering it again. */
+    private void resume(Exchange exchange, CacheRequest request) {
+        start(exchange, request, new Attempt(0, /* hasWaitedForPrefetch= */ false));
     }
 
     /** Handles a request for which nothing is stored that its sender may get. */
@@ -249,7 +253,7 @@ final class Lookup {
             Verdict verdict,
             String detail) {
         if (attempt.mayBeTakenOver()
-                && interceptor.takesOver(exchange, request, action, object, resume)) {
+                && interceptor.takesOver(exchange, request, action, object, giveBack)) {
             return;
         }
         switch (action) {
