@@ -18,9 +18,7 @@ five minutes, and --before adds about three.
 import argparse
 import contextlib
 import http.client
-import json
 import os
-import socket
 import ssl
 import statistics
 import sys
@@ -32,7 +30,8 @@ from pathlib import Path
 
 sys.dont_write_bytecode = True
 import sites  # noqa: E402
-from sites import CPU, FORWARDED, JIT, ORIGIN_PORT, ROOT, THROUGHPUT, URL_NUMBERS, Ratio, Row, Server  # noqa: E402
+from launcher import NEUROD, form_cluster, is_listening  # noqa: E402
+from sites import CPU, FORWARDED, JIT, ORIGIN_PORT, THROUGHPUT, URL_NUMBERS, Ratio, Row, Server  # noqa: E402
 
 SMALL = Row("4 KB", "fill", "4k", 100, clients=16)
 LARGE = Row("1 MB", "fill", "1m", 12, clients=4, measures_throughput=True)
@@ -44,30 +43,22 @@ TRANSPORTS = {"http3": "HTTP/3", "tcp": "TCP"}
 STEPS = {"miss": 0, "first at another node": -1, "second": -1, "third": -1}
 
 
-def neurocache(nodes, name="NeuroCache", command=(ROOT / "bin/neurod",), cache_size="1g"):
-    members = [{"id": number, "raft": f"127.0.0.1:{node.port + 100}", "edge": f"127.0.0.1:{node.port + 200}"}
-               for number, node in enumerate(nodes, 1)]
-    for number, node in enumerate(nodes, 1):
-        node.name = name
-        node.run(*command, "--id", number, "--data-dir", node.home / "data", "--slab-size", cache_size,
-                 "--config", node.file("nodes.yaml", json.dumps({"nodes": members})),
-                 "--origins", sites.origins_file(node), "--limit=io-threads=1")
-    deadline = time.monotonic() + 120
-    while not all(map(is_ready, nodes)):
-        if time.monotonic() > deadline:
-            sys.exit(f"the cluster did not become ready:\n{(nodes[0].home / 'output').read_text()}")
-        time.sleep(0.5)
-        nodes[0].pin(sites.ALL_CORES)  # The warm-up moves the nodes back to one core.
+def neurocache(servers, name="NeuroCache", neurod=NEUROD, options=(), cache_size="1g"):
+    nodes = [server.node(*options, "--slab-size", cache_size, "--limit=io-threads=1",
+                         origins=sites.origins(server), neurod=neurod) for server in servers]
+    form_cluster(nodes)
+    for server, node in zip(servers, nodes):
+        server.name = name
+        node.spawn()
+    time.sleep(0.5)  # Let each JVM count its cores first.
+    servers[0].pin(sites.ALL_CORES)  # The warm-up moves the nodes back to one core.
+    wait_until_ready(servers, nodes)
 
 
-def is_ready(node):
-    """Returns whether a node serves the site, which it does only after all nodes have started."""
-    with socket.socket() as probe:
-        if probe.connect_ex(("127.0.0.1", node.port)) != 0:
-            return False
-    with contextlib.closing(http.client.HTTPConnection("127.0.0.1", node.port + 200, timeout=30)) as connection:
-        connection.request("GET", "/health/ready")
-        return connection.getresponse().status == 200
+def wait_until_ready(servers, nodes):
+    """Waits until every node serves the site, which it does only after all nodes have started."""
+    for server, node in zip(servers, nodes):
+        node.wait_until(lambda: is_listening(server.port) and node.is_ready())
 
 
 def nginx(nodes, cache_size):
@@ -90,7 +81,7 @@ def nginx(nodes, cache_size):
 def start(setup, cleanup, work, ports, core):
     nodes = [Server(cleanup, work, port, core) for port in ports]
     for node in nodes:
-        node.groups = nodes[0].groups  # Every node then reports the CPU time of the whole cluster.
+        node.programs = nodes[0].programs  # Every node then reports the CPU time of the whole cluster.
     setup(nodes)
     return nodes
 
@@ -148,12 +139,12 @@ def print_table(load, results, subjects):
 
 def setups(options):
     """Returns the functions that start the clusters."""
-    commands = {TRANSPORTS[each]: [options.bin / "neurod", "--peer-transport", each] for each in options.transports}
-    if options.before:
-        commands["before"] = [options.before / "neurod"]
     size = f"{(options.warm_up + options.rounds) * CACHE_MEBIBYTES_PER_ROUND}m"
-    return [*(partial(neurocache, name=name, command=command, cache_size=size) for name, command in commands.items()),
-            partial(nginx, cache_size=size)]
+    clusters = [partial(neurocache, name=TRANSPORTS[each], neurod=options.bin / "neurod",
+                        options=["--peer-transport", each]) for each in options.transports]
+    if options.before:
+        clusters.append(partial(neurocache, name="before", neurod=options.before / "neurod"))
+    return [partial(setup, cache_size=size) for setup in (*clusters, nginx)]
 
 
 def run(options, cleanup):

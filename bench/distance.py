@@ -19,7 +19,6 @@ import contextlib
 import fcntl
 import http.client
 import itertools
-import json
 import multiprocessing
 import os
 import random
@@ -40,7 +39,8 @@ from pathlib import Path
 sys.dont_write_bytecode = True
 import cluster  # noqa: E402
 import sites  # noqa: E402
-from sites import ALL_CORES, ORIGIN_PORT, ROOT, SIZES, URL_NUMBERS, Server  # noqa: E402
+from launcher import ROOT, form_cluster  # noqa: E402
+from sites import ALL_CORES, ORIGIN_PORT, SIZES, URL_NUMBERS, Server  # noqa: E402
 
 NEAR, FAR = "10.1.0.1", "10.1.0.2"
 TUNSETIFF, TUN_WITHOUT_HEADER = 0x400454CA, 0x1001
@@ -99,21 +99,18 @@ class Link:
 
 def start(cleanup, work, bin_directory, transport):
     """Starts two nodes, and waits until they fetch from each other."""
-    nodes = [Server(cleanup, work, next(PORTS), ALL_CORES) for _ in range(2)]
-    members = [{"id": number, "raft": f"{FAR}:{node.port + 100}", "edge": f"{FAR}:{node.port + 200}"}
-               for number, node in enumerate(nodes, 1)]
-    for number, node in enumerate(nodes, 1):
-        node.run(bin_directory / "neurod", "--id", number, "--data-dir", node.home / "data", "--slab-size", "2g",
-                 "--config", node.file("nodes.yaml", json.dumps({"nodes": members})),
-                 "--edge-listen", f"0.0.0.0:{node.port + 200}", "--raft-listen", f"0.0.0.0:{node.port + 100}",
-                 "--raft-secret-file", work / "secret", "--origins", sites.origins_file(node),
-                 "--limit=io-threads=1", NEURO_PEER_TRANSPORT=transport)
-    deadline = time.monotonic() + 120
-    while not (all(map(cluster.is_ready, nodes)) and all(try_transfer(nodes, "4k") for _ in range(20))):
-        if time.monotonic() > deadline:
-            sys.exit(f"the cluster did not become ready:\n{(nodes[0].home / 'output').read_text()}")
-        time.sleep(0.5)
-    return nodes
+    servers = [Server(cleanup, work, next(PORTS), ALL_CORES) for _ in range(2)]
+    nodes = [server.node("--slab-size", "2g", "--limit=io-threads=1", origins=sites.origins(server), address="0.0.0.0",
+                         neurod=bin_directory / "neurod", env={"NEURO_PEER_TRANSPORT": transport})
+             for server in servers]
+    for node in nodes:
+        node.member = {"edge": f"{FAR}:{node.api_port}", "raft": f"{FAR}:{node.raft_port}"}
+    form_cluster(nodes)
+    for node in nodes:
+        node.spawn()
+    cluster.wait_until_ready(servers, nodes)
+    nodes[0].wait_until(lambda: all(try_transfer(servers, "4k") for _ in range(20)))
+    return servers
 
 
 def try_transfer(nodes, size):
@@ -199,8 +196,6 @@ def run(options, cleanup):
     sites.prepare(work)
     for size, length in SIZES.items():
         (work / "files/fill" / size).write_bytes(os.urandom(length))
-    (work / "secret").touch(0o600)
-    (work / "secret").write_text(os.urandom(32).hex())
     sites.origin(Server(cleanup, work, ORIGIN_PORT, ALL_CORES))
     (check_paths if options.mtu else compare_transports)(options, work)
 

@@ -29,14 +29,15 @@ import ssl
 import statistics
 import subprocess
 import sys
-import tempfile
 import threading
 import time
 from pathlib import Path
 
-ROOT = Path(__file__).resolve().parent.parent
+sys.dont_write_bytecode = True
+import launcher  # noqa: E402
+from launcher import ROOT  # noqa: E402
+
 IDLE_SECONDS = 60
-START_TIMEOUT_SECONDS = 120
 CLIENTS = 10_000
 
 
@@ -55,18 +56,19 @@ class Origin(http.server.BaseHTTPRequestHandler):
         """Keeps the access log out of the results."""
 
 
-class Node:
-    """A node that keeps its data directory between runs."""
+class Node(launcher.Node):
+    """A node that serves one site with TLS, and keeps its data directory between runs."""
 
-    def __init__(self, options, work, origin_port):
-        self.bin, self.work, self.pid = options.bin, work, None
-        self.site_port, self.edge_port, self.raft_port = range(options.port, options.port + 3)
+    def __init__(self, options, origin_port):
+        super().__init__("--slab-size", "1g", "--drain-delay", "0s", "--origins", "origins.yaml",
+                         ports=(options.port + 1, options.port + 2), neurod=options.bin / "neurod")
+        self.site_port, self.common_command, work = options.port, self.command, self.home
         subprocess.run(
             ["openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes",
              "-subj", "/CN=localhost", "-addext", "subjectAltName=DNS:localhost", "-days", "90",
              "-keyout", work / "key.pem", "-out", work / "cert.pem"], check=True, capture_output=True)
         self.tls = ssl.create_default_context(cafile=work / "cert.pem")
-        (work / "origins.yaml").write_text(f"""
+        self.write("origins.yaml", f"""
             sites:
               - hosts: localhost
                 origin: http://127.0.0.1:{origin_port}
@@ -77,27 +79,14 @@ class Node:
     @contextlib.contextmanager
     def running(self, *arguments, java_options=""):
         """Starts the node, waits for its first cache hit, and stops it gracefully afterward."""
-        log = self.work / "log"
-        environment = os.environ | {
-            "XDG_STATE_HOME": str(self.work),
-            "NEURO_JAVA_OPTS": f"{os.environ.get('NEURO_JAVA_OPTS', '')} {java_options}"}
-        command = [self.bin / "neurod", "--origins", self.work / "origins.yaml", "--data-dir", self.work / "data",
-                   "--edge-listen", f"127.0.0.1:{self.edge_port}", "--raft-listen", f"127.0.0.1:{self.raft_port}",
-                   "--slab-size", "1g", "--drain-delay", "0s", *arguments]
-        deadline = time.monotonic() + START_TIMEOUT_SECONDS
-        with log.open("w") as output, subprocess.Popen(command, stdout=output, stderr=output, env=environment) as process:
-            self.pid = process.pid
-            try:
-                while not self.serves_hit():
-                    if process.poll() is not None or time.monotonic() > deadline:
-                        sys.exit(f"neurod did not serve a cache hit:\n{log.read_text()}")
-                    time.sleep(0.01)
-                yield
-            finally:
-                process.terminate()
+        self.command = [*self.common_command, *arguments]
+        self.env["NEURO_JAVA_OPTS"] = f"{os.environ.get('NEURO_JAVA_OPTS', '')} {java_options}"
+        self.launch(self.serves_hit)
+        yield
+        self.stop()
 
     def serves_hit(self):
-        client = http.client.HTTPSConnection("localhost", self.site_port, context=self.tls, timeout=START_TIMEOUT_SECONDS)
+        client = http.client.HTTPSConnection("localhost", self.site_port, context=self.tls, timeout=120)
         with contextlib.closing(client):
             try:
                 client.request("GET", "/image.png")
@@ -108,13 +97,13 @@ class Node:
 
     def cpu_seconds(self):
         """Returns the process's CPU time, including that of threads that have ended."""
-        clock = (~self.pid << 3) | 2  # This is the ID that clock_getcpuclockid(3) returns on Linux.
+        clock = (~self.process.pid << 3) | 2  # This is the ID that clock_getcpuclockid(3) returns on Linux.
         return time.clock_gettime(clock)
 
     def threads(self):
         """Returns the CPU seconds and the number of wakeups so far, both keyed by thread name and ID."""
         seconds, wakeups = collections.Counter(), collections.Counter()
-        for task in Path(f"/proc/{self.pid}/task").iterdir():
+        for task in Path(f"/proc/{self.process.pid}/task").iterdir():
             with contextlib.suppress(FileNotFoundError, ProcessLookupError):  # The thread may have just ended.
                 key = (task / "comm").read_text().strip(), task.name
                 seconds[key] = int((task / "schedstat").read_text().split()[0]) / 1e9
@@ -122,7 +111,7 @@ class Node:
         return seconds, wakeups
 
     def anonymous_mb(self):
-        return status_field(Path(f"/proc/{self.pid}"), "RssAnon") * 1024 / 1e6
+        return status_field(Path(f"/proc/{self.process.pid}"), "RssAnon") * 1024 / 1e6
 
 
 def status_field(process, name):
@@ -169,7 +158,7 @@ def load_generator(node, **settings):
     return [jdk_tool("java"), "-XX:+UseSerialGC", "-Xms1g", "-Xmx1g", "-Xmn900m", "-XX:+AlwaysPreTouch",
             "--enable-native-access=ALL-UNNAMED", "-cp", ROOT / "bench/target/bench/lib/*",
             "io.neurocache.bench.LoadGenerator", "target=neuro", f"server=127.0.0.1:{node.raft_port}", "op=put",
-            "keys=20000", f"pids={node.pid}", *(f"{name}={value}" for name, value in settings.items())]
+            "keys=20000", f"pids={node.process.pid}", *(f"{name}={value}" for name, value in settings.items())]
 
 
 def load(node, options):
@@ -182,7 +171,8 @@ def load(node, options):
             while clients.poll() is None:
                 memory.append(node.anonymous_mb())
                 if options.owners and len(memory) == options.warm_up + options.seconds:
-                    owners = subprocess.check_output([jdk_tool("jcmd"), str(node.pid), "VM.native_memory"], text=True)
+                    jcmd = [jdk_tool("jcmd"), str(node.process.pid), "VM.native_memory"]
+                    owners = subprocess.check_output(jcmd, text=True)
                 time.sleep(1)
             result = dict(field.split("=") for field in clients.stdout.read().split())
     if clients.returncode != 0:
@@ -215,8 +205,7 @@ def main():
     origin = http.server.ThreadingHTTPServer(("127.0.0.1", 0), Origin)
     threading.Thread(target=origin.serve_forever, daemon=True).start()
     for name in options.names:
-        with tempfile.TemporaryDirectory() as work:
-            node = Node(options, Path(work), origin.server_port)
+        with Node(options, origin.server_port) as node:
             with node.running():
                 time.sleep(1)  # The first run only creates the data directory and caches the object.
             measurements[name](node, options)

@@ -232,7 +232,7 @@ def run(options, cleanup):
     sites.prepare(work)
     first, second, *_ = sites.CORES
     os.sched_setaffinity(0, {second})
-    setups = [partial(sites.neurocache, name=name, command=[directory / "neurod"])
+    setups = [partial(sites.neurocache, name=name, neurod=directory / "neurod")
               for name, directory in (("NeuroCache", options.bin), ("before", options.before)) if directory]
     servers = []
     for port, setup in enumerate([*setups, partial(sites.nginx, evicts=True)], 8443):

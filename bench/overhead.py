@@ -30,8 +30,9 @@ import time
 from pathlib import Path
 
 sys.dont_write_bytecode = True
-from sites import ORIGIN_PORT, ROOT, Server  # noqa: E402
-from stale import NEUROCACHE_PORT, cache_metrics, enter_namespace, run_node  # noqa: E402
+from launcher import ROOT  # noqa: E402
+from sites import ORIGIN_PORT, Server  # noqa: E402
+from stale import NEUROCACHE_PORT, enter_namespace, run_node  # noqa: E402
 
 PAGES = 100
 PARAGRAPHS = 150  # This makes a page about 50 KB long.
@@ -121,17 +122,17 @@ def count_samples(recording):
         for sample in text.split("jdk.CPUTimeSample {") if "stackTrace" in sample)
 
 
-async def measure(server, origin, options):
+async def measure(node, origin, options):
     """Warms up the node, profiles it, and returns the cells of one row of the results."""
-    [pid] = server.groups
-    recording = server.home / "profile.jfr"
+    pid = node.process.pid
+    recording = node.home / "profile.jfr"
     with contextlib.closing(await asyncio.start_server(origin.serve, "127.0.0.1", ORIGIN_PORT)):
         await load(WARM_UP_HOST, WARM_UP_RATE, LIFETIME_SECONDS)
         jdk("jcmd", pid, "JFR.start", "name=cpu", "settings=none", "+jdk.CPUTimeSample#enabled=true",
             "+jdk.CPUTimeSample#stackTrace=true", "+jdk.CPUTimeSample#throttle=4ms")
-        before, origin.requests = await cache_metrics(), 0
+        before, origin.requests = node.metrics()["cache"], 0
         await load("localhost", options.rate, options.seconds)
-        after = await cache_metrics()
+        after = node.metrics()["cache"]
         jdk("jcmd", pid, "JFR.stop", "name=cpu", f"filename={recording}")
 
     hits, check_requests = (after[name] - before[name] for name in ("hits", "check_requests"))
@@ -157,8 +158,8 @@ def main():
         with contextlib.ExitStack() as cleanup:
             work = Path(cleanup.enter_context(tempfile.TemporaryDirectory()))
             server = Server(cleanup, work, NEUROCACHE_PORT, cores)
-            run_node(server, "https", {"localhost": site, WARM_UP_HOST: site})
-            cells = asyncio.run(measure(server, Origin(has_nonce), options))
+            node = run_node(server, "https", {"localhost": site, WARM_UP_HOST: site})
+            cells = asyncio.run(measure(node, Origin(has_nonce), options))
             print(f"| {name} | {' | '.join(cells)} |", flush=True)
 
 

@@ -14,10 +14,12 @@ import os
 import random
 import statistics
 import subprocess
-import tempfile
+import sys
 import threading
 import time
-from pathlib import Path
+
+sys.dont_write_bytecode = True
+from launcher import NEUROD, Node  # noqa: E402
 
 MIB = 1 << 20
 BODY = memoryview(os.urandom(64 * MIB))
@@ -68,16 +70,10 @@ class Origin(http.server.BaseHTTPRequestHandler):
 
 
 def start_node(cleanup, neurod, port, origin_port):
-    work = Path(cleanup.enter_context(tempfile.TemporaryDirectory()))
-    (work / "origins.yaml").write_text(f'origins: [{{ pattern: "**", origin: "http://127.0.0.1:{origin_port}" }}]')
+    origins = {"origins": [{"pattern": "**", "origin": f"http://127.0.0.1:{origin_port}"}]}
     # LRU admits every slice, so the files of earlier rounds do not affect the result.
-    command = (f"{neurod} --edge-listen 127.0.0.1:{port} --raft-listen 127.0.0.1:{port + 1} --slab-size 256m"
-               f" --eviction lru --data-dir {work}/data --origins {work}/origins.yaml")
-    process = cleanup.enter_context(subprocess.Popen(
-        command.split(), stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL, env=os.environ | {"NEURO_BUILD": "never"}))
-    cleanup.callback(process.terminate)
-    subprocess.run(f"curl -sf --retry 120 --retry-delay 1 --retry-connrefused http://127.0.0.1:{port}/health".split(),
-                   check=True, stdout=subprocess.DEVNULL)
+    node = Node("--slab-size", "256m", "--eviction", "lru", origins=origins, ports=(port, port + 1), neurod=neurod)
+    cleanup.enter_context(node).launch()
 
 
 def read(port, number, ranges):
@@ -97,7 +93,7 @@ def measure(origin, port, number, ranges):
 
 def main():
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    parser.add_argument("neurod", nargs="*", default=[Path(__file__).resolve().parent.parent / "bin/neurod"])
+    parser.add_argument("neurod", nargs="*", default=[NEUROD])
     parser.add_argument("--rounds", type=int, default=5, help="the number of rounds after one for warming up")
     parser.add_argument("--delays", type=int, nargs="+", default=[0, 30], help="the origin's delays in milliseconds")
     parser.add_argument("--port", type=int, default=9000, help="the origin's port; each build takes the next two")

@@ -12,15 +12,17 @@ import argparse
 import contextlib
 import http.server
 import itertools
-import os
 import re
-import socket
 import string
 import subprocess
+import sys
 import tempfile
 import threading
 import time
 from pathlib import Path
+
+sys.dont_write_bytecode = True
+from launcher import NEUROD, Node, Program, is_listening  # noqa: E402
 
 ORIGIN_SECONDS = 0.1
 CURL = "curl --silent --fail"
@@ -86,19 +88,8 @@ def make_media(media):
     run(f"{FFMPEG} -i film.mp4 -t 50 -c copy -seg_duration 1 film.mpd", cwd=media)
 
 
-def start(cleanup, command, is_ready, **options):
-    process = cleanup.enter_context(subprocess.Popen(command.split(), **options))
-    cleanup.callback(process.terminate)
-    deadline = time.monotonic() + 120
-    while not is_ready():
-        if process.poll() is not None or time.monotonic() > deadline:
-            raise SystemExit(f"could not start {command}")
-        time.sleep(0.1)
-
-
-def is_listening(port):
-    with socket.socket() as probe:
-        return probe.connect_ex(("127.0.0.1", port)) == 0
+def start(cleanup, command, is_ready, work):
+    cleanup.enter_context(Program(*command.split(), log=work / "output", cwd=work)).launch(is_ready)
 
 
 def start_nginx(cleanup, work, port, origin):
@@ -114,18 +105,13 @@ def start_nginx(cleanup, work, port, origin):
                 location / {{ proxy_pass http://origin; }}
             }}
         }}""")
-    start(cleanup, f"nginx -e stderr -p {work} -c nginx.conf", lambda: is_listening(port))
+    start(cleanup, f"nginx -e stderr -p {work} -c nginx.conf", lambda: is_listening(port), work)
 
 
-def start_node(cleanup, work, port, options):
-    (work / "origins.yaml").write_text(
-        f'origins: [{{ pattern: "**", origin: "http://127.0.0.1:{options.port}", prefetch: {options.prefetch} }}]')
-    start(cleanup,
-          f"{options.neurod} --edge-listen 127.0.0.1:{port} --raft-listen 127.0.0.1:{port + 1} --slab-size 256m"
-          f" --data-dir {work}/data --origins {work}/origins.yaml",
-          lambda: is_listening(port), stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL,
-          env=os.environ | {"NEURO_BUILD": "never"})
-    run(f"{CURL} --retry 30 http://127.0.0.1:{port}/health")
+def start_node(cleanup, port, options):
+    route = {"pattern": "**", "origin": f"http://127.0.0.1:{options.port}", "prefetch": options.prefetch}
+    node = Node("--slab-size", "256m", origins={"origins": [route]}, ports=(port, port + 1), neurod=options.neurod)
+    cleanup.enter_context(node).launch()
     run(f"{CURL} -Z --no-progress-meter --parallel-max 16 http://127.0.0.1:{port}/warm-up/files/[1-600]")
 
 
@@ -136,7 +122,7 @@ def measure(origin, command, port, prefix):
             for file in origin.media.glob("live*"):
                 file.unlink()
             start(cleanup, f"{FFMPEG} -re -i film.mp4 -t 30 -c copy -hls_time 1 -hls_flags temp_file live.m3u8",
-                  (origin.media / "live2.ts").exists, cwd=origin.media)
+                  (origin.media / "live2.ts").exists, origin.media)
         began = time.monotonic()
         run(command.replace("@", f"http://127.0.0.1:{port}/{prefix}"))
         seconds = time.monotonic() - began
@@ -146,7 +132,7 @@ def measure(origin, command, port, prefix):
 
 def main():
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    parser.add_argument("--neurod", default=Path(__file__).resolve().parent.parent / "bin/neurod")
+    parser.add_argument("--neurod", default=NEUROD)
     parser.add_argument("--prefetch", default="read-ahead", help="the value of the route's prefetch setting")
     parser.add_argument("--port", type=int, default=9000, help="the first of four free ports")
     parser.add_argument("--only", default="", help="a regular expression that selects clients by name")
@@ -159,7 +145,7 @@ def main():
         origin.media, origin.paths = work, []
         threading.Thread(target=origin.serve_forever, daemon=True).start()
         start_nginx(cleanup, work, options.port + 1, options.port)
-        start_node(cleanup, work, options.port + 2, options)
+        start_node(cleanup, options.port + 2, options)
         prefixes = map("".join, itertools.product(string.ascii_lowercase, repeat=2))
         print("| Client | nginx | NeuroCache | Speedup | Origin requests, nginx | NeuroCache | Extra |")
         print("|---|--:|--:|--:|--:|--:|--:|")

@@ -7,8 +7,11 @@ Build the project first.
 
 import argparse
 import csv
-import pathlib
 import subprocess
+import sys
+
+sys.dont_write_bytecode = True
+from launcher import NEUROD  # noqa: E402
 
 
 def replay(args, log, *options):
@@ -24,7 +27,7 @@ def main():
     parser.add_argument("logs", nargs="+", help="access logs or CSV traces")
     parser.add_argument("--ttl", default="10m", help="the lifetime of every response")
     parser.add_argument("--model", default="shipped", help="shipped, rate or a model file")
-    parser.add_argument("--neurod", default=pathlib.Path(__file__).resolve().parents[1] / "bin/neurod")
+    parser.add_argument("--neurod", default=NEUROD)
     args = parser.parse_args()
     for log in args.logs:
         for name, options in (("without auto", []), ("with auto", ["--stale-while-revalidate", "auto"])):

@@ -39,7 +39,9 @@ from functools import partial
 from html import escape
 from pathlib import Path
 
-ROOT = Path(__file__).resolve().parent.parent
+sys.dont_write_bytecode = True
+from launcher import NEUROD, ROOT, Node, Program, is_listening  # noqa: E402
+
 ORIGIN_PORT = 9000
 CORES = sorted(os.sched_getaffinity(0))
 ALL_CORES = ",".join(map(str, CORES))
@@ -123,7 +125,7 @@ class Server:
         self.cleanup, self.work, self.port, self.core = cleanup, work, port, core
         self.home = work / str(port)
         self.home.mkdir()
-        self.groups = set()
+        self.programs = []
         self.name = ""
         self.has_cache, self.has_h3, self.has_jit = True, False, False
         self.max_rounds = math.inf
@@ -136,26 +138,25 @@ class Server:
         return self.home / name
 
     def run(self, *command, port=None, **env):
-        with open(self.home / "output", "ab") as log:
-            process = subprocess.Popen(
-                ["taskset", "-c", str(self.core), *map(str, command)],
-                stdout=log, stderr=log, env=os.environ | env, start_new_session=True)
-        self.groups.add(process.pid)
-        self.cleanup.callback(stop, process)
-        deadline = time.monotonic() + 300
-        while port is not None:
-            with socket.socket() as probe:
-                if probe.connect_ex(("127.0.0.1", port)) == 0:
-                    return
-            if process.poll() is not None or time.monotonic() > deadline:
-                sys.exit(f"{command[0]} did not start:\n{(self.home / 'output').read_text()}")
-            time.sleep(0.1)
+        """Starts a program, and waits until it listens on the port, if one is given."""
+        program = self.add(Program(*command, log=self.home / "output", env=env))
+        program.launch(lambda: port is None or is_listening(port))
+
+    def node(self, *options, **settings):
+        """Returns a node that has not started yet. Its API port is 200 above the server's, and its Raft port 100."""
+        return self.add(Node(*options, ports=(self.port + 200, self.port + 100), **settings))
+
+    def add(self, program):
+        program.prefix = ["taskset", "-c", self.core]
+        self.programs.append(self.cleanup.enter_context(program))
+        self.cleanup.callback(program.kill)
+        return program
 
     def pids(self):
-        pids = []
+        pids, sessions = [], {program.process.pid for program in self.programs}
         for pid in map(int, filter(str.isdigit, os.listdir("/proc"))):
             with contextlib.suppress(ProcessLookupError):  # The process may have just exited.
-                if os.getsid(pid) in self.groups:
+                if os.getsid(pid) in sessions:
                     pids.append(pid)
         return pids
 
@@ -205,12 +206,6 @@ class Server:
         return sum(int(re.search(r"Pss_Anon: *(\d+)", text)[1]) for text in self.read("smaps_rollup")) * 1024 / 1e6
 
 
-def stop(process):
-    with contextlib.suppress(ProcessLookupError):  # The process may have failed to start.
-        os.killpg(process.pid, signal.SIGKILL)
-    process.wait()
-
-
 def jdk_tool(name):
     return f"{output(ROOT / 'bin/find-jdk').strip()}/bin/{name}"
 
@@ -223,7 +218,8 @@ def attach_agent(server):
         subprocess.run([jdk_tool("javac"), "-d", classes, ROOT / "bench/JvmCounts.java"], check=True)
         subprocess.run([jdk_tool("jar"), "cfm", jar, manifest, "-C", classes, "."], check=True)
     server.agent_port = server.port + 300
-    subprocess.run([jdk_tool("jcmd"), str(*server.groups), "JVMTI.agent_load", jar, str(server.agent_port)],
+    [program] = server.programs
+    subprocess.run([jdk_tool("jcmd"), str(program.process.pid), "JVMTI.agent_load", jar, str(server.agent_port)],
                    check=True, stdout=subprocess.DEVNULL)
 
 
@@ -276,23 +272,21 @@ def origin(server):
         }}""")
 
 
-def origins_file(server):
-    return server.file("origins.yaml", f"""
+def origins(server):
+    return f"""
         sites:
           - hosts: localhost
             origin: http://127.0.0.1:{ORIGIN_PORT}
             cert: {server.work}/cert.pem
             key: {server.work}/key.pem
             routes: [{{ path: "/off/**", cache: off }}]
-        listen: [{{ https: "0.0.0.0:{server.port}" }}]""")
+        listen: [{{ https: "0.0.0.0:{server.port}" }}]"""
 
 
-def neurocache(server, name="NeuroCache", command=("neurod",), cache_size="2g"):
+def neurocache(server, name="NeuroCache", neurod=NEUROD, options=(), cache_size="2g"):
     server.name, server.has_h3, server.has_jit = name, True, True
-    nodes = server.file("nodes.yaml", f"""
-        nodes: [{{ id: 1, raft: "127.0.0.1:{server.port + 100}", edge: "127.0.0.1:{server.port + 200}" }}]""")
-    server.run(*command, "--id", 1, "--config", nodes, "--origins", origins_file(server),
-               "--data-dir", server.home / "data", "--slab-size", cache_size, port=server.port)
+    node = server.node(*options, "--slab-size", cache_size, origins=origins(server), neurod=neurod)
+    node.launch(partial(is_listening, server.port))
 
 
 def nginx(server, cache_size="2g", evicts=False):
@@ -376,11 +370,11 @@ PEERS = {each.__name__: each for each in (nginx, netty, varnish, caddy)}
 
 def setups(options):
     """Returns the functions that start the servers. The first server is the baseline for comparisons."""
+    ours = partial(neurocache, neurod=options.bin / "neurod")
     if options.loops:
-        return [partial(neurocache, name=f"io-threads={count}", command=["neurod", f"--limit=io-threads={count}"])
-                for count in (1, 2)]
-    before = [partial(neurocache, name="before", command=[options.before / "neurod"])] if options.before else []
-    return [neurocache, *before, *(PEERS[name] for name in options.peers)]
+        return [partial(ours, name=f"io-threads={count}", options=[f"--limit=io-threads={count}"]) for count in (1, 2)]
+    before = [partial(neurocache, name="before", neurod=options.before / "neurod")] if options.before else []
+    return [ours, *before, *(PEERS[name] for name in options.peers)]
 
 
 def queries(row, number):
@@ -753,7 +747,7 @@ def parse_options(parser):
         parser.error(f"--rounds must be at least {MIN_ROUNDS}")
     if len(CORES) < 2:
         sys.exit("this benchmark requires at least two CPU cores")
-    os.environ["PATH"] = f"{options.bin}:{os.environ['PATH']}:/usr/sbin"
+    os.environ["PATH"] += ":/usr/sbin"
     return options
 
 

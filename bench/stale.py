@@ -17,7 +17,6 @@ import argparse
 import asyncio
 import bisect
 import contextlib
-import json
 import os
 import random
 import re
@@ -31,9 +30,10 @@ from dataclasses import dataclass, field
 from pathlib import Path
 
 sys.dont_write_bytecode = True
-from sites import ORIGIN_PORT, ROOT, Server, run_nginx, version  # noqa: E402
+from launcher import is_listening  # noqa: E402
+from sites import ORIGIN_PORT, Server, run_nginx, version  # noqa: E402
 
-NEUROCACHE_PORT, NGINX_PORT, VARNISH_PORT, ADMIN_PORT = 9001, 9002, 9003, 9004
+NEUROCACHE_PORT, NGINX_PORT, VARNISH_PORT = 9001, 9002, 9003
 ORIGIN_SECONDS = 0.2
 LIFETIME_SECONDS = 3
 WINDOW_SECONDS = (0, 2, 5, 10, 20, 60)
@@ -148,7 +148,7 @@ class Experiment:
             contender.outdated += sum(outdated)
 
     async def run(self):
-        """Sends all page views, and returns the node's own counters."""
+        """Sends all page views."""
         popularity = [1 / rank for rank in range(1, PAGES + 1)]
         async with await asyncio.start_server(self.serve_origin, "0.0.0.0", ORIGIN_PORT):
             async with asyncio.TaskGroup() as views:
@@ -159,21 +159,12 @@ class Experiment:
                     for each in self.rng.sample(list(self.contenders.values()), len(self.contenders)):
                         views.create_task(self.view(each, page, client, self.is_measuring()))
             await asyncio.sleep(5 * ORIGIN_SECONDS)  # Let the last revalidations finish.
-            return await cache_metrics()
-
-
-async def cache_metrics():
-    _, metrics = await get(ADMIN_PORT, f"localhost:{ADMIN_PORT}", "/metrics.json")
-    return json.loads(metrics)["cache"]
 
 
 def run_node(server, scheme, sites):
-    listen = [{scheme: f"127.0.0.1:{server.port}"}]
-    origins = server.file("origins.yaml", json.dumps({"listen": listen, "sites": sites}))
-    nodes = server.file("nodes.yaml", f"""
-        nodes: [{{ id: 1, raft: "127.0.0.1:{ADMIN_PORT + 1}", edge: "127.0.0.1:{ADMIN_PORT}" }}]""")
-    server.run(ROOT / "bin/neurod", "--id", 1, "--config", nodes, "--origins", origins,
-               "--data-dir", server.home / "data", "--slab-size", "64m", port=server.port)
+    node = server.node("--slab-size", "64m", origins={"listen": [{scheme: f"127.0.0.1:{server.port}"}], "sites": sites})
+    node.launch(lambda: is_listening(server.port))
+    return node
 
 
 def neurocache(server):
@@ -214,9 +205,12 @@ def run(options, cleanup):
     cores = ",".join(map(str, os.sched_getaffinity(0)))
     contenders = []
     for start, port in ((nginx, NGINX_PORT), (varnish, VARNISH_PORT), (neurocache, NEUROCACHE_PORT)):
-        contenders += start(Server(cleanup, work, port, cores))
+        server = Server(cleanup, work, port, cores)
+        contenders += start(server)
     experiment = Experiment(contenders, options)
-    counted = asyncio.run(experiment.run())
+    asyncio.run(experiment.run())
+    [node] = server.programs
+    counted = node.metrics()["cache"]
 
     print("| cache | `stale-while-revalidate` | mean wait per page view | outdated responses | origin requests |")
     print("|---|---|---|---|---|")

@@ -18,19 +18,16 @@ Build the project first. On Debian: apt install iproute2
 import argparse
 import asyncio
 import contextlib
-import json
 import os
 import random
 import statistics
 import sys
-import tempfile
 import time
 from collections import Counter
 from functools import partial
-from pathlib import Path
 
 sys.dont_write_bytecode = True
-from sites import ALL_CORES, ROOT, Server  # noqa: E402
+from launcher import NEUROD, Node, form_cluster  # noqa: E402
 from stale import MEDIA_TYPES, enter_namespace, get, moments  # noqa: E402
 
 HOST = "example.com"
@@ -60,37 +57,32 @@ class Cluster:
     def __init__(self, port, shield, is_copying, lifetime):
         self.origin_port, self.ports = port, (port + 10, port + 20)
         self.shield, self.is_copying, self.lifetime = shield, is_copying, lifetime
+        self.nodes = []
         self.counts = Counter()
         self.view_seconds = []
 
-    async def start(self, neurod, cleanup, work):
+    async def start(self, neurod, cleanup):
         await asyncio.start_server(self.serve_origin, "127.0.0.1", self.origin_port)
-        members = [{"id": number, "zone": zone, "role": "voter" if number == 1 else "learner",
-                    "edge": f"127.0.0.1:{port + EDGE + RELAY}", "raft": f"127.0.0.1:{port + RAFT + RELAY}"}
-                   for number, (zone, port) in enumerate(zip(ZONES, self.ports), 1)]
         site = {"origin": f"http://127.0.0.1:{self.origin_port}", "preset": "none", "http": "serve",
                 "shield": self.shield}
-        for number, port in enumerate(self.ports, 1):
+        for zone, role, port in zip(ZONES, ("voter", "learner"), self.ports):
             await self.relay_udp(port + EDGE)
             for target in (port + EDGE, port + RAFT):
                 await asyncio.start_server(partial(self.relay_tcp, target), "127.0.0.1", target + RELAY)
-            node = Server(cleanup, work, port, ALL_CORES)
-            origins = {"listen": [{"http": f"127.0.0.1:{port}"}], "sites": {HOST: site}}
-            node.run(neurod, "--id", number, "--data-dir", node.home / "data", "--slab-size", "1g",
-                     "--config", node.file("nodes.yaml", json.dumps({"nodes": members})),
-                     "--origins", node.file("origins.yaml", json.dumps(origins)),
-                     "--edge-listen", f"127.0.0.1:{port + EDGE}", "--raft-listen", f"127.0.0.1:{port + RAFT}",
-                     "--prefetch-budget", "25%" if self.is_copying else "0")
-        async with asyncio.timeout(300):
-            while not all([await self.is_ready(port) for port in self.ports]):
-                await asyncio.sleep(1)
-
-    @staticmethod
-    async def is_ready(port):
-        try:
-            return await get(port + EDGE, "localhost", "/health/ready")
-        except (OSError, RuntimeError):
-            return False
+            node = cleanup.enter_context(Node(
+                "--slab-size", "1g", "--prefetch-budget", "25%" if self.is_copying else "0",
+                origins={"listen": [{"http": f"127.0.0.1:{port}"}], "sites": {HOST: site}},
+                ports=(port + EDGE, port + RAFT), neurod=neurod))
+            cleanup.callback(node.kill)
+            node.member = {"zone": zone, "role": role,
+                           "edge": f"127.0.0.1:{port + EDGE + RELAY}", "raft": f"127.0.0.1:{port + RAFT + RELAY}"}
+            self.nodes.append(node)
+        form_cluster(self.nodes)
+        for node in self.nodes:
+            node.spawn()
+        # The nodes need the relays to become ready, so the event loop must keep running.
+        for node in self.nodes:
+            await asyncio.to_thread(node.wait_until, node.is_ready)
 
     async def relay_udp(self, target):
         loop = asyncio.get_running_loop()
@@ -162,11 +154,10 @@ def page_views(options):
 
 
 async def run(options, cleanup):
-    work = Path(cleanup.enter_context(tempfile.TemporaryDirectory()))
     clusters = [Cluster(port, options.shield, is_copying, options.lifetime)
                 for port, is_copying in ((9100, False), (9200, True))]
     for cluster in clusters:
-        await cluster.start(options.neurod, cleanup, work)
+        await cluster.start(options.neurod, cleanup)
     for cluster in clusters:
         cluster.counts.clear()
     start = time.monotonic()
@@ -179,10 +170,10 @@ async def run(options, cleanup):
           " | Raft and events | origin requests |\n|---|---|---|---|---|---|---|")
     print(*(cluster.row() for cluster in clusters), sep="\n")
     await asyncio.sleep(2)  # Metrics are collected once a second.
-    for zone, port in zip(ZONES, clusters[1].ports):
-        _, metrics = await get(port + EDGE, "localhost", "/metrics")
+    for zone, node in zip(ZONES, clusters[1].nodes):
+        _, metrics = node.request("GET", "/metrics")
         print(f"\nThe node in the {zone} zone counted:")
-        for line in metrics.decode().splitlines():
+        for line in metrics.splitlines():
             if not line.startswith("#") and ('"zones"' in line or "_copi" in line):
                 print("   ", line)
     print(f"\nThe load average was {os.getloadavg()[1]:.1f}.")
@@ -195,7 +186,7 @@ def main():
     parser.add_argument("--lifetime", type=int, default=600, help="the max-age of all objects (default: 600)")
     parser.add_argument("--shield", choices=("first", "off"), default="first", help="the shield zone (default: first)")
     parser.add_argument("--seed", type=int, default=1, help="the seed for the page views (default: 1)")
-    parser.add_argument("--neurod", default=ROOT / "bin/neurod", help="the program to measure (default: bin/neurod)")
+    parser.add_argument("--neurod", default=NEUROD, help="the program to measure (default: bin/neurod)")
     options = parser.parse_args()
     enter_namespace()
     with contextlib.ExitStack() as cleanup:

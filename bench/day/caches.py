@@ -11,8 +11,9 @@ from urllib.parse import urlsplit
 
 from browser import Browser
 from day.content import CACHE_MIB
+from launcher import Program, is_listening
 from node import ORIGIN_PORT, SITE, Node
-from system import DAY, Failure, background, eventually, expect, expect_clean_logs, expect_listener, stop
+from system import DAY, Failure, expect_clean_logs
 
 PORT = urlsplit(SITE).port
 # A photo averages 0.5 MiB, so displacing this many means that about three times the cache's size was fetched.
@@ -32,25 +33,25 @@ class Cache(ExitStack, ABC):
 
     @abstractmethod
     def start(self):
-        """Starts `process`, and waits until it is ready."""
+        """Starts `program`, and waits until it is ready."""
 
     def restart(self):
-        stop(self.process)
+        self.program.stop()
         self.start()
 
     def finish(self):
         """Stops the cache, and returns the problems that only the cache itself can reveal."""
-        stop(self.process)
+        self.program.stop()
         return []
 
     def cpu_seconds(self):
         # The four fields after the first eleven are the times of the process and of its finished children.
-        fields = [stat.rpartition(")")[2].split()[11:15] for stat in _read_process_tree(self.process.pid, "stat")]
+        fields = [stat.rpartition(")")[2].split()[11:15] for stat in _read_process_tree(self.program.process.pid, "stat")]
         return sum(int(ticks) for times in fields for ticks in times) / os.sysconf("SC_CLK_TCK")
 
     def memory_mib(self):
         """Returns the resident memory of the cache's processes, and counts the pages that they share only once."""
-        files = "".join(_read_process_tree(self.process.pid, "smaps_rollup"))
+        files = "".join(_read_process_tree(self.program.process.pid, "smaps_rollup"))
         return sum(map(int, re.findall(r"^Pss: +(\d+)", files, re.MULTILINE))) / 1024
 
     def _configure(self, suffix):
@@ -63,9 +64,8 @@ class Cache(ExitStack, ABC):
         return self.directory / f"common{suffix}"
 
     def _serve(self, *command):
-        self.process = self.enter_context(background(*command, log=self.log))
-        eventually(lambda: self.process.poll() is not None or expect_listener(PORT))
-        expect(self.process.poll() is None, f"{self.name} did not start:\n{self.log.read_text()}")
+        self.program = self.enter_context(Program(*command, log=self.log))
+        self.program.launch(lambda: is_listening(PORT))
 
 
 class NeuroCache(Cache):
@@ -73,11 +73,11 @@ class NeuroCache(Cache):
 
     def __init__(self, site):
         super().__init__(site)
-        self.node = self.enter_context(Node(self.log))
+        self.program = self.enter_context(Node(self.log))
         self.displaced = 0
 
     def start(self):
-        self.process = self.node.start_service(f"neurod localhost:{ORIGIN_PORT} --slab-size {CACHE_MIB}m")
+        self.program.start_service(f"neurod localhost:{ORIGIN_PORT} --slab-size {CACHE_MIB}m")
 
     def restart(self):
         self._read_metrics("metrics-before-restart.json")
@@ -100,7 +100,7 @@ class NeuroCache(Cache):
 
     def _read_metrics(self, file):
         """Saves the metrics with the logs, and adds up the objects for which the cache had no room."""
-        metrics = self.node.api("/metrics.json")
+        metrics = self.program.metrics()
         (self.site.logs / file).write_text(json.dumps(metrics, indent=2))
         self.displaced += metrics["storage"]["evictions"] + metrics["cache"]["not_admitted"]
 

@@ -16,6 +16,8 @@ DOWNLOADS = {"brochure.zip": 3 * MIB, "press-kit.zip": 10 * MIB}
 ARCHIVE = [f"archive-{number}.png" for number in range(320)]
 # These uploads have failed and left empty files. Unlike the style sheet, they are unpopular enough to be evicted.
 EMPTY_PHOTOS = ARCHIVE[::20]
+# The web server handles this folder itself, so that the scanner does not make the application render error pages.
+ARCHIVES = "/archives"
 
 WORDS = "a the our with from fresh roasted coffee beans grow slowly on green hills and taste of sweet fruit".split()
 LAST_MODIFIED = 1_700_000_000

@@ -4,13 +4,11 @@ import os
 import random
 import zlib
 
-from day.content import LAST_MODIFIED, MIB
+from day.content import ARCHIVES, LAST_MODIFIED, MIB
 from node import ORIGIN_PORT
 from system import DAY, eventually, expect_listener
 
 APPLICATION_PORT = ORIGIN_PORT + 1
-# The web server handles this folder itself, so that the scanner does not make the application render error pages.
-ARCHIVES = "/archives"
 SMALL_RELEASE, LARGE_RELEASE = f"{ARCHIVES}/small.zip", f"{ARCHIVES}/large.zip"
 # The sizes are on both sides of a quarter of the cache, which is the most that a node stores in one piece.
 RELEASES = {SMALL_RELEASE: 7 * MIB, LARGE_RELEASE: 12 * MIB}

@@ -6,7 +6,6 @@ from dataclasses import dataclass, field
 from ipaddress import IPv4Network
 
 from day import content
-from day.gateway import ARCHIVES
 
 # RFC 2544 reserves these addresses for benchmarks. A cache might trust visitors with loopback or private addresses.
 NETWORK = IPv4Network("198.18.0.0/15")
@@ -58,7 +57,7 @@ def scan(seconds):
     scanner = Person(SCANNER, str(NETWORK[-3]))
     probes = round(max(MIN_SCAN_SECONDS, 0.15 * seconds) * PROBES_PER_SECOND)
     return [
-        Click(0.1 * seconds + number / PROBES_PER_SECOND, scanner, f"{ARCHIVES}/backup-{number}.zip")
+        Click(0.1 * seconds + number / PROBES_PER_SECOND, scanner, f"{content.ARCHIVES}/backup-{number}.zip")
         for number in range(probes)]
 
 

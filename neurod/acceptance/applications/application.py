@@ -6,8 +6,9 @@ import secrets
 from abc import ABC, abstractmethod
 from contextlib import ExitStack
 
+from launcher import stop
 from system import (
-    INSTALLS, SUITE, background, eventually, expect_listener, install_debian_packages, install_npm_project, run, stop)
+    INSTALLS, SUITE, background, eventually, expect_listener, install_debian_packages, install_npm_project, run)
 
 # The editor's account. The name must not appear on any public page, because the checks use it to detect leaks.
 USER = "Marguerite"

@@ -2,7 +2,8 @@
 
 import shutil
 
-from system import eventually, run, stop
+from launcher import stop
+from system import eventually, run
 
 
 class Database:

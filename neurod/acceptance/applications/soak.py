@@ -7,7 +7,6 @@ import math
 import os
 import random
 import re
-import secrets
 import statistics
 import tempfile
 import threading
@@ -28,8 +27,9 @@ from day.content import CACHE_MIB, MIB
 from day.recording import record
 from day.replay import play
 from day.visitor import Visitor
+from launcher import Node, form_cluster
 from node import ORIGIN_PORT
-from system import BUILD, REPOSITORY, Failure, background, eventually, expect, expect_clean_logs, run
+from system import BUILD, REPOSITORY, Failure, eventually, expect, expect_clean_logs, run
 
 VIOLATIONS = FAILED, LEAKED, PURGED = "failed responses", "leaked responses", "purged responses"
 DAY_SECONDS = 420
@@ -80,28 +80,23 @@ def _report_memory(samples, early_heap, late_heap):
     return quarters[3] <= quarters[1] * MAX_MEMORY_GROWTH and late_heap <= early_heap + MAX_LIVE_HEAP_GROWTH_MIB
 
 
-class Server:
+class Server(Node):
     """A node with its own loopback address."""
 
     def __init__(self, soak, number):
+        address = f"127.0.0.{number}"
+        super().__init__(
+            "--origins=origins.yaml", "--drain-delay=7s", f"--slab-size={CACHE_MIB}m", ports=(8080, 7000),
+            address=address, neurod=soak.release / "bin/neurod", log=soak.logs / f"n{number}.log",
+            env={"ADDRESS": address})
         self.soak = soak
         self.id = number
-        self.address = f"127.0.0.{number}"
-        self.data = soak.home / f"n{number}"
         self.is_healthy = False
         self.is_killed = False
         self.evicted = self.rejected = 0
 
-    def start(self):
-        home = self.soak.home
-        self.process = self.soak.enter_context(background(
-            self.soak.release / "bin/neurod", f"--id={self.id}", "--config=nodes.yaml", "--origins=origins.yaml",
-            "--raft-secret-file=secret", f"--data-dir={self.data}", "--drain-delay=7s", f"--slab-size={CACHE_MIB}m",
-            cwd=home, env={"ADDRESS": self.address, "XDG_STATE_HOME": home}, log=self.soak.logs / f"n{self.id}.log"))
-
     def await_health(self):
-        eventually(lambda: expect(self.check_health() or self.process.poll() is not None, f"n{self.id} is not ready"))
-        self.expect_running()
+        self.wait_until(self.check_health)
         self.is_killed = False
 
     def expect_running(self):
@@ -109,21 +104,14 @@ class Server:
 
     def check_health(self):
         try:
-            self.is_healthy = self.api("GET", "/health")[0] == 200
+            self.is_healthy = self.request("GET", "/health")[0] == 200
         except NETWORK_ERRORS:
             self.is_healthy = False
         return self.is_healthy
 
-    def api(self, method, path, body=None):
-        token = (self.data / "token").read_text().strip()
-        with closing(http.client.HTTPConnection(self.address, 8080, timeout=30)) as connection:
-            connection.request(method, path, body, {"Authorization": f"Bearer {token}"})
-            response = connection.getresponse()
-            return response.status, response.read().decode()
-
     def count_displaced(self):
         """Adds up the objects for which the cache had no room. Call this once before each process ends."""
-        metrics = json.loads(self.api("GET", "/metrics.json")[1])
+        metrics = self.metrics()
         self.evicted += metrics["storage"]["evictions"]
         self.rejected += metrics["cache"]["not_admitted"]
 
@@ -251,7 +239,7 @@ class Site:
         keys = [self.application.url + page for page in self.application.edited_pages]
         server = self.soak.choose_server()
         try:
-            status, body = server.api("POST", "/purge", json.dumps({"keys": keys}))
+            status, body = server.request("POST", "/purge", {"keys": keys})
         except NETWORK_ERRORS as error:
             status, body = None, repr(error)
         if status in (200, 202):
@@ -270,7 +258,6 @@ class Soak(ExitStack):
         self.seconds = seconds
         self.logs = logs
         self.home = self.new_directory()
-        self.servers = [Server(self, number) for number in (1, 2, 3)]
         self.counts = Counter(dict.fromkeys(["responses", "hits", *VIOLATIONS], 0))
         self.memory, self.live_heap = [], []
         self.lock = threading.Lock()
@@ -278,18 +265,18 @@ class Soak(ExitStack):
 
     def start(self, kinds):
         self.release = self._unpack_archive() if BUILD == REPOSITORY else BUILD
+        self.servers = [self.enter_context(Server(self, number)) for number in (1, 2, 3)]
         self.sites = [Site(self, kind, port) for port, kind in enumerate(kinds, ORIGIN_PORT)]
         sites = [
             {"hosts": site.host, "origin": f"http://127.0.0.1:{site.application.port}", "http": "serve"}
             for site in self.sites]
         listen = [{"http": f"${{ADDRESS}}:{PORT}"}]
-        nodes = [{"id": each.id, "raft": f"{each.address}:7000", "edge": f"{each.address}:8080"} for each in self.servers]
-        (self.home / "nodes.yaml").write_text(json.dumps({"nodes": nodes}))
-        (self.home / "origins.yaml").write_text(json.dumps({"sites": sites, "listen": listen}))
-        (self.home / "secret").touch(0o600)
-        (self.home / "secret").write_text(secrets.token_hex(32))
+        form_cluster(self.servers)
         for server in self.servers:
-            server.start()
+            server.write("origins.yaml", {"sites": sites, "listen": listen})
+            # The nodes have to stop before the applications, which were added to this context after them.
+            self.push(server)
+            server.spawn()
         for server in self.servers:
             server.await_health()
         for site in self.sites:
@@ -357,16 +344,15 @@ class Soak(ExitStack):
             victim.expect_running()
             victim.count_displaced()
             victim.is_killed = True
-            victim.process.kill()
-            victim.process.wait()
+            victim.kill()
             # The node misses this purge, and has to catch up with it.
             self.attempt(random.choice(self.sites).edit)
             time.sleep(random.uniform(5, 20))
-            victim.start()
+            victim.spawn()
             victim.await_health()
 
     def _make_leader(self, server):
-        variables = {"NEURO_DATA_DIR": server.data, "XDG_STATE_HOME": self.home}
+        variables = server.env | {"NEURO_DATA_DIR": server.home / "data"}
         run(self.release / "bin/neuroctl", "cluster", "transfer-leader", str(server.id), env=variables)
 
     def _restart_nodes(self):
@@ -374,9 +360,8 @@ class Soak(ExitStack):
             self.count("graceful restarts", f"n{server.id}")
             server.expect_running()
             server.count_displaced()
-            server.process.terminate()
-            expect(server.process.wait(120) == 0, f"n{server.id} exited with {server.process.returncode}")
-            server.start()
+            expect(server.stop() == 0, f"n{server.id} exited with {server.process.returncode}")
+            server.spawn()
             server.await_health()
             time.sleep(5)
 

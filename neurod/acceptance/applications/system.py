@@ -4,22 +4,19 @@ import hashlib
 import os
 import shlex
 import shutil
-import socket
 import subprocess
 import tempfile
 import time
 from contextlib import contextmanager
 from pathlib import Path
 
+from launcher import Failure, Program, is_listening
+
 SUITE = Path(__file__).resolve().parent
 REPOSITORY = SUITE.parents[2]
 DAY = REPOSITORY / "bench/day"
 BUILD = Path(os.environ.get("NEURO_APPLICATIONS_BUILD", REPOSITORY)).resolve()
 INSTALLS = Path(os.environ.get("NEURO_APPLICATIONS_DIR", REPOSITORY / "target/application-installs")).resolve()
-
-
-class Failure(Exception):
-    """Reports that a check, or the preparation for it, has failed."""
 
 
 def expect(condition, problem):
@@ -50,29 +47,13 @@ def run(*command, cwd=None, env=None):
 @contextmanager
 def background(*command, log, cwd=None, env=None):
     """Runs a command until the context ends, and appends its output to a log file."""
-    with open(log, "a") as output:
-        # The process needs a new session, because Apache signals its whole process group when it stops.
-        process = subprocess.Popen(
-            command, cwd=cwd, env=os.environ | (env or {}), start_new_session=True,
-            stdin=subprocess.DEVNULL, stdout=output, stderr=output)
-    try:
-        yield process
-    finally:
-        stop(process)
-
-
-def stop(process):
-    process.terminate()
-    try:
-        process.wait(60)
-    except subprocess.TimeoutExpired:
-        process.kill()
-        process.wait()
+    with Program(*command, log=log, cwd=cwd, env=env) as program:
+        program.spawn()
+        yield program.process
 
 
 def expect_listener(port):
-    with socket.socket() as probe:
-        expect(probe.connect_ex(("127.0.0.1", port)) == 0, f"nothing is listening on port {port}")
+    expect(is_listening(port), f"nothing is listening on port {port}")
 
 
 def expect_clean_logs(*logs):

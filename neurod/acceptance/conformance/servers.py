@@ -1,67 +1,62 @@
 """Starts the node, its origin and the suites' clients. The ports are fixed because each suite has its own network."""
 
-import json
 import os
 import subprocess
-import tempfile
-from contextlib import ExitStack, contextmanager
+from contextlib import contextmanager
 from pathlib import Path
-from urllib.request import Request, urlopen
 
-from system import REPOSITORY, background, eventually, expect, expect_listener, run
+import launcher
+from system import expect, run
 
 ORIGIN_PORT = 3000
 HTTP_PORT = 4080
 HTTPS_PORT = 4443
 ADMIN_PORT = 4090
+RAFT_PORT = 4091
 
 # These adapters run inside the suites' own processes.
 ADAPTERS = Path(__file__).resolve().parent / "adapters"
 
 
-class Node(ExitStack):
+class Node(launcher.Node):
     """A node with a default site that has the given settings. It stops when the context ends."""
 
     def __init__(self, logs, settings=None):
-        super().__init__()
-        self.home = Path(self.enter_context(tempfile.TemporaryDirectory()))
+        super().__init__(
+            "--origins", "origins.yaml", "--access-log", logs / "access.log", "--slab-size", "64m",
+            "--prefetch-budget", "0",
+            # Each event loop has its own origin connections, and Varnish's scripted origins accept only one at a time.
+            "--limit", "io-threads=1",
+            ports=(ADMIN_PORT, RAFT_PORT), log=logs / "node.log")
         self.certificate, self.key = self.home / "cert.pem", self.home / "key.pem"
         run("openssl", "req", "-x509", "-newkey", "rsa:2048", "-nodes", "-days", "365", "-subj", "/CN=localhost",
             "-addext", "subjectAltName=DNS:localhost", "-out", self.certificate, "-keyout", self.key)
         self.configure(settings or {})
-        self.enter_context(server(
-            REPOSITORY / "bin/neurod", "--origins", self.home / "origins.yaml", "--data-dir", self.home / "data",
-            "--edge-listen", str(ADMIN_PORT), "--access-log", logs / "access.log", "--slab-size", "64m",
-            "--prefetch-budget", "0",
-            # Each event loop has its own origin connections, and Varnish's scripted origins accept only one at a time.
-            "--limit", "io-threads=1",
-            port=HTTP_PORT, log=logs / "node.log", env={"XDG_STATE_HOME": str(self.home)}))
-        eventually(lambda: run("curl", "-fsS", "--noproxy", "*", f"http://127.0.0.1:{ADMIN_PORT}/health/ready"))
+
+    def __enter__(self):
+        self.launch(lambda: launcher.is_listening(HTTP_PORT) and self.is_ready())
+        return self
+
+    def __exit__(self, *failure):
+        is_running = self.process.poll() is None
+        super().__exit__(*failure)
+        expect(is_running, f"the node exited during the tests; see {self.log}")
 
     def configure(self, settings):
         """Writes origins.yaml. The node sends no requests of its own, because the suites count origin requests."""
         site = {"origin": f"127.0.0.1:{ORIGIN_PORT}", "http": "serve", "preset": "none",
                 "cert": str(self.certificate), "key": str(self.key)}
         listeners = [{"http": f"127.0.0.1:{HTTP_PORT}"}, {"https": f"127.0.0.1:{HTTPS_PORT}"}]
-        draft = self.home / "origins.new"
-        draft.write_text(json.dumps({"sites": {"*": site | settings}, "listen": listeners}))
-        draft.rename(self.home / "origins.yaml")
-
-    def post(self, path, body):
-        """Calls the node's API with the admin token."""
-        token = next(self.home.rglob("token")).read_text().strip()
-        headers = {"Authorization": f"Bearer {token}", "Content-Type": "application/json"}
-        urlopen(Request(f"http://127.0.0.1:{ADMIN_PORT}{path}", json.dumps(body).encode(), headers), timeout=60).close()
+        self.write("origins.yaml", {"sites": {"*": site | settings}, "listen": listeners})
 
 
 @contextmanager
 def server(*command, port, log, **options):
     """Runs a server until the context ends, and fails if the server exits before then."""
-    with background(*command, log=log, **options) as process:
-        eventually(lambda: process.poll() is not None or expect_listener(port))
-        expect(process.poll() is None, f"{command[0]} did not start:\n{log.read_text()}")
+    with launcher.Program(*command, log=log, **options) as program:
+        program.launch(lambda: launcher.is_listening(port))
         yield
-        expect(process.poll() is None, f"{command[0]} exited during the tests; see {log}")
+        expect(program.process.poll() is None, f"{command[0]} exited during the tests; see {log}")
 
 
 def nginx(logs, directives=""):
