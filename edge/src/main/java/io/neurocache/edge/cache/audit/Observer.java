@@ -20,7 +20,7 @@ import io.neurocache.edge.cache.request.FetchPlanner;
 import io.neurocache.edge.cache.request.StoredResponses;
 import io.neurocache.edge.cache.upstream.ClientRequest;
 import io.neurocache.edge.cache.upstream.RecordedResponse;
-import io.neurocache.edge.client.OriginFailure;
+import io.neurocache.edge.client.ForwardingListener;
 import io.neurocache.edge.client.OriginListener;
 import io.neurocache.edge.client.Purpose;
 import io.neurocache.edge.http.AcceptEncoding;
@@ -236,7 +236,7 @@ public final class Observer implements Interceptor {
     }
 
     /** Measures and records one response on its way to the client. */
-    private final class Observation implements OriginListener {
+    private final class Observation implements ForwardingListener {
         private final Exchange exchange;
         private final CacheRequest request;
         private final Route route;
@@ -465,23 +465,8 @@ public final class Observer implements Interceptor {
         }
 
         @Override
-        public void interim(ResponseHead interim) {
-            next.interim(interim);
-        }
-
-        @Override
-        public void halfClosed() {
-            next.halfClosed();
-        }
-
-        @Override
-        public void failed(OriginFailure failure) {
-            next.failed(failure);
-        }
-
-        @Override
-        public void writable() {
-            next.writable();
+        public OriginListener next() {
+            return next;
         }
     }
 }

@@ -1,10 +1,9 @@
 package io.neurocache.edge.cache.forwarding;
 
-import io.netty.buffer.ByteBuf;
+import io.neurocache.edge.client.ForwardingListener;
 import io.neurocache.edge.client.OriginCall;
 import io.neurocache.edge.client.OriginFailure;
 import io.neurocache.edge.client.OriginListener;
-import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.ResponseHead;
 import io.neurocache.edge.model.exchange.Exchange;
 import java.util.Objects;
@@ -20,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>An instance is confined to the exchange's event loop.
  */
-final class CheckedHit implements OriginListener {
+final class CheckedHit implements ForwardingListener {
     private static final int TIMEOUT_SECONDS = 5;
 
     private final OriginListener next;
@@ -82,6 +81,15 @@ final class CheckedHit implements OriginListener {
     }
 
     @Override
+    public OriginListener next() {
+        return next;
+    }
+
+    /** Drops an interim response, because the request may still be served from the cache. */
+    @Override
+    public void interim(ResponseHead head) {}
+
+    @Override
     public void head(ResponseHead head, long bodyLength) {
         if (head.status() >= 500 || head.status() == 429) {
             giveUp();
@@ -89,16 +97,6 @@ final class CheckedHit implements OriginListener {
             onAccepted.accept(Objects.requireNonNull(call));
             next.head(head, bodyLength);
         }
-    }
-
-    @Override
-    public void data(ByteBuf data) {
-        next.data(data);
-    }
-
-    @Override
-    public void end(Fields trailers) {
-        next.end(trailers);
     }
 
     @Override

@@ -1,9 +1,7 @@
 package io.neurocache.edge.cache.upstream;
 
-import io.netty.buffer.ByteBuf;
-import io.neurocache.edge.client.OriginFailure;
+import io.neurocache.edge.client.ForwardingListener;
 import io.neurocache.edge.client.OriginListener;
-import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.ResponseHead;
 import io.neurocache.edge.model.config.LearnedCookies;
 
@@ -12,40 +10,10 @@ import io.neurocache.edge.model.config.LearnedCookies;
  * already count in the visitor's next request.
  */
 record CookieListener(LearnedCookies cookies, String site, long sentMillis, OriginListener next)
-        implements OriginListener {
-    @Override
-    public void interim(ResponseHead head) {
-        next.interim(head);
-    }
-
+        implements ForwardingListener {
     @Override
     public void head(ResponseHead head, long bodyLength) {
         cookies.learn(site, head.fields(), sentMillis);
         next.head(head, bodyLength);
-    }
-
-    @Override
-    public void data(ByteBuf data) {
-        next.data(data);
-    }
-
-    @Override
-    public void end(Fields trailers) {
-        next.end(trailers);
-    }
-
-    @Override
-    public void halfClosed() {
-        next.halfClosed();
-    }
-
-    @Override
-    public void failed(OriginFailure failure) {
-        next.failed(failure);
-    }
-
-    @Override
-    public void writable() {
-        next.writable();
     }
 }

@@ -1,16 +1,14 @@
 package io.neurocache.edge.cache.upstream;
 
-import io.netty.buffer.ByteBuf;
-import io.neurocache.edge.client.OriginFailure;
+import io.neurocache.edge.client.ForwardingListener;
 import io.neurocache.edge.client.OriginListener;
-import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.ResponseHead;
 
 /**
  * Presents the response to a {@link RangeProbe} as a response for the whole object, and records in
  * the call which bytes its body really contains.
  */
-record ProbeListener(UpstreamCall call, OriginListener next) implements OriginListener {
+record ProbeListener(UpstreamCall call, OriginListener next) implements ForwardingListener {
     @Override
     public void head(ResponseHead head, long bodyLength) {
         RangeProbe.Part part = RangeProbe.partIn(head, bodyLength);
@@ -26,25 +24,5 @@ record ProbeListener(UpstreamCall call, OriginListener next) implements OriginLi
                             /* isUsable= */ true));
             next.head(part.whole(), part.wholeBytes());
         }
-    }
-
-    @Override
-    public void interim(ResponseHead head) {
-        next.interim(head);
-    }
-
-    @Override
-    public void data(ByteBuf data) {
-        next.data(data);
-    }
-
-    @Override
-    public void end(Fields trailers) {
-        next.end(trailers);
-    }
-
-    @Override
-    public void failed(OriginFailure failure) {
-        next.failed(failure);
     }
 }
