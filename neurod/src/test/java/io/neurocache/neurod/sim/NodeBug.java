@@ -18,7 +18,7 @@ enum NodeBug implements SimulatedBug {
             1851,
             NodeBug::isStrict,
             "edge/cache/fill/FillDelivery.java",
-            "|| [!purgeGuard.isCurrent()])",
+            "|| [!purgeGuard.isCurrent()] ||",
             "false"),
     PURGED_VALIDATION_IS_SHARED(
             44954,
