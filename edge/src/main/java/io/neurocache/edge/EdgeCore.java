@@ -9,6 +9,8 @@ import io.neurocache.edge.cache.audit.Auditor;
 import io.neurocache.edge.cache.audit.Observer;
 import io.neurocache.edge.cache.fill.ActiveFills;
 import io.neurocache.edge.cache.fill.ChangeTracker;
+import io.neurocache.edge.cache.fill.FillReports;
+import io.neurocache.edge.cache.fill.HintLearner;
 import io.neurocache.edge.cache.fill.KeyHints;
 import io.neurocache.edge.cache.fill.OriginAllowance;
 import io.neurocache.edge.cache.fill.StaleRules;
@@ -224,17 +226,12 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
                 keyRules::knownPortOf, port -> keyRules.addPort(port, inspections));
         staleRules = new StaleRules(Path.of(storage.slab().home() + ".changes"), inspections);
 
-        var changes = new ChangeTracker(context, staleRules);
-        fills =
-                new ActiveFills(
-                        context,
-                        objects,
-                        upstreams,
-                        history,
-                        compressor,
-                        changes,
-                        hints,
-                        allowance);
+        var stored = new StoredResponses(store, objects.variants());
+        auditor = new Auditor(context, stored, upstreams, inspections);
+        var changes = new ChangeTracker(context, staleRules, auditor);
+        fills = new ActiveFills(context, objects, upstreams, compressor, changes, hints, allowance);
+        fills.observe(new FillReports(context, history));
+        fills.observe(new HintLearner(hints));
 
         invalidator = new Invalidator(context, objects.variants(), upstreams);
 
@@ -259,8 +256,6 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
                         allowance,
                         upstreams.origins(),
                         routes::get);
-        var stored = new StoredResponses(store, objects.variants());
-        auditor = new Auditor(context, stored, upstreams, inspections);
         var features =
                 new Cache.Features(
                         new WritePurges(context.clock(), invalidator, routes::get),

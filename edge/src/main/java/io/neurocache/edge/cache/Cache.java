@@ -33,6 +33,7 @@ import io.neurocache.edge.model.exchange.Exchange;
 import io.neurocache.edge.model.exchange.MissReason;
 import io.neurocache.edge.model.exchange.SyntheticResponses;
 import io.neurocache.edge.model.insight.EdgeCounters;
+import io.neurocache.edge.model.insight.ErrorBarrier;
 import io.neurocache.edge.model.insight.RequestHistory;
 import io.neurocache.edge.store.ObjectRef;
 import io.neurocache.edge.store.SelectedResponse;
@@ -146,6 +147,7 @@ public final class Cache {
     private final SliceSource sliceSource;
     private final Interceptor interceptor;
     private final Lookup lookup;
+    private final ErrorBarrier barrier;
     private final List<BiConsumer<Exchange, CacheRequest>> requestObservers;
 
     /**
@@ -183,6 +185,7 @@ public final class Cache {
         this.uploads = uploads;
         this.hints = hints;
         this.requestObservers = List.copyOf(features.requestObservers());
+        this.barrier = new ErrorBarrier("observing a request", context.clock()::nanoTime);
 
         SteadyClock clock = context.clock();
         var stored = new StoredResponses(objects.store(), objects.variants());
@@ -283,9 +286,7 @@ public final class Cache {
         CacheRequest request = withTrust(exchange, received);
         if (peer == null) {
             lookup.start(exchange, request, Attempt.FIRST);
-            for (int i = 0; i < requestObservers.size(); i++) {
-                requestObservers.get(i).accept(exchange, request);
-            }
+            notifyObservers(exchange, request);
         } else {
             counters.peerRequests.increment();
             Slice slice = Slice.ofPeer(exchange.request().fields());
@@ -293,6 +294,18 @@ public final class Cache {
                 serveWhenCaughtUp(exchange, request.forPeer(peer), peer, MAX_CATCH_UP_CHECKS);
             } else {
                 serveSlice(exchange, request.forPeer(peer), slice);
+            }
+        }
+    }
+
+    /** Calls the request observers without allocating, because this also runs for every hit. */
+    @SuppressWarnings("CatchingUnchecked") // A bug in an observer must not affect the request.
+    private void notifyObservers(Exchange exchange, CacheRequest request) {
+        for (int i = 0; i < requestObservers.size(); i++) {
+            try {
+                requestObservers.get(i).accept(exchange, request);
+            } catch (RuntimeException | Error e) {
+                barrier.report(e);
             }
         }
     }

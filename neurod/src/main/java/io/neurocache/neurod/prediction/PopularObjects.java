@@ -7,11 +7,11 @@ import io.neurocache.cluster.server.ClusterAccess;
 import io.neurocache.edge.EdgeCore;
 import io.neurocache.edge.cache.upstream.PeerSet;
 import io.neurocache.edge.model.coherence.Cluster;
+import io.neurocache.edge.model.config.Limits;
 import io.neurocache.edge.model.config.Routes;
 import io.neurocache.edge.model.environment.EdgeClock;
 import io.neurocache.edge.model.environment.Worker;
 import io.neurocache.edge.model.exchange.Outcome;
-import io.neurocache.edge.model.insight.CacheRefresher;
 import io.neurocache.neurod.cluster.TopEntries;
 import java.time.Duration;
 import java.util.Iterator;
@@ -166,7 +166,7 @@ public final class PopularObjects {
         return entry.accessCount() > 0
                 && entry.putIndex() == 0
                 && !isSliced
-                && object.size() <= CacheRefresher.MAX_BODY_BYTES
+                && object.size() <= Limits.MAX_SPECULATIVE_BODY_BYTES
                 && object.expires() >= minExpires;
     }
 

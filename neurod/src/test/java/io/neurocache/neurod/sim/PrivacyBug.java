@@ -96,14 +96,13 @@ enum PrivacyBug implements SimulatedBug {
             "edge/cache/fill/ResponseRules.java",
             "FALL_BACK && [reason != Reason.NOT_ADMITTED]",
             "head.status() >= 300"),
-    COOKIES_DO_NOT_FOLLOW(
-            2, "edge/cache/fill/FillRequest.java", "([isFiltered] && sender", "false"),
+    COOKIES_DO_NOT_FOLLOW(2, "edge/cache/fill/FillTerms.java", "([isFiltered] && sender", "false"),
     FIRST_VISIT_LOSES_ITS_COOKIES(
             2, "edge/cache/Miss.java", "return [isReplaced()] ? fetch.filtered()", "true"),
     ERROR_FOR_THE_NODE_IS_AN_OUTAGE(
             2,
             "edge/cache/fill/ResponseRules.java",
-            "return [request.isReplacement()] &&",
+            "return [request.terms().mayFallBack()] &&",
             "false"),
     CACHEABLE_PAGE_IS_FORGOTTEN(
             2,

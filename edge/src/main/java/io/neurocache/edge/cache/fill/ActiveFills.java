@@ -17,7 +17,7 @@ import io.neurocache.edge.model.config.Route;
 import io.neurocache.edge.model.environment.EdgeContext;
 import io.neurocache.edge.model.exchange.Outcome;
 import io.neurocache.edge.model.insight.EdgeCounters;
-import io.neurocache.edge.model.insight.RequestHistory;
+import io.neurocache.edge.model.insight.ErrorBarrier;
 import io.neurocache.edge.store.Acquired;
 import io.neurocache.edge.store.ObjectRef;
 import io.neurocache.edge.store.ResponseStore;
@@ -28,6 +28,7 @@ import io.neurocache.edge.store.compression.Compressor;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
@@ -66,11 +67,6 @@ public final class ActiveFills {
     /** The key of a fill that other requests cannot join. */
     private static final String EXCLUSIVE = "";
 
-    /**
-     * The result reported for a refresh that relied on another fill instead of sending a request.
-     */
-    private static final FillState.Closed NOTHING_SENT = new FillState.Closed(Outcome.HIT, 0);
-
     private final Cluster cluster;
     private final EdgeCounters counters;
     private final Variants variants;
@@ -79,22 +75,18 @@ public final class ActiveFills {
     private final FillBudget budget;
     private final FillServices services;
 
+    private final List<FillOutcome.Observer> observers = new CopyOnWriteArrayList<>();
     private final RecentFills recent = new RecentFills();
     private final AtomicInteger waiting = new AtomicInteger();
     private final ConcurrentHashMap<String, Fill> joinable = new ConcurrentHashMap<>();
 
     private final AtomicLong lastNumber = new AtomicLong();
 
-    /**
-     * Creates an instance with no running fills.
-     *
-     * @param history records the responses that end up not being stored
-     */
+    /** Creates an instance with no running fills and no observers. */
     public ActiveFills(
             EdgeContext context,
             StoredObjects objects,
             UpstreamSelector upstreams,
-            RequestHistory history,
             Compressor compressor,
             ChangeTracker changes,
             KeyHints hints,
@@ -108,35 +100,30 @@ public final class ActiveFills {
         ResponseStore store = objects.store();
         var fillStore = new FillStore(context, store, variants, compressor, recent);
         this.slicing = new Slicing(context, store, hints);
-        var reports = new FillReports(context, history);
 
         this.services =
                 new FillServices(
-                        context,
-                        upstreams,
-                        store,
-                        fillStore,
-                        slicing,
-                        changes,
-                        hints,
-                        budget,
-                        allowance,
-                        reports,
-                        List.of(reports, new HintLearner(hints)),
-                        waiting);
+                        context, upstreams, store, fillStore, slicing, changes, hints, budget,
+                        allowance, observers, waiting);
+    }
+
+    /**
+     * Adds an observer of all later outcomes. Observers are called in the order in which they were
+     * added. Each runs behind an error barrier, so that its bugs cannot keep a fill from releasing
+     * its resources, or the other observers from learning.
+     */
+    public void observe(FillOutcome.Observer observer) {
+        var barrier = new ErrorBarrier("observing a fetch", services.context().clock()::nanoTime);
+        observers.add((request, startMillis, outcome) ->
+                barrier.run(() -> observer.learn(request, startMillis, outcome)));
     }
 
     /** Creates a fill, given the key under which other requests can find it. */
     private Fill create(
-            String key,
-            FillRequest request,
-            EventLoop loop,
-            @Nullable StaleResponse stale,
-            @Nullable RecordedResponse recorded) {
+            String key, FillRequest request, EventLoop loop, @Nullable StaleResponse stale) {
         Consumer<Fill> onDetached =
                 key.equals(EXCLUSIVE) ? null : fill -> joinable.remove(key, fill);
-        return new Fill(
-                services, request, loop, lastNumber.incrementAndGet(), onDetached, stale, recorded);
+        return new Fill(services, request, loop, lastNumber.incrementAndGet(), onDetached, stale);
     }
 
     /** Lets a request join a running fill, or starts one. Call this on the request's event loop. */
@@ -159,7 +146,7 @@ public final class ActiveFills {
                         ? EXCLUSIVE
                         : sharedKey(toFetch, vary);
         if (key.equals(EXCLUSIVE)) {
-            Fill own = create(key, toFetch, request.eventLoop(), request.stale(), null);
+            Fill own = create(key, toFetch, request.eventLoop(), request.stale());
             request.whenGone(() -> own.leave(request));
             own.start(request);
             return;
@@ -186,8 +173,7 @@ public final class ActiveFills {
                                                 key,
                                                 toFetch,
                                                 request.eventLoop(),
-                                                request.stale(),
-                                                null));
+                                                request.stale()));
         Fill fill = joined.fill();
         if (fill == null) {
             counters.collapsed.increment();
@@ -281,12 +267,26 @@ public final class ActiveFills {
             EventLoop loop,
             @Nullable StaleResponse stale,
             ObjLongConsumer<Outcome> whenClosed) {
-        runUnattended(
-                request,
-                loop,
-                stale,
-                null,
-                end -> whenClosed.accept(end.outcome(), end.bodyBytes()));
+        String key = sharedKey(request, variants.vary(request.key()));
+        Predicate<Fill> isSuitable =
+                running -> running.isJoinable(!request.terms().isSpeculative(), request.firstHop());
+        Supplier<@Nullable Fill> newFill =
+                () -> isStoredMeanwhile(request, stale) ? null : create(key, request, loop, stale);
+        Joined joined =
+                key.equals(EXCLUSIVE)
+                        ? new Joined(newFill.get(), true)
+                        : joinOrCreate(key, isSuitable, newFill);
+        Fill fill = joined.fill();
+        if (fill == null) {
+            whenClosed.accept(Outcome.HIT, 0);
+            return;
+        }
+        if (joined.isNew()) {
+            fill.whenClosed(end -> whenClosed.accept(end.outcome(), end.bodyBytes()));
+            fill.start(null);
+        } else {
+            fill.whenClosed(_ -> whenClosed.accept(Outcome.HIT, 0));
+        }
     }
 
     /**
@@ -304,37 +304,7 @@ public final class ActiveFills {
         Check.argument(
                 route != null && route.isObserved(),
                 "only an observed route may store a recorded response");
-        runUnattended(request, loop, stale, response, _ -> {});
-    }
-
-    private void runUnattended(
-            FillRequest request,
-            EventLoop loop,
-            @Nullable StaleResponse stale,
-            @Nullable RecordedResponse recorded,
-            Consumer<FillState.Closed> whenClosed) {
-        String key = sharedKey(request, variants.vary(request.key()));
-        Predicate<Fill> isSuitable =
-                running -> running.isJoinable(!request.terms().isSpeculative(), request.firstHop());
-        Supplier<@Nullable Fill> newFill =
-                () ->
-                        isStoredMeanwhile(request, stale)
-                                ? null
-                                : create(key, request, loop, stale, recorded);
-        Joined joined =
-                key.equals(EXCLUSIVE)
-                        ? new Joined(newFill.get(), true)
-                        : joinOrCreate(key, isSuitable, newFill);
-        Fill fill = joined.fill();
-        if (fill == null) {
-            whenClosed.accept(NOTHING_SENT);
-            return;
-        }
-        fill.whenClosed(end -> whenClosed.accept(joined.isNew() ? end : NOTHING_SENT));
-        if (joined.isNew()) {
-
-            fill.start(null);
-        }
+        refresh(request.answeredBy(response), loop, stale, (_, _) -> {});
     }
 
     /**

@@ -18,6 +18,7 @@ import io.neurocache.edge.store.StoredHead;
 import io.neurocache.edge.store.StoredHead.Provenance;
 import io.neurocache.edge.store.Variants;
 import java.util.Objects;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -191,8 +192,10 @@ final class Candidate implements ResponseRules.Space {
      *
      * @param onWritten runs when the writer has written bytes, committed the response or failed
      * @param onRead runs when a reader has advanced or left
+     * @param announce receives what becomes of the response
      */
-    FillResponse write(EventLoop loop, Runnable onWritten, Runnable onRead) {
+    FillResponse write(
+            EventLoop loop, Runnable onWritten, Runnable onRead, Consumer<FillOutcome> announce) {
         var writer =
                 new BodyWriter(
                         services.store(), placement.key(), meta, bodyLength, loop, onWritten);
@@ -204,6 +207,7 @@ final class Candidate implements ResponseRules.Space {
                 writer,
                 meta,
                 new FillBody(services.store(), writer, bodyLength, loop, onRead),
-                services.slicing().suits(request, storable, bodyLength, Slices.MAX_WHOLE_BYTES));
+                services.slicing().suits(request, storable, bodyLength, Slices.MAX_WHOLE_BYTES),
+                announce);
     }
 }

@@ -18,7 +18,6 @@ import io.neurocache.edge.model.config.RouteKey;
 import io.neurocache.edge.model.environment.EdgeContext;
 import io.neurocache.edge.model.environment.SteadyClock;
 import io.neurocache.edge.model.exchange.Visitor;
-import io.neurocache.edge.model.insight.AuditLog;
 import io.neurocache.edge.model.insight.CopyChanges;
 import io.neurocache.edge.model.insight.CopyChanges.Decision;
 import io.neurocache.edge.model.insight.EdgeCounters;
@@ -47,15 +46,27 @@ public final class ChangeTracker {
     private final Cluster cluster;
     private final EdgeCounters counters;
     private final StaleRules rules;
+    private final Observer observer;
     private final ErrorBarrier barrier;
     private final UncheckedResponses unchecked = new UncheckedResponses();
 
+    /** Learns whether the stale responses that visitors have received were outdated. */
+    public interface Observer {
+        /**
+         * Receives the result of the refetch that has followed some stale responses.
+         *
+         * @param responses how many stale responses were sent for the key
+         */
+        void staleResponsesChecked(Route route, String key, boolean wereOutdated, long responses);
+    }
+
     /** Creates a tracker that consults and updates the given rules. */
-    public ChangeTracker(EdgeContext context, StaleRules rules) {
+    public ChangeTracker(EdgeContext context, StaleRules rules, Observer observer) {
         this.clock = context.clock();
         this.cluster = context.cluster();
         this.counters = context.counters();
         this.rules = rules;
+        this.observer = observer;
         this.barrier = new ErrorBarrier("estimating how often responses change", clock::nanoTime);
     }
 
@@ -217,7 +228,7 @@ public final class ChangeTracker {
             boolean wasWaitAvoidable =
                     !route.usesAutoStale(freshness.source())
                             && !request.isPrefetch()
-                            && !request.isForPeer();
+                            && !request.terms().isRelayed();
             ExpiredCopy copy = copyAt(freshness.currentAgeMillis(startMillis), old);
             StaleRule rule = rules.of(route);
             boolean wasStopped = rule.isStopped(copy.kind());
@@ -245,11 +256,7 @@ public final class ChangeTracker {
         // An observed route sends no stale responses, and checks each potential hit separately.
         if (staleResponses > 0 && !route.isObserved()) {
             counters.autoOutdated.add(isChanged ? staleResponses : 0);
-            counters.audit.checked(
-                    route.site(),
-                    key,
-                    isChanged ? AuditLog.Result.OUTDATED : AuditLog.Result.SAME,
-                    staleResponses);
+            observer.staleResponsesChecked(route, key, isChanged, staleResponses);
         }
     }
 

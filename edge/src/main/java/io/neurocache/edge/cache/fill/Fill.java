@@ -7,8 +7,8 @@ import io.neurocache.base.Check;
 import io.neurocache.base.InvariantViolation;
 import io.neurocache.edge.cache.fill.FillOutcome.Ended;
 import io.neurocache.edge.cache.fill.FillOutcome.Failed;
+import io.neurocache.edge.cache.fill.FillOutcome.NotStored;
 import io.neurocache.edge.cache.fill.FillOutcome.Responded;
-import io.neurocache.edge.cache.fill.FillOutcome.ServedFromMemory;
 import io.neurocache.edge.cache.fill.FillOutcome.Stage;
 import io.neurocache.edge.cache.fill.FillOutcome.Unread;
 import io.neurocache.edge.cache.fill.FillState.AwaitingHead;
@@ -16,12 +16,13 @@ import io.neurocache.edge.cache.fill.FillState.Calling;
 import io.neurocache.edge.cache.fill.FillState.Closed;
 import io.neurocache.edge.cache.fill.FillState.Created;
 import io.neurocache.edge.cache.fill.FillState.Flushing;
-import io.neurocache.edge.cache.fill.FillState.Freshening;
 import io.neurocache.edge.cache.fill.FillState.Passing;
+import io.neurocache.edge.cache.fill.FillState.Renewing;
 import io.neurocache.edge.cache.fill.FillState.Starting;
 import io.neurocache.edge.cache.fill.FillState.Storing;
 import io.neurocache.edge.cache.fill.FillState.Streaming;
 import io.neurocache.edge.cache.fill.FillTerms.Joining;
+import io.neurocache.edge.cache.fill.ResponsePlan.AfterValidation;
 import io.neurocache.edge.cache.fill.ResponsePlan.Buffer;
 import io.neurocache.edge.cache.fill.ResponsePlan.Drop;
 import io.neurocache.edge.cache.fill.ResponsePlan.Freshen;
@@ -34,7 +35,6 @@ import io.neurocache.edge.cache.fill.ResponseRules.Received;
 import io.neurocache.edge.cache.upstream.FetchPath;
 import io.neurocache.edge.cache.upstream.FetchPath.Hop;
 import io.neurocache.edge.cache.upstream.FetchRequest;
-import io.neurocache.edge.cache.upstream.RecordedResponse;
 import io.neurocache.edge.cache.upstream.UpstreamCall;
 import io.neurocache.edge.cache.upstream.UpstreamSelector;
 import io.neurocache.edge.client.OriginFailure;
@@ -44,6 +44,7 @@ import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.PeerResponseInfo;
 import io.neurocache.edge.http.ResponseHead;
 import io.neurocache.edge.http.rules.CacheStatus;
+import io.neurocache.edge.http.rules.Freshening;
 import io.neurocache.edge.http.rules.ResponseTimes;
 import io.neurocache.edge.http.rules.SharingTerms;
 import io.neurocache.edge.http.rules.Storability;
@@ -84,13 +85,13 @@ import org.jspecify.annotations.Nullable;
  *               the eviction policy rejects it         Passing: served without being written
  *               the response is to be sliced           Flushing: only the metadata is stored
  *               a part of an object that is not sliced Closed: requests retry without a range
- *               304 for the stored validators          Freshening
+ *               304 for the stored validators          Renewing
  *               an error, and stale-if-error applies   Closed: stale responses are served
  *               any other response                     Passing: all but the initiator retry
  *               the upstream fails or times out        Closed: a stale response or an error
  *               the origin is slow                     continues for the initiator only
  *               superseded, with no waiting requests   Closed
- * Freshening    the new metadata is written            Closed: the stored response is served
+ * Renewing      the new metadata is written            Closed: the stored response is served
  *               the 304 is for a different response    Closed: object removed, requests retry
  * Streaming     the body ends, or the upstream fails   Flushing
  *               out of space, superseded or timed out  continues for current readers only
@@ -186,9 +187,6 @@ final class Fill implements OriginListener {
      */
     private boolean isDetached;
 
-    /** The response to use instead of sending a request, or null for an ordinary fill. */
-    private final @Nullable RecordedResponse recorded;
-
     /** How much of the object is requested, or null until the fill has started. */
     private @Nullable FetchScope scope;
 
@@ -215,8 +213,7 @@ final class Fill implements OriginListener {
             EventLoop loop,
             long number,
             @Nullable Consumer<Fill> onDetached,
-            @Nullable StaleResponse stale,
-            @Nullable RecordedResponse recorded) {
+            @Nullable StaleResponse stale) {
         this.services = services;
         this.clock = services.context().clock();
         this.cluster = services.context().cluster();
@@ -225,7 +222,6 @@ final class Fill implements OriginListener {
         this.onDetached = onDetached;
         this.request = request;
         this.terms = request.terms();
-        this.recorded = recorded;
         this.loop = loop;
         this.client = request.caller().client();
         this.charge = new FetchCharge(services.allowance(), request);
@@ -237,7 +233,7 @@ final class Fill implements OriginListener {
                 new FillDelivery(
                         waiting,
                         purgeGuard,
-                        request.own() != null,
+                        terms.isImpersonal(),
                         stale == null ? CacheStatus.Reason.URI_MISS : CacheStatus.Reason.STALE,
                         clock,
                         number,
@@ -250,9 +246,9 @@ final class Fill implements OriginListener {
 
         boolean usesPeers = isShared() && mayUsePeers();
         this.path =
-                usesPeers && !request.holders().isEmpty() && request.firstHop() != Hop.ORIGIN
-                        ? upstreams.pathTo(request.key(), request.holders())
-                        : upstreams.path(
+                request.source()
+                        .path(
+                                upstreams,
                                 request.client(),
                                 usesPeers ? request.firstHop() : Hop.ORIGIN,
                                 validation == null ? null : validation.stored());
@@ -350,10 +346,7 @@ final class Fill implements OriginListener {
                     chosen.applyTo(
                             validation == null ? fetch : validation.withValidators(fetch), terms);
             charge.started();
-            UpstreamCall call =
-                    recorded == null
-                            ? upstreams.fetch(loop, fetch, this)
-                            : upstreams.replay(loop, fetch, recorded, this);
+            UpstreamCall call = request.source().call(upstreams, loop, fetch, this);
             transitionTo(new AwaitingHead(call, mayWaitLonger));
         } finally {
             if (state instanceof Starting) {
@@ -406,7 +399,7 @@ final class Fill implements OriginListener {
                 stopDeferring();
                 deadline = schedule(this::dismiss, MAX_BODY_TIME);
             }
-            case Created _, Starting _, Freshening _, Passing _, Closed _ -> {}
+            case Created _, Starting _, Renewing _, Passing _, Closed _ -> {}
         }
     }
 
@@ -583,7 +576,7 @@ final class Fill implements OriginListener {
      */
     private void dismiss() {
         switch (state) {
-            case Created _, Starting _, AwaitingHead _, Freshening _ -> close(Fill::deliverNothing);
+            case Created _, Starting _, AwaitingHead _, Renewing _ -> close(Fill::deliverNothing);
             case Storing _ -> {
                 detach();
                 continueForReaders();
@@ -635,16 +628,15 @@ final class Fill implements OriginListener {
         if (!plan.mayResume()) {
             call.forbidResuming();
         }
-        if (!(plan.step() instanceof Freshen)) {
-            announce(received.head(), plan, judgeCopy(received.head(), plan));
-        }
+        announcePlan(
+                plan.step() instanceof Freshen freshen ? freshen.head() : received.head(), plan);
         switch (plan.step()) {
             case Store _ -> store(facts.candidate());
             case Buffer(var reason) -> serveFromMemory(facts.candidate(), received.head(), reason);
             case Pass pass -> pass(received, pass);
             case Drop(_, var next) -> drop(next);
             case RequestWhole() -> close(Fill::deliverNothing);
-            case Freshen() -> freshen(received, plan);
+            case Freshen freshen -> freshen(freshen.next());
             case ServeStale() -> close(() -> delivery.serveStale(head.status()));
         }
     }
@@ -653,12 +645,17 @@ final class Fill implements OriginListener {
      * Lets a response affect the stale copy, and returns any doubt that remains about that copy.
      */
     private @Nullable Outlook judgeCopy(ResponseHead head, ResponsePlan plan) {
-        return validation == null || plan.decision() == null
-                ? null
-                : validation.judged(head, plan.decision());
+        if (validation == null) {
+            return null;
+        }
+        Outlook doubt = plan.decision() == null ? null : validation.judged(head, plan.decision());
+        return plan.step() instanceof Freshen freshen && freshen.isDoubted()
+                ? validation.inDoubt()
+                : doubt;
     }
 
-    private void announce(ResponseHead head, ResponsePlan plan, @Nullable Outlook doubt) {
+    private void announcePlan(ResponseHead head, ResponsePlan plan) {
+        Outlook doubt = judgeCopy(head, plan);
         UpstreamCall call = call();
         announce(
                 new Responded(
@@ -699,34 +696,23 @@ final class Fill implements OriginListener {
         return new Received(head, bodyLength, times, peer, call().coverage());
     }
 
-    /**
-     * Applies a 304 to the stored response, and closes the fill once the new metadata has been
-     * written.
-     */
-    private void freshen(Received received, ResponsePlan plan) {
+    /** Ends a validation, after writing the updated metadata if the copy has been renewed. */
+    private void freshen(AfterValidation next) {
         Validation stale = Objects.requireNonNull(validation);
         UpstreamCall call = call();
-        transitionTo(new Freshening(call));
-        var updated = stale.notModified(received);
+        transitionTo(new Renewing(call));
         stopFetching(state);
-        ResponseHead head = updated == null ? received.head() : updated.head();
-        ResponsePlan judged = updated == null ? plan : plan.with(updated.decision());
-        Outlook doubt = judgeCopy(head, judged);
-        boolean isDoubted = stale.isDoubtedBy(received);
-        announce(head, judged, isDoubted ? stale.inDoubt() : doubt);
-        if (updated == null && isDoubted) {
-            // The copy is still there, so another lookup could get the same 304.
-            close(() -> waiting.takeAll(WaitingRequest::forward, WaitingRequest::retry));
-            return;
+        Runnable serve = () -> close(() -> delivery.serve(stale, sourceOf(call)));
+        switch (next) {
+            case SERVE -> stale.store(loop, serve);
+            case FALL_BACK -> {
+                fallBack();
+                stale.store(loop, serve);
+            }
+            case RETRY -> close(Fill::deliverNothing);
+            case FORWARD ->
+                    close(() -> waiting.takeAll(WaitingRequest::forward, WaitingRequest::retry));
         }
-        if (updated != null && !stale.isRenewed()) {
-            fallBack();
-        }
-        Runnable outcome =
-                updated != null
-                        ? () -> delivery.serve(stale, sourceOf(call))
-                        : Fill::deliverNothing;
-        stale.store(loop, () -> close(outcome));
     }
 
     /** Returns the upstream call. The fill must be in a {@link Calling} state. */
@@ -757,7 +743,8 @@ final class Fill implements OriginListener {
     /** Starts writing a response to the cache. */
     private void store(Candidate candidate) {
         charge.storing(candidate.bodyLength());
-        FillResponse response = candidate.write(loop, this::written, this::continueForReaders);
+        FillResponse response =
+                candidate.write(loop, this::written, this::continueForReaders, this::announce);
         transitionTo(new Streaming(call(), response, /* isPaused= */ false));
         if (response.isSliced()) {
             stopFetching(state);
@@ -776,7 +763,7 @@ final class Fill implements OriginListener {
         passing.response().start(candidate.buffer(), received, candidate.bodyLength(), null);
         delivery.serveUnstored(
                 candidate.buffered(), sourceOf(passing.call()), candidate.vary(), reason);
-        announce(new ServedFromMemory(reason));
+        announce(new NotStored(reason));
     }
 
     /**
@@ -785,7 +772,7 @@ final class Fill implements OriginListener {
      */
     private void abandonUnstored(long bodyLength) {
         if (bodyLength - charge.receivedBytes() > Pins.LARGE_BYTES) {
-            announce(new Unread(/* wasBeingStored= */ false));
+            announce(new Unread());
         }
         // Close in a separate task, so that a call whose body has already arrived is not canceled.
         loop.execute(() -> close(Fill::deliverNothing));
@@ -808,7 +795,7 @@ final class Fill implements OriginListener {
                 response.passOnOverAllowance();
                 detach();
             } else if (state instanceof Storing && writer.result() != WriteResult.OK) {
-                response.overflow(request);
+                response.overflow();
                 detach();
             } else if (state instanceof Flushing flushing
                     && flushing.isComplete()
@@ -858,7 +845,7 @@ final class Fill implements OriginListener {
                 response.data(data);
                 endIfCutOff(response);
             }
-            case Created _, Starting _, AwaitingHead _, Freshening _, Flushing _, Closed _ ->
+            case Created _, Starting _, AwaitingHead _, Renewing _, Flushing _, Closed _ ->
                     data.release();
         }
     }
@@ -884,7 +871,8 @@ final class Fill implements OriginListener {
         if (isDetached || response.writer().received() > terms.maxBodyBytes()) {
             close(Fill::deliverNothing);
         } else if (!isWanted && response.isFarFromComplete()) {
-            announce(new Unread(/* wasBeingStored= */ true));
+            announce(new NotStored(Reason.NOT_READ));
+            announce(new Unread());
             close(Fill::deliverNothing);
         } else {
             continueUnattended();
@@ -906,7 +894,7 @@ final class Fill implements OriginListener {
                 }
             }
             case Passing(_, var response) -> close(() -> response.end(trailers));
-            case Created _, Starting _, AwaitingHead _, Freshening _, Closed _ ->
+            case Created _, Starting _, AwaitingHead _, Renewing _, Closed _ ->
                     close(Fill::deliverNothing);
         }
     }
@@ -974,9 +962,14 @@ final class Fill implements OriginListener {
                         ? new OriginFailure(Kind.ABSENT, cause.origin(), cause.detail())
                         : cause;
         switch (state) {
-            case Created _, Starting _, AwaitingHead _, Freshening _ -> {
+            case Created _, Starting _, AwaitingHead _, Renewing _ -> {
                 // Some origins reject an address by closing the connection.
-                boolean isFallingBack = failure.kind().mayDependOnRequest() && fallBack();
+                boolean isFallingBack =
+                        failure.kind().mayDependOnRequest()
+                                && ResponseRules.mayFallBack(request, describeInitiator());
+                if (isFallingBack) {
+                    fallBack();
+                }
                 announce(new Failed(failure, Stage.AWAITING_HEAD, isFallingBack));
                 close(() -> deliverFailure(failure));
             }
@@ -1014,18 +1007,18 @@ final class Fill implements OriginListener {
         delivery.fail(failure);
     }
 
-    /**
-     * Arranges for the initiator's own request to be sent once this fill has closed. Returns false
-     * if there is no initiator whose request has been replaced.
-     */
-    private boolean fallBack() {
-        WaitingRequest initiator = waiting.initiator();
-        if (initiator == null || !request.isReplacement() || !initiator.isReplaced()) {
-            return false;
-        }
+    /** Arranges for the initiator's own request to be sent once this fill has closed. */
+    private void fallBack() {
+        WaitingRequest initiator = Objects.requireNonNull(waiting.initiator());
         waiting.remove(initiator);
         whenClosed.add(_ -> initiator.fallBack());
-        return true;
+    }
+
+    private ResponseRules.@Nullable Initiator describeInitiator() {
+        WaitingRequest initiator = waiting.initiator();
+        return initiator == null
+                ? null
+                : new ResponseRules.Initiator(initiator.head(), initiator.isReplaced());
     }
 
     /** Returns whether the fill is waiting for an object that only other nodes can supply. */
@@ -1121,7 +1114,7 @@ final class Fill implements OriginListener {
         switch (last) {
             case Streaming streaming -> streaming.response().end(/* isReceived= */ false);
             case Flushing flushing -> flushing.response().end(flushing.isComplete());
-            case Created _, Passing _, Starting _, AwaitingHead _, Freshening _, Closed _ -> {}
+            case Created _, Passing _, Starting _, AwaitingHead _, Renewing _, Closed _ -> {}
         }
         if (validation != null) {
             validation.close();
@@ -1155,6 +1148,16 @@ final class Fill implements OriginListener {
         }
 
         @Override
+        public @Nullable Freshening applyNotModified() {
+            return Objects.requireNonNull(validation).notModified(received);
+        }
+
+        @Override
+        public boolean isRenewed() {
+            return validation != null && validation.isRenewed();
+        }
+
+        @Override
         public boolean mayServeStale(int status) {
             return validation != null && validation.canReplace(status);
         }
@@ -1173,10 +1176,7 @@ final class Fill implements OriginListener {
 
         @Override
         public ResponseRules.@Nullable Initiator initiator() {
-            WaitingRequest initiator = waiting.initiator();
-            return initiator == null
-                    ? null
-                    : new ResponseRules.Initiator(initiator.head(), initiator.isReplaced());
+            return describeInitiator();
         }
 
         @Override

@@ -18,7 +18,7 @@ import java.util.function.Consumer;
  * has been purged, requests that joined later repeat their lookup, because they may have arrived
  * after the purge. They also retry if the response cannot be shared with them.
  *
- * @param isOwn whether the fill sent the node's own request, whose answer may not be meant for the
+ * @param isImpersonal as in {@link FillTerms}, in which case the response may not be meant for the
  *     initiator
  * @param reason the reason for the fetch, as reported in {@code Cache-Status}
  * @param number the fill's sequence number
@@ -28,7 +28,7 @@ import java.util.function.Consumer;
 record FillDelivery(
         WaitingRequests waiting,
         PurgeGuard purgeGuard,
-        boolean isOwn,
+        boolean isImpersonal,
         CacheStatus.Reason reason,
         SteadyClock clock,
         long number,
@@ -92,7 +92,7 @@ record FillDelivery(
             FillResponse response,
             ResponseSource source,
             CacheStatus.Sharing sharing) {
-        if (isOwn && !receiver.mayGet(response.head())) {
+        if (isImpersonal && !receiver.mayGet(response.head())) {
             receiver.fallBack();
             return;
         }
@@ -139,7 +139,7 @@ record FillDelivery(
             Validation validated,
             ResponseSource source,
             CacheStatus.Sharing sharing) {
-        if (isOwn && !receiver.mayGet(validated.confirmed())) {
+        if (isImpersonal && !receiver.mayGet(validated.confirmed())) {
             receiver.fallBack();
             return;
         }

@@ -5,17 +5,19 @@ import io.neurocache.edge.client.OriginFailure;
 import io.neurocache.edge.http.ResponseHead;
 import io.neurocache.edge.http.rules.Storability;
 import io.neurocache.edge.model.exchange.Outcome;
+import io.neurocache.edge.model.insight.CacheObserver;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Describes what has become of a {@link Fill}. The fill announces an outcome before it answers any
  * request, so that a request that starts over can already benefit from it.
  */
-sealed interface FillOutcome {
+public sealed interface FillOutcome {
     /** Learns from the outcomes of fills, but cannot change them. */
     interface Observer {
         /**
-         * Receives an outcome on its fill's event loop. This method must not block.
+         * Receives an outcome on its fill's event loop. This method must not block. If it throws,
+         * the error is logged and the fill continues.
          *
          * @param startMillis when the fill started, according to the monotonic clock
          */
@@ -49,15 +51,24 @@ sealed interface FillOutcome {
     record Failed(OriginFailure failure, Stage stage, boolean isFallingBack)
             implements FillOutcome {}
 
-    /**
-     * The fill is about to stop, because no client reads a body of which much is still missing.
-     *
-     * @param wasBeingStored whether the body was being written to the cache
-     */
-    record Unread(boolean wasBeingStored) implements FillOutcome {}
+    /** The fill is about to stop, because no client reads a body of which much is still missing. */
+    record Unread() implements FillOutcome {}
 
-    /** A cacheable response was handed to the initiator from memory instead of being stored. */
-    record ServedFromMemory(Storability.Reason reason) implements FillOutcome {}
+    /** A body of unknown length has outgrown the space that a working cache can give it. */
+    record Outgrown() implements FillOutcome {}
+
+    /**
+     * The complete response is in the cache.
+     *
+     * @param id the ID of the stored object
+     */
+    record Published(int id, CacheObserver.FillInfo how) implements FillOutcome {}
+
+    /** The fill has given up storing a cacheable response, or has served it from memory instead. */
+    record NotStored(Storability.Reason reason) implements FillOutcome {}
+
+    /** The complete response was not published, because of a concurrent purge or PUT. */
+    record Superseded() implements FillOutcome {}
 
     /**
      * The fill has ended. This is the last outcome of every fill.

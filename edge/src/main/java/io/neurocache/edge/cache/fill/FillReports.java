@@ -2,9 +2,12 @@ package io.neurocache.edge.cache.fill;
 
 import io.neurocache.edge.cache.fill.FillOutcome.Ended;
 import io.neurocache.edge.cache.fill.FillOutcome.Failed;
+import io.neurocache.edge.cache.fill.FillOutcome.NotStored;
+import io.neurocache.edge.cache.fill.FillOutcome.Outgrown;
+import io.neurocache.edge.cache.fill.FillOutcome.Published;
 import io.neurocache.edge.cache.fill.FillOutcome.Responded;
-import io.neurocache.edge.cache.fill.FillOutcome.ServedFromMemory;
 import io.neurocache.edge.cache.fill.FillOutcome.Stage;
+import io.neurocache.edge.cache.fill.FillOutcome.Superseded;
 import io.neurocache.edge.cache.fill.FillOutcome.Unread;
 import io.neurocache.edge.cache.fill.ResponsePlan.Buffer;
 import io.neurocache.edge.cache.fill.ResponsePlan.Drop;
@@ -30,7 +33,6 @@ import io.neurocache.edge.model.insight.EdgeCounters;
 import io.neurocache.edge.model.insight.OriginError;
 import io.neurocache.edge.model.insight.OriginResponse;
 import io.neurocache.edge.model.insight.RequestHistory;
-import io.neurocache.edge.store.ObjectRef;
 
 /**
  * Reports the results of {@linkplain Fill fills} to the metrics, the cache observer, and the
@@ -38,13 +40,14 @@ import io.neurocache.edge.store.ObjectRef;
  *
  * <p>This class is thread-safe.
  */
-final class FillReports implements FillOutcome.Observer {
+public final class FillReports implements FillOutcome.Observer {
     private final SteadyClock clock;
     private final EdgeCounters counters;
     private final CacheObserver observer;
     private final RequestHistory history;
 
-    FillReports(EdgeContext context, RequestHistory history) {
+    /** Creates an observer that reports to the context and to the given history. */
+    public FillReports(EdgeContext context, RequestHistory history) {
         this.clock = context.clock();
         this.counters = context.counters();
         this.observer = context.observer();
@@ -62,16 +65,17 @@ final class FillReports implements FillOutcome.Observer {
             }
             case Failed(var failure, var stage, _) -> {
                 // It is normal that a peer no longer has an object that this node wants to copy.
-                if (request.holders().isEmpty()) {
+                if (!(request.source() instanceof FillSource.Holders)) {
                     failed(request.key(), failure, stage == Stage.STORING);
                 }
             }
-            case Unread(boolean wasBeingStored) -> {
-                if (wasBeingStored) {
-                    notStored(request.key(), Storability.Reason.NOT_READ);
-                }
+            case Published(int id, var how) -> {
+                counters.stored.increment();
+                observer.stored(request.key(), id, how);
             }
-            case ServedFromMemory(var reason) -> notStored(request.key(), reason);
+            case NotStored(var reason) -> notStored(request.key(), reason);
+            case Superseded() -> counters.superseded.increment();
+            case Unread(), Outgrown() -> {}
             case Ended(var source, long bodyBytes, boolean wasCacheable) -> {
                 if (source == Outcome.MISS && wasCacheable) {
                     transferred(request, bodyBytes);
@@ -188,14 +192,8 @@ final class FillReports implements FillOutcome.Observer {
                         OriginError.Stage.HEAD));
     }
 
-    /** Reports a response that has been published. */
-    void stored(String key, ObjectRef object, CacheObserver.FillInfo how) {
-        counters.stored.increment();
-        observer.stored(key, object.id(), how);
-    }
-
     /** Reports that a fill gave up on a response that it had started to store. */
-    void notStored(String key, Storability.Reason reason) {
+    private void notStored(String key, Storability.Reason reason) {
         switch (reason) {
             case OVER_ALLOWANCE -> counters.overAllowance.increment();
             case ON_PEER -> {}
@@ -203,10 +201,5 @@ final class FillReports implements FillOutcome.Observer {
             default -> counters.notStored.increment();
         }
         history.notStored(key, reason);
-    }
-
-    /** Reports that a complete response was not published because of a concurrent purge or PUT. */
-    void superseded() {
-        counters.superseded.increment();
     }
 }

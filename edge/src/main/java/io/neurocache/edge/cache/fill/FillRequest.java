@@ -6,6 +6,7 @@ import io.neurocache.edge.cache.upstream.ClientRequest;
 import io.neurocache.edge.cache.upstream.FetchPath;
 import io.neurocache.edge.cache.upstream.FetchPath.Hop;
 import io.neurocache.edge.cache.upstream.FetchRequest;
+import io.neurocache.edge.cache.upstream.RecordedResponse;
 import io.neurocache.edge.cache.upstream.UpstreamRequestBuilder;
 import io.neurocache.edge.client.Caller;
 import io.neurocache.edge.client.OwnRequest;
@@ -47,11 +48,11 @@ import org.jspecify.annotations.Nullable;
  * @param storePolicy determines which responses may be stored and how long they stay fresh
  * @param staleIfError determines when a stale response may be served in place of an error
  * @param timeout the maximum time to wait for the response headers, across all attempts
- * @param holders the IDs of the nodes to copy the object from, or an empty list to take the usual
- *     path to the origin
+ * @param source supplies the response
  * @param unfiltered the visitor's request with the cookies and the parts of the URL that the key
  *     ignores, if it is sent instead of {@code client}
  * @param isFiltered whether {@code client} lacks something that its visitor has sent
+ * @param terms the terms that follow from the other components
  */
 public record FillRequest(
         ClientRequest client,
@@ -62,11 +63,49 @@ public record FillRequest(
         StorePolicy storePolicy,
         StaleIfError staleIfError,
         Duration timeout,
-        List<Integer> holders,
+        FillSource source,
         @Nullable ClientRequest unfiltered,
-        boolean isFiltered) {
-    /** The member of the peer header that marks a filtered request. */
+        boolean isFiltered,
+        FillTerms terms) {
+    /**
+     * The member that a node adds to the {@code NeuroCache-Peer} header if it has removed something
+     * from its visitor's request. It tells the peer that the origin's answer is not the answer to
+     * the request that the visitor has sent.
+     */
     private static final String FILTERED = "filtered";
+
+    /** Describes a fetch, and derives its terms. */
+    public FillRequest(
+            ClientRequest client,
+            @Nullable OwnRequest own,
+            @Nullable OriginGroup origins,
+            long routeIdentity,
+            Hop firstHop,
+            StorePolicy storePolicy,
+            StaleIfError staleIfError,
+            Duration timeout,
+            FillSource source,
+            @Nullable ClientRequest unfiltered,
+            boolean isFiltered) {
+        this(
+                client,
+                own,
+                origins,
+                routeIdentity,
+                firstHop,
+                storePolicy,
+                staleIfError,
+                timeout,
+                source,
+                unfiltered,
+                isFiltered,
+                FillTerms.of(
+                        own,
+                        senderOf(client, own, storePolicy, unfiltered),
+                        isFiltered,
+                        firstHop,
+                        source));
+    }
 
     /** Returns whether the peer that sent these headers has filtered its visitor's request. */
     public static boolean isFilteredByPeer(Fields request) {
@@ -82,38 +121,30 @@ public record FillRequest(
      * their zones, and never contacts an origin.
      */
     public FillRequest asCopyFrom(List<Integer> edges) {
-        return new FillRequest(
-                client,
-                own,
-                null,
-                routeIdentity,
-                firstHop,
-                storePolicy,
-                staleIfError,
-                timeout,
-                List.copyOf(edges),
-                unfiltered,
-                isFiltered);
+        FillSource holders = edges.isEmpty() ? source : new FillSource.Holders(List.copyOf(edges));
+        return with(/* origins= */ null, holders, unfiltered, isFiltered);
+    }
+
+    /** Returns the same fetch, answered by a response that the origin has already sent. */
+    FillRequest answeredBy(RecordedResponse response) {
+        return with(origins, new FillSource.Recording(response), unfiltered, isFiltered);
     }
 
     /** Returns the same fetch, marked as lacking something that the visitor has sent. */
     public FillRequest filtered() {
-        return new FillRequest(
-                client,
-                own,
-                origins,
-                routeIdentity,
-                firstHop,
-                storePolicy,
-                staleIfError,
-                timeout,
-                holders,
-                null,
-                true);
+        return with(origins, source, /* unfiltered= */ null, /* isFiltered= */ true);
     }
 
     /** Returns a fetch for the same key that sends the visitor's complete request. */
     public FillRequest sending(ClientRequest complete) {
+        return with(origins, source, complete, /* isFiltered= */ false);
+    }
+
+    private FillRequest with(
+            @Nullable OriginGroup origins,
+            FillSource source,
+            @Nullable ClientRequest unfiltered,
+            boolean isFiltered) {
         return new FillRequest(
                 client,
                 own,
@@ -123,23 +154,9 @@ public record FillRequest(
                 storePolicy,
                 staleIfError,
                 timeout,
-                holders,
-                complete,
-                false);
-    }
-
-    /**
-     * Returns whether the origin gets a different request from any that a visitor has sent. Its
-     * answer then reaches visitors only if it may be stored.
-     */
-    boolean isReplacement() {
-        Sender sender = sender();
-        return sender == Sender.NODE || (isFiltered && sender != Sender.IRRELEVANT);
-    }
-
-    /** Returns the terms on which this request is fetched. */
-    FillTerms terms() {
-        return FillTerms.of(this);
+                source,
+                unfiltered,
+                isFiltered);
     }
 
     /** Returns the request headers, excluding any that the route has made part of the cache key. */
@@ -154,15 +171,24 @@ public record FillRequest(
 
     /** Returns whose request the origin answers. */
     Sender sender() {
+        return senderOf(client, own, storePolicy, unfiltered);
+    }
+
+    private static Sender senderOf(
+            ClientRequest client,
+            @Nullable OwnRequest own,
+            StorePolicy storePolicy,
+            @Nullable ClientRequest unfiltered) {
         Route route = client.route();
-        if (Slice.isKey(key()) || (own != null && route != null && route.isBucket())) {
+        if (Slice.isKey(client.key()) || (own != null && route != null && route.isBucket())) {
             return Sender.IRRELEVANT;
         }
         if (own != null) {
             return Sender.NODE;
         }
         Sender guest = unfiltered == null ? Sender.ANONYMOUS : Sender.UNFILTERED;
-        return Credentials.find(unkeyedFields()) == null ? guest : Sender.SIGNED_IN;
+        Fields unkeyed = storePolicy.keyFields().removeFrom(client.head().fields());
+        return Credentials.find(unkeyed) == null ? guest : Sender.SIGNED_IN;
     }
 
     /**
@@ -215,11 +241,6 @@ public record FillRequest(
     /** Returns whether the request is a prefetch generated by this node or a peer. */
     boolean isPrefetch() {
         return purpose().isPrefetch();
-    }
-
-    /** Returns whether another node sent the request on behalf of one of its clients. */
-    boolean isForPeer() {
-        return firstHop == Hop.SHIELD || firstHop == Hop.PREVIOUS_OWNER;
     }
 
     /**

@@ -1,7 +1,6 @@
 package io.neurocache.edge.cache.fill;
 
 import io.netty.channel.EventLoop;
-import io.neurocache.edge.cache.fill.KeyHints.Hint;
 import io.neurocache.edge.cache.upstream.RangeProbe;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.rules.ByteRanges;
@@ -21,6 +20,7 @@ import io.neurocache.edge.store.StoredHead;
 import io.neurocache.edge.store.Variants;
 import io.neurocache.slab.WriteResult;
 import java.util.Objects;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,8 +38,7 @@ final class FillResponse {
     private final SteadyClock clock;
     private final ResponseStore store;
     private final FillStore fillStore;
-    private final KeyHints hints;
-    private final FillReports reports;
+    private final Consumer<FillOutcome> announce;
 
     private final PurgeGuard purgeGuard;
     private final Variants.Placement placement;
@@ -68,6 +67,7 @@ final class FillResponse {
      * @param writer the writer that stores the body. This instance takes ownership of the writer.
      * @param meta the encoded metadata that was passed to the writer
      * @param isSliceable whether a request for a range would get the body in slices
+     * @param announce receives what becomes of the response
      */
     FillResponse(
             FillServices services,
@@ -77,12 +77,12 @@ final class FillResponse {
             BodyWriter writer,
             byte[] meta,
             FillBody body,
-            boolean isSliceable) {
+            boolean isSliceable,
+            Consumer<FillOutcome> announce) {
         this.clock = services.context().clock();
         this.store = services.store();
         this.fillStore = services.fillStore();
-        this.hints = services.hints();
-        this.reports = services.reports();
+        this.announce = announce;
         this.purgeGuard = purgeGuard;
         this.placement = placement;
         this.admission = admission;
@@ -194,9 +194,9 @@ final class FillResponse {
     }
 
     /** Keeps streaming the body to its readers without storing it, after the writer has stopped. */
-    void overflow(FillRequest request) {
-        if (length < 0 && !request.terms().isSpeculative() && store.isWritable(placement.key())) {
-            hints.add(request.key(), Hint.TOO_LARGE);
+    void overflow() {
+        if (length < 0 && store.isWritable(placement.key())) {
+            announce.accept(new FillOutcome.Outgrown());
         }
         notStored(
                 writer.result() == WriteResult.TOO_LARGE
@@ -212,8 +212,8 @@ final class FillResponse {
         body.overflow();
     }
 
-    void notStored(Storability.Reason reason) {
-        reports.notStored(placement.cacheKey(), reason);
+    private void notStored(Storability.Reason reason) {
+        announce.accept(new FillOutcome.NotStored(reason));
     }
 
     /**
@@ -233,7 +233,7 @@ final class FillResponse {
     }
 
     /**
-     * Reports the result of {@link #commit} once the writer is done.
+     * Announces the result of {@link #commit} once the writer is done.
      *
      * @param peer the ID of the node that sent the response, or {@link
      *     CacheObserver.FillInfo#ORIGIN}
@@ -243,16 +243,15 @@ final class FillResponse {
         if (!isAdmitted) {
             notStored(Storability.Reason.NOT_ADMITTED);
         } else if (isPublished) {
-            hints.stored(placement.cacheKey());
             try (ObjectRef object = Objects.requireNonNull(writer.share(head))) {
                 fillStore.published(object, number);
                 var how = new CacheObserver.FillInfo(object.bodyLength(), peer, fetchNanos / 1_000);
-                reports.stored(placement.cacheKey(), object, how);
+                announce.accept(new FillOutcome.Published(object.id(), how));
             }
         } else if (purgeGuard.isCurrent()) {
             notStored(Storability.Reason.NO_ROOM);
         } else {
-            reports.superseded();
+            announce.accept(new FillOutcome.Superseded());
         }
     }
 

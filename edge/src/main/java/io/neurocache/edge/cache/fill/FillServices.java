@@ -22,6 +22,5 @@ record FillServices(
         KeyHints hints,
         FillBudget budget,
         OriginAllowance allowance,
-        FillReports reports,
         List<FillOutcome.Observer> observers,
         AtomicInteger waitingRequests) {}

@@ -8,7 +8,7 @@ import io.neurocache.edge.model.exchange.Outcome;
  *
  * <pre>
  * Created -> Starting -> AwaitingHead -+-> Streaming -> Flushing -+-> Closed
- *                                      +-> Freshening ------------+
+ *                                      +-> Renewing --------------+
  *                                      +-> Passing ---------------+
  * </pre>
  *
@@ -43,7 +43,7 @@ sealed interface FillState {
     record AwaitingHead(UpstreamCall call, boolean mayWaitLonger) implements Calling {}
 
     /** A 304 has arrived, and a disk thread is writing the updated metadata. */
-    record Freshening(UpstreamCall call) implements Calling {}
+    record Renewing(UpstreamCall call) implements Calling {}
 
     /**
      * The body is being received.

@@ -1,7 +1,12 @@
 package io.neurocache.edge.cache.fill;
 
+import io.neurocache.edge.cache.upstream.FetchPath.Hop;
+import io.neurocache.edge.client.OwnRequest;
+import io.neurocache.edge.client.Purpose;
+import io.neurocache.edge.http.rules.Sender;
 import io.neurocache.edge.http.rules.SharingRules;
-import io.neurocache.edge.model.insight.CacheRefresher;
+import io.neurocache.edge.model.config.Limits;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The terms on which a {@link Fill} runs. {@link #of} is the only place that derives them from the
@@ -14,16 +19,23 @@ import io.neurocache.edge.model.insight.CacheRefresher;
  * @param isTentative whether the URL has been made up. Its file may not be complete yet, and is
  *     admitted to the cache only when a visitor requests it.
  * @param maxBodyBytes the length of the largest body that is fetched in one piece without a reader
- * @param waitsForRestart whether the fill may wait for a restarting origin. A fill for a peer does
- *     not, because that peer may have a stale response or another way to reach the origin.
+ * @param mayFallBack whether the origin gets a different request from any that a visitor has sent.
+ *     Its answer then reaches visitors only if it may be stored. Otherwise, the visitor's request
+ *     follows.
+ * @param isImpersonal whether the request says nothing about any visitor. It may then be repeated,
+ *     but its answer may not be meant for the initiator.
+ * @param isRelayed whether another node passes the response on to the visitor. That node selects
+ *     the range and charges the visitor, and it needs a checksum.
  */
-record FillTerms(
+public record FillTerms(
         Joining joining,
         boolean isSpeculative,
         boolean isCharged,
         boolean isTentative,
         long maxBodyBytes,
-        boolean waitsForRestart) {
+        boolean mayFallBack,
+        boolean isImpersonal,
+        boolean isRelayed) {
     /** The {@code maxBodyBytes} that leaves the limit to the cache. */
     static final long UNLIMITED = Long.MAX_VALUE;
 
@@ -45,13 +57,37 @@ record FillTerms(
         NEVER
     }
 
-    /** Returns the terms for a request. */
-    static FillTerms of(FillRequest request) {
-        boolean waits = !request.isForPeer();
-        if (!request.holders().isEmpty()) {
-            return new FillTerms(Joining.NEVER, true, false, false, UNLIMITED, waits);
-        }
-        return switch (request.purpose()) {
+    /**
+     * Returns the terms for a fetch.
+     *
+     * @param own describes the node's own request, or is null if a visitor's request is sent
+     * @param isFiltered whether the request lacks something that its visitor has sent
+     */
+    static FillTerms of(
+            @Nullable OwnRequest own,
+            Sender sender,
+            boolean isFiltered,
+            Hop firstHop,
+            FillSource source) {
+        Purpose purpose = own == null ? Purpose.VISITOR : own.purpose();
+        Joining joining =
+                source instanceof FillSource.Holders ? Joining.NEVER : joiningFor(purpose);
+        boolean isSpeculative = joining != Joining.SHARES;
+        boolean isTentative = purpose == Purpose.READ_AHEAD;
+        return new FillTerms(
+                joining,
+                isSpeculative,
+                /* isCharged= */ !isSpeculative || isTentative,
+                isTentative,
+                isTentative ? Limits.MAX_SPECULATIVE_BODY_BYTES : UNLIMITED,
+                /* mayFallBack= */ sender == Sender.NODE
+                        || (isFiltered && sender != Sender.IRRELEVANT),
+                /* isImpersonal= */ own != null,
+                /* isRelayed= */ firstHop == Hop.SHIELD || firstHop == Hop.PREVIOUS_OWNER);
+    }
+
+    private static Joining joiningFor(Purpose purpose) {
+        return switch (purpose) {
             case VISITOR,
                     REPLACEMENT,
                     REVALIDATION,
@@ -61,18 +97,18 @@ record FillTerms(
                     BUILD_CHECK,
                     RECOGNITION,
                     HEALTH ->
-                    new FillTerms(Joining.SHARES, false, true, false, UNLIMITED, waits);
-            case PREFETCH, REFRESH, PAGE_FILES, REFILL ->
-                    new FillTerms(Joining.WAITS_BRIEFLY, true, false, false, UNLIMITED, waits);
-            case READ_AHEAD ->
-                    new FillTerms(
-                            Joining.SHARES_SUCCESS,
-                            true,
-                            true,
-                            true,
-                            CacheRefresher.MAX_BODY_BYTES,
-                            waits);
+                    Joining.SHARES;
+            case PREFETCH, REFRESH, PAGE_FILES, REFILL -> Joining.WAITS_BRIEFLY;
+            case READ_AHEAD -> Joining.SHARES_SUCCESS;
         };
+    }
+
+    /**
+     * Returns whether the fill may wait for a restarting origin. A relayed fill does not, because
+     * the other node may have a stale response or another way to reach the origin.
+     */
+    boolean waitsForRestart() {
+        return !isRelayed;
     }
 
     /**

@@ -2,9 +2,12 @@ package io.neurocache.edge.cache.fill;
 
 import io.neurocache.edge.cache.fill.FillOutcome.Ended;
 import io.neurocache.edge.cache.fill.FillOutcome.Failed;
+import io.neurocache.edge.cache.fill.FillOutcome.NotStored;
+import io.neurocache.edge.cache.fill.FillOutcome.Outgrown;
+import io.neurocache.edge.cache.fill.FillOutcome.Published;
 import io.neurocache.edge.cache.fill.FillOutcome.Responded;
-import io.neurocache.edge.cache.fill.FillOutcome.ServedFromMemory;
 import io.neurocache.edge.cache.fill.FillOutcome.Stage;
+import io.neurocache.edge.cache.fill.FillOutcome.Superseded;
 import io.neurocache.edge.cache.fill.FillOutcome.Unread;
 import io.neurocache.edge.cache.fill.KeyHints.Hint;
 import io.neurocache.edge.cache.fill.ResponsePlan.Freshen;
@@ -17,7 +20,7 @@ import io.neurocache.edge.http.rules.Storability;
 import io.neurocache.edge.http.rules.Storability.Reason;
 
 /** Turns the outcomes of fills into {@link KeyHints}. This class is thread-safe. */
-record HintLearner(KeyHints hints) implements FillOutcome.Observer {
+public record HintLearner(KeyHints hints) implements FillOutcome.Observer {
     @Override
     public void learn(FillRequest request, long startMillis, FillOutcome outcome) {
         switch (outcome) {
@@ -36,7 +39,13 @@ record HintLearner(KeyHints hints) implements FillOutcome.Observer {
                 }
             }
             case Unread _ -> hints.add(request.key(), Hint.UNREAD);
-            case ServedFromMemory _, Ended _ -> {}
+            case Outgrown _ -> {
+                if (!request.terms().isSpeculative()) {
+                    hints.add(request.key(), Hint.TOO_LARGE);
+                }
+            }
+            case Published _ -> hints.stored(request.key());
+            case NotStored _, Superseded _, Ended _ -> {}
         }
     }
 
@@ -45,7 +54,7 @@ record HintLearner(KeyHints hints) implements FillOutcome.Observer {
         SharingRules.Decision decision = responded.plan().decision();
         if (decision != null && request.terms().heeds(decision)) {
             hints.responded(request.client(), request.sender(), responded.head(), decision);
-            if (request.isReplacement() && decision.terms() == null) {
+            if (request.terms().mayFallBack() && decision.terms() == null) {
                 hints.refused(request, responded.head());
             }
         }
@@ -97,7 +106,7 @@ record HintLearner(KeyHints hints) implements FillOutcome.Observer {
             case OVER_ALLOWANCE, NOT_ADMITTED, ON_PEER -> true;
             case FIRST_VISIT -> !hints.isReplacingSuspended(request.client());
             // The visitor's request follows, and the others can share its result in an outage.
-            default -> request.isReplacement() && StaleIfError.isServerTrouble(head);
+            default -> request.terms().mayFallBack() && StaleIfError.isServerTrouble(head);
         };
     }
 }

@@ -174,7 +174,7 @@ public final class KeyHints {
         return route.identity() + " " + host + " " + NUMBER.matcher(key).replaceAll("0");
     }
 
-    /** Returns whether the node should not send its own request with these headers for now. */
+    /** Returns whether a refusal is in effect for the node's own request with these headers. */
     public boolean isRefused(String key, Fields own) {
         return isInEffect(variant(key, own));
     }
@@ -184,7 +184,9 @@ public final class KeyHints {
                 && (refusal.isLasting() || clock.nanoTime() - refusal.retryNanos() < 0);
     }
 
-    /** Returns whether visitors' requests for a key should keep all their cookies for now. */
+    /**
+     * Returns whether a refusal is in effect that makes requests for a key keep all their cookies.
+     */
     public boolean isFilteringRefused(String key) {
         return isInEffect(key);
     }
@@ -340,7 +342,7 @@ public final class KeyHints {
 
     /** Stops replacing requests like the given one for a while, because the cache has no room. */
     void suspendReplacing(FillRequest request) {
-        if (request.isReplacement()) {
+        if (request.terms().mayFallBack()) {
             refused(request, "", /* isLasting= */ true);
         }
     }

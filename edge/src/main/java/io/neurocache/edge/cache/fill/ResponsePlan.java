@@ -1,5 +1,6 @@
 package io.neurocache.edge.cache.fill;
 
+import io.neurocache.edge.http.ResponseHead;
 import io.neurocache.edge.http.rules.SharingRules;
 import io.neurocache.edge.http.rules.Storability;
 import io.neurocache.edge.http.rules.Storability.Reason;
@@ -22,11 +23,6 @@ record ResponsePlan(
     /** Returns the plan for a response that the sharing rules have not judged. */
     static ResponsePlan of(Step step) {
         return new ResponsePlan(step, null, /* isCacheable= */ false, /* mayResume= */ true);
-    }
-
-    /** Returns the same plan with the decision about a response that a 304 has updated. */
-    ResponsePlan with(SharingRules.Decision updated) {
-        return new ResponsePlan(step, updated, isCacheable, mayResume);
     }
 
     /** The action that a plan calls for. */
@@ -56,8 +52,13 @@ record ResponsePlan(
     /** Let the waiting requests start over, because a part of this object is of no use. */
     record RequestWhole() implements Step {}
 
-    /** Update the stored response with this 304, and serve the result (RFC 9111 §4.3.4). */
-    record Freshen() implements Step {}
+    /**
+     * Finish a validation that has ended with a 304 (RFC 9111 §4.3.4).
+     *
+     * @param head the updated status and headers, or the 304 if it does not apply to the copy
+     * @param isDoubted whether a 304 to a visitor's request has left the copy unrenewed
+     */
+    record Freshen(ResponseHead head, boolean isDoubted, AfterValidation next) implements Step {}
 
     /** Serve the stale response instead of this error (RFC 5861 §4). */
     record ServeStale() implements Step {}
@@ -70,6 +71,18 @@ record ResponsePlan(
         SLICED,
         /** The response is a peer's copy of an object that was uploaded with PUT. */
         UPLOAD
+    }
+
+    /** What happens to the initiator of a validation that has ended with a 304. */
+    enum AfterValidation {
+        /** The initiator gets the updated copy. */
+        SERVE,
+        /** The visitor's request follows the request that has replaced it. */
+        FALL_BACK,
+        /** The request starts over, because the copy has been discarded. */
+        RETRY,
+        /** The request is forwarded, because another lookup could lead to the same 304. */
+        FORWARD
     }
 
     /** What happens to the initiator of a response that is dropped. */

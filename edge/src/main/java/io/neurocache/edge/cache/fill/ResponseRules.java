@@ -1,5 +1,6 @@
 package io.neurocache.edge.cache.fill;
 
+import io.neurocache.edge.cache.fill.ResponsePlan.AfterValidation;
 import io.neurocache.edge.cache.fill.ResponsePlan.Buffer;
 import io.neurocache.edge.cache.fill.ResponsePlan.Drop;
 import io.neurocache.edge.cache.fill.ResponsePlan.Form;
@@ -18,6 +19,7 @@ import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.ResponseHead;
 import io.neurocache.edge.http.rules.ByteRanges;
 import io.neurocache.edge.http.rules.Conditional;
+import io.neurocache.edge.http.rules.Freshening;
 import io.neurocache.edge.http.rules.ResponseTimes;
 import io.neurocache.edge.http.rules.Sender;
 import io.neurocache.edge.http.rules.SharingRules;
@@ -77,6 +79,16 @@ final class ResponseRules {
     interface Facts {
         /** Returns whether the request carried the validators of a stored response. */
         boolean isConditional();
+
+        /**
+         * Applies a 304 to the stored response. The rules call this at most once.
+         *
+         * @return the updated metadata, or null if the 304 does not apply to the stored response
+         */
+        @Nullable Freshening applyNotModified();
+
+        /** Returns whether {@link #applyNotModified} has renewed the stored response. */
+        boolean isRenewed();
 
         /** Returns whether a stale response may replace an error with this status. */
         boolean mayServeStale(int status);
@@ -153,12 +165,11 @@ final class ResponseRules {
                     place(upload, SharingTerms.UNRESTRICTED, request, received, facts));
         }
         if (head.status() == 304 && facts.isConditional()) {
-            return new ResponsePlan(
-                    new Freshen(), null, /* isCacheable= */ true, /* mayResume= */ true);
+            return notModified(request, received, facts);
         }
         if (facts.mayServeStale(head.status())) {
             // Only an error that a visitor's request has received shows that there is an outage.
-            return request.isReplacement() && !received.isCopy()
+            return request.terms().mayFallBack() && !received.isCopy()
                     ? never(Reason.STATUS, request, received, facts)
                     : ResponsePlan.of(new ServeStale());
         }
@@ -171,13 +182,39 @@ final class ResponseRules {
         };
     }
 
+    private static ResponsePlan notModified(FillRequest request, Received received, Facts facts) {
+        Freshening updated = facts.applyNotModified();
+        boolean isDoubted = !facts.isRenewed() && received.sender(request).isAnonymous();
+        Freshen step;
+        if (updated == null) {
+            AfterValidation next = isDoubted ? AfterValidation.FORWARD : AfterValidation.RETRY;
+            step = new Freshen(received.head(), isDoubted, next);
+        } else {
+            boolean isFallingBack = !facts.isRenewed() && mayFallBack(request, facts.initiator());
+            AfterValidation next =
+                    isFallingBack ? AfterValidation.FALL_BACK : AfterValidation.SERVE;
+            step = new Freshen(updated.head(), isDoubted, next);
+        }
+        return new ResponsePlan(
+                step,
+                updated == null ? null : updated.decision(),
+                /* isCacheable= */ true,
+                /* mayResume= */ true);
+    }
+
+    /** Returns whether the initiator's own request can follow the one that the fill has sent. */
+    static boolean mayFallBack(FillRequest request, @Nullable Initiator initiator) {
+        return initiator != null && request.terms().mayFallBack() && initiator.isReplaced();
+    }
+
     /** Applies the sharing rules, and withholds a response that its request has shaped. */
     private static SharingRules.Decision judge(FillRequest request, Received received) {
         ResponseHead head = received.head();
         Route route = request.client().route();
         if (route != null && route.isForOneClient(head.fields())) {
             return SharingRules.Decision.never(
-                    Reason.VARY, request.own() != null && !StaleIfError.isServerTrouble(head));
+                    Reason.VARY,
+                    request.terms().isImpersonal() && !StaleIfError.isServerTrouble(head));
         }
         SharingRules.Decision decision =
                 SharingRules.decide(
@@ -228,7 +265,7 @@ final class ResponseRules {
         }
         // A peer receives the metadata of a sliced response regardless of the origin allowance,
         // because the peer then fetches only the slices that it needs.
-        if (facts.isOverAllowance() && !(isSliced && request.isForPeer())) {
+        if (facts.isOverAllowance() && !(isSliced && request.terms().isRelayed())) {
             return unstored(Reason.OVER_ALLOWANCE, decision, request, received, facts);
         }
         ResponsePlan instead = isSliced ? null : afterRange(request, received, storable, facts);
@@ -304,7 +341,7 @@ final class ResponseRules {
             Space space, FillRequest request, Received received, Facts facts) {
         Initiator initiator = facts.initiator();
         return initiator == null
-                || (!request.isForPeer()
+                || (!request.terms().isRelayed()
                         && received.peer() == null
                         && Excerpt.isAlwaysPossible(initiator.head().fields())
                         && (!initiator.isReplaced() || space.suitsInitiator()));
@@ -333,7 +370,7 @@ final class ResponseRules {
                 reason == Reason.OVER_ALLOWANCE || reason == Reason.FIRST_VISIT,
                 // Resuming would repeat the visitor's request for a response that is meant only for
                 // that visitor.
-                request.own() != null || reason == Reason.OVER_ALLOWANCE);
+                request.terms().isImpersonal() || reason == Reason.OVER_ALLOWANCE);
     }
 
     /** Decides whether a response that is not stored can answer the initiator. */
@@ -366,7 +403,7 @@ final class ResponseRules {
         if (initiator == null) {
             return Next.NOTHING;
         }
-        return request.isReplacement() && !facts.isForUpload() && initiator.isReplaced()
+        return mayFallBack(request, initiator) && !facts.isForUpload()
                 ? Next.FALL_BACK
                 : Next.FORWARD;
     }
@@ -377,7 +414,7 @@ final class ResponseRules {
         ResponseHead head = received.head();
         long bodyLength = received.bodyLength();
         ByteRanges.Single part = received.coverage().part();
-        if (request.isForPeer()) {
+        if (request.terms().isRelayed()) {
             return part == null ? null : Excerpt.ofPart(head, bodyLength, part, part.first());
         }
         Excerpt excerpt =

@@ -156,7 +156,7 @@ final class Slicing {
             return Storability.Reason.TOO_LARGE;
         }
         // A request is replaced only after an earlier one, so its URL has just worked twice.
-        return !request.isReplacement() && mayBeSingleUse(request, response)
+        return !request.terms().mayFallBack() && mayBeSingleUse(request, response)
                 ? Storability.Reason.FIRST_VISIT
                 : null;
     }

@@ -26,7 +26,7 @@ public record StaleResponse(ObjectRef object, Fallback fallback) {
      */
     boolean coversSlowness(FillRequest fetch, ActivePurges purges, long nowMillis) {
         return fallback == Fallback.ALLOWED
-                && !fetch.isForPeer()
+                && !fetch.terms().isRelayed()
                 && object.isCurrent()
                 && !StaleIfError.isOutage(head().status())
                 && fetch.staleIfError()

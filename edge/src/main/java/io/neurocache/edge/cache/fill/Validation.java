@@ -238,11 +238,6 @@ final class Validation implements AutoCloseable {
         return request.sender().isAnonymous() ? inDoubt() : null;
     }
 
-    /** Returns whether a 304 to a visitor's request has left the stored response unrenewed. */
-    boolean isDoubtedBy(ResponseRules.Received notModified) {
-        return !isRenewed() && notModified.sender(request).isAnonymous();
-    }
-
     /**
      * Returns an outlook that makes the node send its own request next, because only that may
      * remove the copy.

@@ -12,7 +12,10 @@ import org.jspecify.annotations.Nullable;
  * <p>Implementations must be thread-safe. Each method is called on the exchange's event loop.
  */
 public interface ChangeDetector {
-    /** The purges for which a response waits. */
+    /**
+     * The purges that a forwarded request has caused. Its response is held back while they are
+     * being confirmed, so that the client's next request already sees the change.
+     */
     interface Purges {
         /**
          * Waits a limited time for the purges to be confirmed.

@@ -11,11 +11,11 @@ import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.UrlPath;
 import io.neurocache.edge.http.rules.CacheKey;
 import io.neurocache.edge.model.coherence.Cluster;
+import io.neurocache.edge.model.config.Limits;
 import io.neurocache.edge.model.config.Route;
 import io.neurocache.edge.model.config.Routes;
 import io.neurocache.edge.model.environment.EdgeContext;
 import io.neurocache.edge.model.exchange.Exchange;
-import io.neurocache.edge.model.insight.CacheRefresher;
 import io.neurocache.edge.store.ResponseStore;
 import java.util.List;
 import java.util.Objects;
@@ -64,7 +64,9 @@ public final class ReadAhead {
         this.guesses =
                 new UrlGuesses(
                         context.clock()::millis,
-                        Math.min(CacheRefresher.MAX_BODY_BYTES, store.admissionWindowBytes() / 2));
+                        Math.min(
+                                Limits.MAX_SPECULATIVE_BODY_BYTES,
+                                store.admissionWindowBytes() / 2));
     }
 
     /** Sets whether new guesses are made. */

@@ -1,6 +1,7 @@
 package io.neurocache.edge.cache.request;
 
 import io.neurocache.edge.cache.fill.FillRequest;
+import io.neurocache.edge.cache.fill.FillSource;
 import io.neurocache.edge.cache.fill.Outlook;
 import io.neurocache.edge.cache.upstream.ClientRequest;
 import io.neurocache.edge.cache.upstream.FetchPath.Hop;
@@ -453,7 +454,7 @@ public record CacheRequest(
                 storePolicy(),
                 staleIfError(),
                 fillTimeout(),
-                List.of(),
+                new FillSource.Usual(),
                 /* unfiltered= */ null,
                 peer != null && FillRequest.isFilteredByPeer(head.fields()));
     }

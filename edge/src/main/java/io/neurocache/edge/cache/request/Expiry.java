@@ -1,9 +1,9 @@
 package io.neurocache.edge.cache.request;
 
 import io.neurocache.edge.http.rules.Freshness;
+import io.neurocache.edge.model.config.Limits;
 import io.neurocache.edge.model.config.Route;
 import io.neurocache.edge.model.config.RouteKey;
-import io.neurocache.edge.model.insight.CacheRefresher;
 import io.neurocache.edge.store.StoredHead;
 import org.jspecify.annotations.Nullable;
 
@@ -23,7 +23,7 @@ public final class Expiry {
                         || head.isUpload()
                         || freshness.alwaysValidate()
                         || head.isSliced()
-                        || bodyBytes > CacheRefresher.MAX_BODY_BYTES
+                        || bodyBytes > Limits.MAX_SPECULATIVE_BODY_BYTES
                 ? 0
                 : servedMillis(freshness);
     }

@@ -15,6 +15,12 @@ import java.util.Objects;
 public record Limits(Map<Limit, Long> values) {
     public static final Limits DEFAULTS = new Limits(Map.of());
 
+    /**
+     * The size of the largest body that is fetched before a visitor asks for it. For larger bodies,
+     * a single wrong prediction would cost more than many misses.
+     */
+    public static final long MAX_SPECULATIVE_BODY_BYTES = 16 << 20;
+
     public Limits {
         Map<Limit, Long> all = new EnumMap<>(Limit.class);
         for (Limit limit : Limit.values()) {

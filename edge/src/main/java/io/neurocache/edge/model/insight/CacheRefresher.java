@@ -12,12 +12,6 @@ import org.jspecify.annotations.Nullable;
  * their cache keys. Implementations must be thread-safe and must not block.
  */
 public interface CacheRefresher {
-    /**
-     * The size of the largest body that is refreshed. For larger bodies, a single wrong prediction
-     * would cost more than many misses.
-     */
-    long MAX_BODY_BYTES = 16 << 20;
-
     /** The state of an object, which determines whether it needs a refresh. */
     enum State {
         /** The object can be served without waiting for the origin. */

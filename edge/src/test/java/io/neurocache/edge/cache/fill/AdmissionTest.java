@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.neurocache.base.FetchCost;
+import io.neurocache.edge.EdgeCore;
 import io.neurocache.edge.model.eviction.EvictionPolicy;
 import io.neurocache.edge.model.eviction.ObjectWords;
 import io.neurocache.edge.model.exchange.Outcome;
@@ -15,8 +16,12 @@ import io.neurocache.edge.testing.FakeOrigin;
 import io.neurocache.edge.testing.FileOrigin;
 import io.neurocache.edge.testing.LruPolicy;
 import io.neurocache.edge.testing.VirtualEdge;
+import io.neurocache.testing.MayLogError;
 import java.io.IOException;
+import java.lang.reflect.Field;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
@@ -119,6 +124,41 @@ class AdmissionTest {
             rig.begin("/a").bytes();
             assertEquals(2, origin.requests().size());
         }
+    }
+
+    /** The bodies together exceed the memory for buffers, so a leak would force a write. */
+    @Test
+    @MayLogError("a deliberate bug in an observer")
+    void anObserverThatThrowsCostsNeitherResponsesNorBuffers() throws Exception {
+        int length = BufferedBody.MAX_TOTAL_BYTES / 2;
+        var file = new FileOrigin(length);
+        file.fields = "Cache-Control: max-age=60\r\n";
+        try (FakeOrigin origin = FakeOrigin.inMemory(FakeOrigin.each(file));
+                VirtualEdge rig = start(origin)) {
+            List<FillOutcome> seen = new ArrayList<>();
+            ActiveFills fills = fillsOf(rig.edge());
+            fills.observe((_, _, _) -> {
+                throw new IllegalStateException("a deliberate bug in an observer");
+            });
+            fills.observe((_, _, outcome) -> seen.add(outcome));
+
+            for (int i = 0; i < 3; i++) {
+                var response = rig.begin("/" + i).bytes();
+                assertEquals(length, response.body().length);
+                assertThat(response.headers().firstValue("Cache-Status").orElseThrow())
+                        .endsWith("detail=not-admitted");
+            }
+
+            assertEquals(0, fills.running());
+            assertThat(seen).filteredOn(FillOutcome.Ended.class::isInstance).hasSize(3);
+        }
+    }
+
+    /** Reads a private field, because only the edge itself adds observers of fills. */
+    private static ActiveFills fillsOf(EdgeCore edge) throws ReflectiveOperationException {
+        Field fills = EdgeCore.class.getDeclaredField("fills");
+        fills.setAccessible(true);
+        return (ActiveFills) fills.get(edge);
     }
 
     @Test

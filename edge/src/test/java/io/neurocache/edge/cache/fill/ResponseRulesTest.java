@@ -21,6 +21,7 @@ import io.neurocache.edge.http.PeerResponseInfo;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.ResponseHead;
 import io.neurocache.edge.http.rules.ByteRanges;
+import io.neurocache.edge.http.rules.Freshening;
 import io.neurocache.edge.http.rules.ResponseTimes;
 import io.neurocache.edge.http.rules.SharingTerms;
 import io.neurocache.edge.http.rules.Slice;
@@ -48,6 +49,8 @@ class ResponseRulesTest {
         READ_AHEAD,
         SIGNED_IN,
         CONDITIONAL,
+        OTHER_VERSION,
+        UNRENEWED,
         STALE_ALLOWED,
         LARGE,
         FOR_SLICE,
@@ -130,6 +133,28 @@ class ResponseRulesTest {
         }
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        // given, what happens to the initiator, whether the copy is doubted
+        "CONDITIONAL, SERVE, false",
+        "CONDITIONAL OWN REPLACED, SERVE, false",
+        "CONDITIONAL UNRENEWED, SERVE, true",
+        "CONDITIONAL UNRENEWED OWN REPLACED, FALL_BACK, false",
+        "CONDITIONAL OTHER_VERSION, FORWARD, true",
+        "CONDITIONAL OTHER_VERSION OWN REPLACED, RETRY, false",
+    })
+    void thePlanSaysWhatFollowsA304(
+            String given, ResponsePlan.AfterValidation next, boolean isDoubted) {
+        var fill = new Situation(Stream.of(given.split(" ")).map(Given::valueOf).toList());
+
+        var step =
+                (Freshen)
+                        ResponseRules.decide(fill.request(), fill.response(304, null), fill).step();
+
+        assertThat(step.next()).isEqualTo(next);
+        assertThat(step.isDoubted()).isEqualTo(isDoubted);
+    }
+
     @Test
     void aLargeGuessThatCannotBeSlicedIsDropped() {
         var guess = new Situation(List.of(Given.READ_AHEAD));
@@ -177,7 +202,7 @@ class ResponseRulesTest {
                     StorePolicy.DEFAULT,
                     StaleIfError.NONE,
                     Duration.ofSeconds(1),
-                    List.of(),
+                    new FillSource.Usual(),
                     /* unfiltered= */ null,
                     /* isFiltered= */ false);
         }
@@ -210,6 +235,26 @@ class ResponseRulesTest {
         @Override
         public boolean isConditional() {
             return given.contains(Given.CONDITIONAL);
+        }
+
+        @Override
+        public @Nullable Freshening applyNotModified() {
+            if (given.contains(Given.OTHER_VERSION)) {
+                return null;
+            }
+            ResponseRules.Received received = response(304, null);
+            return Freshening.of(
+                    request().sender(),
+                    request().head(),
+                    response(200, null).head(),
+                    received.head(),
+                    received.times(),
+                    StorePolicy.DEFAULT);
+        }
+
+        @Override
+        public boolean isRenewed() {
+            return !given.contains(Given.OTHER_VERSION) && !given.contains(Given.UNRENEWED);
         }
 
         @Override
