@@ -93,37 +93,65 @@ class ArchitectureTest {
         }
     }
 
-    /** Matches prefetching, checks and the detection of edits and deployments. */
-    private static final String OPTIONAL =
-            ".*\\.cache\\.((prefetch|audit)\\..*|purging\\.(WritePurges|PurgeBackoff|Build).*)";
+    /** Matches the core of the cache. Any other package under {@code cache} holds a feature. */
+    private static final String CORE =
+            "cache\\.((fill|forwarding|request|response|slices|upstream)\\.)?[\\w-]+"
+                    + "|cache\\.purging\\.(Invalidator|PurgeTicket)";
+
+    /**
+     * Matches what the core may use besides itself. The types in {@code model.insight} are listed
+     * by name, because that package also holds the records and interfaces of features.
+     */
+    private static final String BELOW_THE_CORE =
+            "(http|client|store)\\..*"
+                + "|model\\.(coherence|config|environment|eviction|exchange|tls)\\..*"
+                + "|model\\.insight\\.(CacheObserver|CopyChanges|EdgeCounters|ErrorBarrier"
+                + "|Mechanism|MechanismCounts|OriginError|OriginRefusals|OriginResponse|OriginSample"
+                + "|RequestHistory|RouteChanges)";
 
     @ArchTest
     static final ArchRule theCoreDoesNotDependOnOptionalFeatures =
-            noClasses()
-                    .that()
-                    .resideInAPackage(ROOT + ".cache..")
-                    .and()
-                    .haveNameNotMatching(OPTIONAL)
+            classes()
+                    .that(inEdge(CORE))
                     .should()
-                    .dependOnClassesThat()
-                    .haveNameMatching(OPTIONAL)
+                    .onlyDependOnClassesThat(
+                            inEdge(CORE)
+                                    .or(inEdge(BELOW_THE_CORE))
+                                    .or(DescribedPredicate.not(inEdge(".*"))))
                     .because("a feature observes the core or starts fills; see architecture.md");
+
+    /** Matches the types whose names below the root package match, and their nested types. */
+    private static DescribedPredicate<JavaClass> inEdge(String names) {
+        Pattern pattern = Pattern.compile(Pattern.quote(ROOT) + "\\.(" + names + ")(\\$.*)?");
+        return DescribedPredicate.describe(
+                "match " + names,
+                type -> pattern.matcher(type.getBaseComponentType().getName()).matches());
+    }
 
     @ArchTest
     static final ArchRule aFillDoesNotKnowWhyItRuns =
             noClasses()
-                    .that()
-                    .haveNameMatching(".*\\.fill\\.Fill(\\$.*)?")
+                    .that(inEdge("cache\\.fill\\.Fill"))
                     .should()
-                    .dependOnClassesThat()
-                    .haveNameMatching(
-                            ".*\\.(Purpose|Sender|KeyHints|FillReports|RangeProbe)(\\$.*)?")
+                    .dependOnClassesThat(inEdge(".*\\.(Sender|RangeProbe|RecordedResponse)"))
+                    .orShould()
+                    .accessTargetWhere(matches(Pattern.compile(".*\\.FillRequest\\.sender")))
+                    .because("FillTerms and ResponseRules decide");
+
+    @ArchTest
+    static final ArchRule aFillGoesByItsTermsAndOnlyAnnouncesOutcomes =
+            noClasses()
+                    .that(inEdge("cache\\.fill\\.(Fill|FillDelivery|FillResponse|ResponseRules)"))
+                    .should()
+                    .dependOnClassesThat(inEdge(".*\\.(Purpose|KeyHints|FillReports)"))
                     .orShould()
                     .accessTargetWhere(
                             matches(
                                     Pattern.compile(
-                                            ".*\\.FillRequest\\.(purpose|sender|isPrefetch|isForPeer)")))
-                    .because("FillTerms and ResponseRules decide, and observers learn");
+                                            ".*\\.FillRequest\\.(purpose|own|isPrefetch|isForPeer|isFiltered)")))
+                    .because(
+                            "FillTerms.of turns the kind of a request into terms, and observers"
+                                    + " learn");
 
     /** The purge guarantee depends on the order of a lookup's steps, so they exist only once. */
     @ArchTest
