@@ -1,12 +1,13 @@
 application: Ghost
 summary: >-
-  Public pages are cached for 10 minutes for anonymous visitors. Previews and admin pages bypass the
-  cache. Edits expire the pages.
+  Public pages are cached for an hour for anonymous visitors, and served for 9 more while they are
+  refreshed. Previews and admin pages bypass the cache. Edits expire the pages.
 recognize:
   - tag: '^<meta name="generator" content="Ghost \d'
 
 # By default, Ghost sends "public, max-age=0" with its public pages.
-default-ttl: 10m
+default-ttl: 1h
+stale-while-revalidate: 9h
 # Requesting a cacheable page has no side effects.
 prefetch: on
 check-hits: on

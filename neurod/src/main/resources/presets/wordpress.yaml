@@ -1,16 +1,17 @@
 application: WordPress
 summary: >-
-  Pages without a lifetime are cached for 10 minutes for anonymous visitors. Carts, previews and
-  admin pages bypass the cache. Edits expire the pages.
+  Pages without a lifetime are cached for an hour for anonymous visitors, and served for 9 more while
+  they are refreshed. Carts, previews and admin pages bypass the cache. Edits expire the pages.
 recognize:
   - headers: { Link: '>; rel="https://api\.w\.org/"' }
   - headers: { X-Redirect-By: '^WordPress' }
   - tag: '^<meta name="generator" content="WordPress'
   - tag: '^<link rel="https://api\.w\.org/"'
 
-# WordPress does not specify a lifetime. Edits expire the pages, so this one only limits the delay
-# of other changes, such as a scheduled post.
-default-ttl: 10m
+# WordPress does not specify a lifetime. Edits expire the pages, so these only limit the delay of other
+# changes. Their sum must stay below 12 hours, after which the nonces in forms start to expire.
+default-ttl: 1h
+stale-while-revalidate: 9h
 # Requesting a cacheable page has no side effects.
 prefetch: on
 check-hits: on
@@ -91,9 +92,10 @@ purge-after:
 
   # A batch has status 207 even if it was refused. Orders change the stock, and anyone can place one.
   - { path: "{,*/}wp-json/{batch/v1{,/},wc/v3/{settings,taxes,shipping}**,wc-admin/options,wp/v2/comments/?*}",
-      status: [200, 201, 207], response-header: "Expires=*1984*", then: expire-soon }
+      status: [200, 201, 207], response-header: "Expires=*1984*", then: expire-throttled }
+  - { query: "rest_route=/{batch/v1,wc/v3/settings}*", status: [200, 201, 207], then: expire-throttled }
   - { path: "{,*/}wp-json/wc/{store{,/v1}/checkout,v3/orders}{,/**}", status: [200, 201],
       unless: { query: __experimental_calc_totals }, then: expire-soon }
-  - { query: [wc-ajax=checkout, "rest_route=/{batch/v1,wc/{store{,/v1}/checkout,v3/{orders,settings}}}*"],
-      status: [200, 201, 207], unless: { query: __experimental_calc_totals }, then: expire-soon }
+  - { query: [wc-ajax=checkout, "rest_route=/wc/{store{,/v1}/checkout,v3/orders}*"],
+      status: [200, 201], unless: { query: __experimental_calc_totals }, then: expire-soon }
   - { status: 302, response-header: "Location=*{key=wc_order_,page=wc-orders}*", then: expire-soon }

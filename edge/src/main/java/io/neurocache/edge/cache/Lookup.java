@@ -5,6 +5,7 @@ import io.neurocache.edge.cache.RequestRules.LeaseRule;
 import io.neurocache.edge.cache.RequestRules.OriginState;
 import io.neurocache.edge.cache.RequestRules.Requester;
 import io.neurocache.edge.cache.RequestRules.Source;
+import io.neurocache.edge.cache.RequestRules.StaleUse;
 import io.neurocache.edge.cache.fill.ActiveFills;
 import io.neurocache.edge.cache.fill.KeyHints;
 import io.neurocache.edge.cache.fill.KeyHints.Hint;
@@ -200,7 +201,8 @@ final class Lookup {
         StoredHead head = object.head();
         Verdict verdict = head.verdict(cluster.activePurges(), request.key());
         long now = clock.millis();
-        Freshness freshness = freshnessFor(request, head, verdict);
+        Freshness freshness =
+                stalePolicy.afterFailedRefresh(object, freshnessFor(request, head, verdict));
         CacheControl.Request directives = CacheControl.ofRequest(request.head().fields());
         Reuse reuse = Reuse.decide(directives, freshness, now);
 
@@ -326,16 +328,20 @@ final class Lookup {
         boolean acceptsStale =
                 request.staleIfError().covers(freshness, nowMillis)
                         && stalePolicy.takesStale(exchange, request, object);
+        StaleUse staleUse = stalePolicy.staleUse(exchange, request, object, freshness, nowMillis);
         if (request.peer() == null) {
-
-            return new RequestRules.Client(acceptsStale);
+            return new RequestRules.Client(acceptsStale, staleUse);
         }
         boolean isDueRefresh =
                 request.isRefresh(exchange.visitor())
                         && attempt.isFirst()
-                        && !Expiry.isYoung(freshness, nowMillis);
+                        && !Expiry.isYoung(freshness, request.purpose(), nowMillis);
         return new RequestRules.Peer(
-                sourceOf(request, head), request.isOnlyIfCached(), isDueRefresh, acceptsStale);
+                sourceOf(request, head),
+                request.isOnlyIfCached(),
+                isDueRefresh,
+                acceptsStale,
+                staleUse);
     }
 
     /**
@@ -419,7 +425,7 @@ final class Lookup {
     private void countHit(CacheRequest request, Action action, String detail) {
         if (request.peer() == null) {
             countHit(request.key(), action, detail);
-        } else if (action == Action.SERVE && isForVisitor(request)) {
+        } else if (action == Action.SERVE && request.isForVisitor()) {
             counters.mechanisms.hit(request.key());
         }
     }
@@ -492,18 +498,13 @@ final class Lookup {
     /** Records the reason for a miss. Retried lookups and requests from peers are not counted. */
     private void countMiss(
             Exchange exchange, CacheRequest request, Attempt attempt, MissReason reason) {
-        if (attempt.isFirst() && isForVisitor(request)) {
+        if (attempt.isFirst() && request.isForVisitor()) {
             counters.mechanisms.cancel(request.key());
         }
         if (attempt.isFirst() && request.peer() == null) {
             exchange.missed(reason);
             cacheEvents.missed(request.key(), request.route(), request.head(), exchange.visitor());
         }
-    }
-
-    /** Returns whether a visitor waits for the response, either at this node or at a peer. */
-    private static boolean isForVisitor(CacheRequest request) {
-        return request.purpose() == Purpose.VISITOR || request.purpose() == Purpose.REPLACEMENT;
     }
 
     private static MissReason whyUnusable(Verdict verdict) {

@@ -62,6 +62,16 @@ final class RequestRules {
         PROBE
     }
 
+    /** What a requester gets of a response that may be served while it is revalidated. */
+    enum StaleUse {
+        /** The requester gets the response, which is revalidated in the background. */
+        REFRESHES,
+        /** The requester gets the response, and causes no request to the origin. */
+        LEAVES,
+        /** The requester waits for the revalidation. */
+        WAITS
+    }
+
     /** The properties of a request's sender that affect the decision. */
     sealed interface Requester {}
 
@@ -71,7 +81,7 @@ final class RequestRules {
      * @param acceptsStale whether the client may receive the stale response while the origins are
      *     down
      */
-    record Client(boolean acceptsStale) implements Requester {}
+    record Client(boolean acceptsStale, StaleUse staleUse) implements Requester {}
 
     /**
      * A requester that is another node in the cluster.
@@ -81,7 +91,12 @@ final class RequestRules {
      * @param acceptsStale whether the peer may receive the stale response while the origins are
      *     down
      */
-    record Peer(Source source, boolean onlyIfCached, boolean isDueRefresh, boolean acceptsStale)
+    record Peer(
+            Source source,
+            boolean onlyIfCached,
+            boolean isDueRefresh,
+            boolean acceptsStale,
+            StaleUse staleUse)
             implements Requester {}
 
     /**
@@ -147,6 +162,9 @@ final class RequestRules {
     }
 
     private static Action forClient(Action base, Client client, OriginState origin) {
+        if (base == SERVE_AND_REVALIDATE && client.staleUse() == StaleUse.LEAVES) {
+            return SERVE_STALE;
+        }
         if (base != VALIDATE) {
             return base;
         }
@@ -162,8 +180,8 @@ final class RequestRules {
     }
 
     /**
-     * Adjusts an action for a peer. Peers treat the responses that they receive as current, so they
-     * are not sent stale responses while the origin is available.
+     * Adjusts an action for a peer. Peers treat the responses that they receive as current, so the
+     * only stale responses that they get while the origin is available are a preset's pages.
      */
     private static Action forPeer(Action base, Peer peer, OriginState origin) {
         Action action =
@@ -174,7 +192,8 @@ final class RequestRules {
                             peer.isDueRefresh() && peer.source() == Source.ORIGIN
                                     ? renewFor(peer)
                                     : SERVE;
-                    case SERVE_STALE, SERVE_AND_REVALIDATE -> renewFor(peer);
+                    case SERVE_STALE -> renewFor(peer);
+                    case SERVE_AND_REVALIDATE -> staleFor(peer);
                     default -> base;
                 };
         if (action != VALIDATE || origin != OriginState.DOWN) {
@@ -189,6 +208,14 @@ final class RequestRules {
      */
     static boolean isMerelyExpired(Action action, Reuse reuse, Verdict verdict, boolean isLeased) {
         return action == VALIDATE && reuse == Reuse.STALE && verdict == Verdict.CURRENT && isLeased;
+    }
+
+    private static Action staleFor(Peer peer) {
+        return switch (peer.staleUse()) {
+            case REFRESHES -> peer.onlyIfCached() ? SERVE_STALE : SERVE_AND_REVALIDATE;
+            case LEAVES -> SERVE_STALE;
+            case WAITS -> renewFor(peer);
+        };
     }
 
     private static Action renewFor(Peer peer) {

@@ -1,12 +1,17 @@
 package io.neurocache.edge.cache;
 
 import io.neurocache.base.staleness.ContentKind;
+import io.neurocache.edge.cache.RequestRules.StaleUse;
 import io.neurocache.edge.cache.fill.ActiveFills;
 import io.neurocache.edge.cache.fill.ChangeTracker;
 import io.neurocache.edge.cache.request.CacheRequest;
+import io.neurocache.edge.cache.request.Expiry;
 import io.neurocache.edge.client.OriginClient;
+import io.neurocache.edge.client.OwnRequest;
+import io.neurocache.edge.client.Purpose;
 import io.neurocache.edge.http.CopyVersion;
 import io.neurocache.edge.http.rules.CacheControl;
+import io.neurocache.edge.http.rules.Freshness;
 import io.neurocache.edge.model.coherence.Cluster;
 import io.neurocache.edge.model.config.Route;
 import io.neurocache.edge.model.exchange.Exchange;
@@ -17,12 +22,14 @@ import java.util.Objects;
 /**
  * Supplements the HTTP caching rules by deciding when peers and the clients of routes with {@code
  * stale-while-revalidate: auto} may receive a stale response. None of these exceptions applies to a
- * response that may have been soft-purged. This class is thread-safe.
+ * response that may have been soft-purged. It also decides which requests refresh a preset's page.
+ * This class is thread-safe.
  */
 final class StalePolicy {
     /**
      * The number of background fills that a client may cause at once. At this limit, the client
-     * must wait for expired pages and data to be revalidated.
+     * must wait for expired pages and data to be revalidated, and gets a preset's pages without
+     * refreshing them.
      */
     private static final int MAX_FILLS = 8;
 
@@ -42,6 +49,44 @@ final class StalePolicy {
         this.changes = changes;
         this.fills = fills;
         this.origins = origins;
+    }
+
+    /** See {@link ChangeTracker#afterFailedRefresh}. */
+    Freshness afterFailedRefresh(ObjectRef object, Freshness freshness) {
+        return changes.afterFailedRefresh(object, freshness);
+    }
+
+    /**
+     * Decides what a requester gets of a response that may be served while it is revalidated.
+     *
+     * <p>A peer gets a preset's page together with its age, from which it can tell that the page is
+     * stale. It could not tell that of a purged page, and a peer that wants to renew its own copy
+     * gains nothing from an old one.
+     */
+    StaleUse staleUse(
+            Exchange exchange,
+            CacheRequest request,
+            ObjectRef object,
+            Freshness freshness,
+            long nowMillis) {
+        if (request.peer() != null
+                && (!freshness.isPresetPage() || mayBeSoftPurged(request, object))) {
+            return StaleUse.WAITS;
+        }
+        if (!freshness.isPresetPage()) {
+            return StaleUse.REFRESHES;
+        }
+        if (!request.isForVisitor()) {
+            Purpose purpose = request.purpose();
+            return purpose.isPrefetch() && Expiry.isYoung(freshness, purpose, nowMillis)
+                    ? StaleUse.LEAVES
+                    : StaleUse.WAITS;
+        }
+        // Crawlers request most of a site's pages, and rarely return before they are stale again.
+        return OwnRequest.isForCrawler(request.head().fields())
+                        || hasTooManyFills(exchange, object.head())
+                ? StaleUse.LEAVES
+                : StaleUse.REFRESHES;
     }
 
     /**
@@ -78,7 +123,7 @@ final class StalePolicy {
     }
 
     /**
-     * Returns whether the client has so many background fills that it must wait for the origin.
+     * Returns whether the client has so many background fills that it may not start another.
      * Otherwise, a crawler that requests one page after another would start revalidations much
      * faster than the origin can answer them.
      */

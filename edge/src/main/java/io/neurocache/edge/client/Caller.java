@@ -26,6 +26,8 @@ import org.jspecify.annotations.Nullable;
  * @param redirectHosts the servers to which redirects are followed
  * @param redirectTtlSeconds the maximum lifetime of a response that was reached through a temporary
  *     redirect without caching headers
+ * @param expectsMarks whether the route caches the pages of an application that marks them as its
+ *     own, which a firewall's page then cannot replace
  */
 public record Caller(
         Object client,
@@ -34,13 +36,22 @@ public record Caller(
         @Nullable UrlMap urls,
         Duration restartTimeout,
         List<RedirectHost> redirectHosts,
-        long redirectTtlSeconds) {
+        long redirectTtlSeconds,
+        boolean expectsMarks) {
     /** The client key for requests that no visitor has caused. */
     public static final Object EDGE = "edge";
 
     /** Creates a caller for a request of a visitor that does not belong to a route. */
     public Caller(Object client, @Nullable Object login) {
-        this(client, login, Purpose.VISITOR, null, Duration.ZERO, List.of(), 0);
+        this(
+                client,
+                login,
+                Purpose.VISITOR,
+                null,
+                Duration.ZERO,
+                List.of(),
+                0,
+                /* expectsMarks= */ false);
     }
 
     /**
@@ -59,7 +70,10 @@ public record Caller(
                         : route.get(RouteKey.RESTART_TIMEOUT);
         List<RedirectHost> hosts = route == null ? List.of() : route.get(RouteKey.FOLLOW_REDIRECTS);
         long ttlSeconds = route == null ? 0 : route.storePolicy().configuredTtlSeconds();
-        return new Caller(client, login, purpose, urls, restartTimeout, hosts, ttlSeconds);
+        boolean expectsMarks =
+                route != null && route.isCached() && route.storePolicy().hasLongLivedPreset();
+        return new Caller(
+                client, login, purpose, urls, restartTimeout, hosts, ttlSeconds, expectsMarks);
     }
 
     /** Creates a caller for a request that no visitor has caused, without a route's settings. */
@@ -70,7 +84,14 @@ public record Caller(
     /** Returns a copy of this caller that does not wait for a restarting origin. */
     public Caller withoutWaiting() {
         return new Caller(
-                client, login, purpose, urls, Duration.ZERO, redirectHosts, redirectTtlSeconds);
+                client,
+                login,
+                purpose,
+                urls,
+                Duration.ZERO,
+                redirectHosts,
+                redirectTtlSeconds,
+                expectsMarks);
     }
 
     /**

@@ -1,5 +1,6 @@
 package io.neurocache.edge.client;
 
+import io.neurocache.base.Crawlers;
 import io.neurocache.edge.http.AcceptEncoding;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.KeyedFields;
@@ -31,6 +32,12 @@ public record OwnRequest(Purpose purpose, List<String> varied, boolean isForApi)
     private static final String BROWSER_USER_AGENT =
             "Mozilla/5.0 (Windows NT 10.0; Win64; x64) AppleWebKit/537.36 (KHTML, like Gecko)"
                     + " Chrome/140.0.0.0 Safari/537.36 NeuroCache";
+
+    /**
+     * The member of the peer header that marks a request for a crawler. Peers need it because the
+     * node's own request hides the visitor's User-Agent. Origins never get that header.
+     */
+    public static final String CRAWLER = "crawler";
 
     public OwnRequest {
         varied = List.copyOf(varied);
@@ -84,6 +91,9 @@ public record OwnRequest(Purpose purpose, List<String> varied, boolean isForApi)
         kept.addAll(route.selectingHeaders());
 
         kept.forEach(own::remove);
+        if (isForCrawler(visitors.fields())) {
+            own.add(PeerRequestInfo.NAME, CRAWLER);
+        }
         return visitors.withFields(
                 own.addAll(
                                 visitors.fields()
@@ -92,6 +102,13 @@ public record OwnRequest(Purpose purpose, List<String> varied, boolean isForApi)
                                                         && !KeyedFields.isKeyed(line)))
                         .set(AcceptEncoding.NAME, AcceptEncoding.toOrigin(visitors.fields()))
                         .build());
+    }
+
+    /** Returns whether a known crawler has sent a request, or the request that it replaces. */
+    public static boolean isForCrawler(Fields request) {
+        String userAgent = request.first("User-Agent");
+        return (userAgent != null && Crawlers.matches(userAgent))
+                || StructuredDictionary.of(request, PeerRequestInfo.NAME).containsKey(CRAWLER);
     }
 
     /** Encodes this request as dictionary members for the {@code NeuroCache-Peer} header. */

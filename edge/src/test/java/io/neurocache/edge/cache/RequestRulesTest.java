@@ -7,6 +7,7 @@ import io.neurocache.edge.cache.RequestRules.LeaseRule;
 import io.neurocache.edge.cache.RequestRules.OriginState;
 import io.neurocache.edge.cache.RequestRules.Requester;
 import io.neurocache.edge.cache.RequestRules.Source;
+import io.neurocache.edge.cache.RequestRules.StaleUse;
 import io.neurocache.edge.http.rules.Reuse;
 import io.neurocache.edge.model.coherence.ActivePurges.Verdict;
 import java.util.List;
@@ -93,10 +94,14 @@ class RequestRulesTest {
                     SERVE,    stale-ok,          SERVE,       SERVE,       SERVE
                     VALIDATE, none,              VALIDATE,    VALIDATE,    VALIDATE
                     VALIDATE, stale-ok,          VALIDATE,    SERVE_STALE, SERVE_AND_REVALIDATE
+                    SERVE_AND_REVALIDATE, leaves, SERVE_STALE, SERVE_STALE, SERVE_STALE
                     """)
     void choosesTheActionForAClient(
             Action base, String facts, Action up, Action down, Action probe) {
-        var client = new RequestRules.Client(facts.contains("stale-ok"));
+        var client =
+                new RequestRules.Client(
+                        facts.contains("stale-ok"),
+                        facts.contains("leaves") ? StaleUse.LEAVES : StaleUse.REFRESHES);
 
         assertThat(byOriginState(base, client)).containsExactly(up, down, probe);
     }
@@ -111,6 +116,7 @@ class RequestRulesTest {
                     SERVE,                refresh upload,    SERVE,     SERVE,       SERVE
                     SERVE_STALE,          upload,            REJECT,    REJECT,      REJECT
                     SERVE_AND_REVALIDATE, none,              VALIDATE,  BAD_GATEWAY, VALIDATE
+                    SERVE_AND_REVALIDATE, leaves,            SERVE_STALE, SERVE_STALE, SERVE_STALE
                     VALIDATE,             none,              VALIDATE,  BAD_GATEWAY, VALIDATE
                     VALIDATE,             stale-ok,          VALIDATE,  SERVE_STALE, VALIDATE
                     """)
@@ -130,7 +136,8 @@ class RequestRulesTest {
     @ParameterizedTest
     @EnumSource(names = {"REFETCH", "REMOVE", "REJECT", "GATEWAY_TIMEOUT"})
     void neverServesAPossiblyPurgedResponse(Action base) {
-        assertThat(byOriginState(base, new RequestRules.Client(true))).containsOnly(base);
+        assertThat(byOriginState(base, new RequestRules.Client(true, StaleUse.REFRESHES)))
+                .containsOnly(base);
         assertThat(byOriginState(base, peer("refresh stale-ok"))).containsOnly(base);
     }
 
@@ -139,7 +146,8 @@ class RequestRulesTest {
                 facts.contains("upload") ? Source.NONE : Source.ORIGIN,
                 facts.contains("only-if-cached"),
                 facts.contains("refresh"),
-                facts.contains("stale-ok"));
+                facts.contains("stale-ok"),
+                facts.contains("leaves") ? StaleUse.LEAVES : StaleUse.WAITS);
     }
 
     private static List<Action> byOriginState(Action base, Requester requester) {

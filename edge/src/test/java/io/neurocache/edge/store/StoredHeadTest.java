@@ -44,7 +44,18 @@ class StoredHeadTest {
     private static final SharingTerms TERMS = new SharingTerms(Sender.ANONYMOUS, true);
     private static final Freshness FRESH =
             new Freshness(
-                    1, 2, 3, 4, 1L << 31, 5, false, true, false, false, Freshness.Source.EXPLICIT);
+                    1,
+                    2,
+                    3,
+                    4,
+                    1L << 31,
+                    5,
+                    false,
+                    true,
+                    false,
+                    false,
+                    true,
+                    Freshness.Source.EXPLICIT);
     private static final int FRESHNESS_BYTES = 42;
 
     private static byte[] encode(long asOfIndex, String... fields) {

@@ -136,7 +136,8 @@ final class NotStored {
                     Decider.REQUEST;
             case TOO_LARGE, NO_ROOM, NOT_READ, OVER_ALLOWANCE, ON_PEER, NOT_ADMITTED ->
                     Decider.CACHE;
-            case INTERIM, PARTIAL, ONE_REQUEST, STATUS, NODE_REFUSED, DEGRADED -> Decider.ORIGIN;
+            case INTERIM, PARTIAL, ONE_REQUEST, STATUS, NODE_REFUSED, DEGRADED, UNMARKED ->
+                    Decider.ORIGIN;
             case NO_STORE, NOT_UNDERSTOOD, PRIVATE, STREAM, VARY, TAGS, SET_COOKIE, NOT_REUSABLE ->
                     Decider.RESPONSE;
         };
@@ -212,6 +213,9 @@ final class NotStored {
             case SET_COOKIE -> "The response sets a cookie, which is meant for one visitor.";
             case NOT_REUSABLE ->
                     "The origin " + NeverFresh.of(report).behavior + whyNotRevalidated(report);
+            case UNMARKED ->
+                    "The node's own request got a page without the application's marks, which"
+                            + " probably comes from a firewall.";
             case DEGRADED -> "Ghost left out parts of the page, because its database was too slow.";
             case TOO_LARGE -> "The response exceeds the cache's maximum object size.";
             case NO_ROOM -> "The cache had no space for the response.";
@@ -294,6 +298,10 @@ final class NotStored {
                             report,
                             "This is correct for a personalized page. If all visitors get the same"
                                     + " page, have the origin send this header:");
+            case UNMARKED ->
+                    Change.of(
+                            "Let the firewall admit the node's own requests, which come from"
+                                    + " 192.88.99.1.");
             case DEGRADED -> Change.of("Check Ghost's log for slow queries.");
             case NOT_REUSABLE -> withLifetime(report, status);
             case STATUS ->

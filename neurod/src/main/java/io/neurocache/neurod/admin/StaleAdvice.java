@@ -6,6 +6,7 @@ import io.neurocache.base.staleness.StaleRule;
 import io.neurocache.cluster.admin.AdminReply.Finding;
 import io.neurocache.cluster.admin.AdminReply.Fix;
 import io.neurocache.edge.http.address.HostMap;
+import io.neurocache.edge.model.config.Route;
 import io.neurocache.edge.model.config.RouteKey;
 import io.neurocache.edge.model.config.Routes;
 import io.neurocache.edge.model.config.Site;
@@ -91,9 +92,10 @@ final class StaleAdvice {
                         List.of(fix)));
     }
 
+    /** A site's own setting would also replace the hours that its preset gives to the pages. */
     private static boolean isDecided(Site site) {
         return site.rules().stream()
-                .filter(rule -> rule.source().preset().isEmpty())
+                .filter(rule -> rule.source().preset().isEmpty() || Route.isLongLivedPreset(rule))
                 .anyMatch(rule -> rule.has(RouteKey.STALE_WHILE_REVALIDATE));
     }
 

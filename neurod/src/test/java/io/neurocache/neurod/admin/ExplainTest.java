@@ -156,6 +156,11 @@ class ExplainTest {
                             "X-Ghost-Degraded-Render",
                             "200\r\nX-Ghost-Degraded-Render: 1\r\n" + FRESH,
                             ""),
+                    Case.of(
+                            "unmarked",
+                            "NeuroCache-Unmarked",
+                            "200\r\nNeuroCache-Unmarked: ?1\r\n" + FRESH,
+                            ""),
                     Case.of("status", "", "302\r\nLocation: /", ""),
                     Case.of(
                             "set-cookie",

@@ -47,7 +47,18 @@ import java.util.concurrent.TimeUnit;
 final class PurgedNode implements LocalCache, AutoCloseable {
     private static final Freshness FRESH =
             new Freshness(
-                    0, 0, 1L << 40, 0, 0, 0, false, false, false, false, Freshness.Source.EXPLICIT);
+                    0,
+                    0,
+                    1L << 40,
+                    0,
+                    0,
+                    0,
+                    false,
+                    false,
+                    false,
+                    false,
+                    false,
+                    Freshness.Source.EXPLICIT);
 
     final EdgeCounters counters = new EdgeCounters();
     final RaftCluster cluster;

@@ -628,7 +628,7 @@ class EdgeWarmerTest implements PredictionListener {
                 """
                 trusted-proxies: 127.0.0.1
                 sites:
-                  "*": { origin: "%s", stale-while-revalidate: off, %s }
+                  "*": { origin: "%s", stale-while-revalidate: off, max-ttl: 10m, %s }
                 """
                         .formatted(origin.address(), settings);
         Path file = Files.writeString(folder.resolve("origins.yaml"), yaml);

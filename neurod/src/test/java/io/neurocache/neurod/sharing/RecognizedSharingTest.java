@@ -79,6 +79,7 @@ class RecognizedSharingTest {
                 FakeOrigin.lines(
                         "HTTP/1.1 " + (isSame ? 304 : isAdmitted ? 200 : refusal) + " Status",
                         "Content-Type: text/html",
+                        "Link: </wp-json/>; rel=\"https://api.w.org/\"",
                         "ETag: " + tag,
                         "Content-Length: " + body.length(),
                         "",

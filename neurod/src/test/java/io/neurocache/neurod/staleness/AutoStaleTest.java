@@ -261,7 +261,7 @@ class AutoStaleTest {
         type = mediaType;
         headers = "Last-Modified: Mon, 01 Jan 2024 00:00:00 GMT";
         pastExpiry = Duration.ofHours(hours);
-        configure("preset: wordpress");
+        configure(AUTO + ", preset: wordpress");
         learn(path);
         learn(path);
         assertThat(getPath(path)).contains(isServed ? STALE : "fwd=stale");
@@ -452,10 +452,9 @@ class AutoStaleTest {
                     """
                     prefetch: on                                   | Cache-Control: max-age=10 |  11 | false
                     default-ttl: 10s                               | Server: app               |  11 | false
-                    preset: wordpress                              | Server: app               | 601 | true
                     preset: wordpress                              | Cache-Control: max-age=10 |  11 | false
                     preset: wordpress, default-ttl: 10s            | Server: app               |  11 | false
-                    preset: wordpress, stale-while-revalidate: off | Server: app               | 601 | false
+                    preset: wordpress, stale-while-revalidate: off | Server: app               | 3601 | false
                     preset: django                                 | Server: app               |  31 | false
                     preset: django, stale-while-revalidate: auto   | Server: app               |  11 | true
                     preset: astro                                  | Server: app               |  11 | false
@@ -474,6 +473,7 @@ class AutoStaleTest {
         "prefetch: on, text/xml, true",
         "max-ttl: 10s, text/xml, false",
         "preset: nextjs, text/xml, false",
+        "preset: wordpress, application/pdf, true",
         "prefetch: on, text/html, false",
         "stale-while-revalidate: auto, text/html, false"
     })
@@ -489,8 +489,8 @@ class AutoStaleTest {
 
     @ParameterizedTest
     @CsvSource({
-        "WORDPRESS, 601, true",
-        "GHOST, 601, true",
+        "WORDPRESS, 36001, false",
+        "GHOST, 36001, false",
         "DJANGO, 31, false",
         "ASTRO, 11, false"
     })

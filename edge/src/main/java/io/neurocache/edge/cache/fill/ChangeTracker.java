@@ -92,6 +92,20 @@ public final class ChangeTracker {
         return isServed;
     }
 
+    /**
+     * Returns the freshness by which to judge a copy. A preset's page loses its stale window once a
+     * refresh has ended without replacing it, so that the next visitor gets the origin's response.
+     *
+     * @param freshness the copy's freshness after any soft purges
+     */
+    public Freshness afterFailedRefresh(ObjectRef object, Freshness freshness) {
+        return freshness.isPresetPage()
+                        && !freshness.isFresh(clock.millis())
+                        && unchecked.isClosed(object)
+                ? freshness.withoutStaleWindow()
+                : freshness;
+    }
+
     /** Returns whether {@code auto} applies to a response that does not keep changing. */
     public boolean isLeftToAuto(Route route, String key, ObjectRef object) {
         return route.usesAutoStale(object.head().freshness().source())
@@ -208,12 +222,7 @@ public final class ChangeTracker {
     private void learn(FillRequest request, ObjectRef old, long startMillis, Comparison result) {
         Route route = request.client().route();
         Freshness freshness = old.head().freshness();
-        // The response to a request with credentials says nothing about the shared copy.
-        boolean isInDoubt =
-                result != Comparison.SAME
-                        && request.sender() != Sender.SIGNED_IN
-                        && !freshness.isFresh(startMillis);
-        unchecked.close(old, isInDoubt);
+        unchecked.close(old, leavesInDoubt(request, old, startMillis, result));
         if (result == Comparison.UNKNOWN || route == null) {
             return;
         }
@@ -243,6 +252,20 @@ public final class ChangeTracker {
                 announce(route, copy.kind(), !wasStopped);
             }
         }
+    }
+
+    /** Returns whether a refetch has neither confirmed nor replaced an expired copy. */
+    private boolean leavesInDoubt(
+            FillRequest request, ObjectRef old, long startMillis, Comparison result) {
+        // A sweep also replaces a copy, so only a new response shows that this refetch did.
+        boolean isSettled =
+                result == Comparison.SAME || (result == Comparison.DIFFERENT && !old.isCurrent());
+        // The response to a request with credentials says nothing about the shared copy.
+        return !isSettled
+                && request.sender() != Sender.SIGNED_IN
+                && !old.head()
+                        .freshnessUnder(cluster.activePurges(), request.key())
+                        .isFresh(startMillis);
     }
 
     private static List<Long> clientsOf(FillRequest request, UncheckedResponses.Served served) {

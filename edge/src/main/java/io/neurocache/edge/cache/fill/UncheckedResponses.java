@@ -1,5 +1,6 @@
 package io.neurocache.edge.cache.fill;
 
+import io.neurocache.base.Hashes;
 import io.neurocache.base.LruTable;
 import io.neurocache.edge.store.ObjectRef;
 import java.util.ArrayList;
@@ -11,7 +12,8 @@ import java.util.List;
  *
  * <p>An expired copy is served only until its first revalidation ends. If the copy is still in the
  * cache afterward, the origin has failed or has sent something that could not be stored, such as a
- * login page. Later requests must then wait for the origin, so that they see its response.
+ * login page. Later requests must then wait for the origin, so that they see its response. The same
+ * holds for a preset's page, although its stale responses are not counted.
  *
  * <p>This class is thread-safe.
  */
@@ -68,8 +70,11 @@ final class UncheckedResponses {
         return tally;
     }
 
+    /** Identifies a copy in a way that is not affected by its compression or by a sweep. */
     private static String keyOf(ObjectRef copy) {
-        return Long.toString(copy.sequence());
+        long fetchedMillis = copy.head().freshness().responseTimeMillis();
+        long content = (long) copy.cacheKey().hashCode() << Integer.SIZE;
+        return Long.toString(Hashes.mix(fetchedMillis) ^ (content + copy.checksum()));
     }
 
     synchronized boolean isClosed(ObjectRef copy) {
@@ -85,7 +90,7 @@ final class UncheckedResponses {
      *     served stale from now on, even if it has not been served stale before
      */
     synchronized void close(ObjectRef copy, boolean isInDoubt) {
-        Tally tally = isInDoubt && copy.isCurrent() ? tallyOf(copy) : tallies.get(keyOf(copy));
+        Tally tally = isInDoubt ? tallyOf(copy) : tallies.get(keyOf(copy));
         if (tally != null) {
             tally.isClosed = true;
         }

@@ -156,7 +156,7 @@ public final class Refresher implements CacheRefresher {
             Route route = Objects.requireNonNull(request.route());
             return changes.isLeftToAuto(route, key, object)
                     ? State.LEFT_TO_AUTO
-                    : state(key, object.head());
+                    : state(key, object);
         }
     }
 
@@ -176,18 +176,24 @@ public final class Refresher implements CacheRefresher {
         return upstreams.origins().isLimited(request.group());
     }
 
-    private State state(String key, StoredHead head) {
+    private State state(String key, ObjectRef object) {
+        StoredHead head = object.head();
         if (head.isUpload()) {
             return State.FORBIDDEN;
         }
+        Freshness freshness = freshness(key, object);
+        State byAge = Expiry.freshMillis(freshness, clock.millis()) > 0 ? State.FRESH : State.STALE;
         return switch (head.verdict(cluster.activePurges(), key)) {
             case PURGED -> State.ABSENT;
-            case SOFT_PURGED -> State.STALE;
-            case CURRENT ->
-                    Expiry.freshMillis(head.freshness(), clock.millis()) > 0
-                            ? State.FRESH
-                            : State.STALE;
+            case SOFT_PURGED -> freshness.isPresetPage() ? byAge : State.STALE;
+            case CURRENT -> byAge;
         };
+    }
+
+    /** Returns the freshness by which a lookup would judge a copy. */
+    private Freshness freshness(String key, ObjectRef object) {
+        return changes.afterFailedRefresh(
+                object, object.head().freshnessUnder(cluster.activePurges(), key));
     }
 
     /**
@@ -297,7 +303,7 @@ public final class Refresher implements CacheRefresher {
             if (object == null) {
                 return stored.whyAbsent(key) != MissReason.EVICTED;
             }
-            return state(key, object.head()) == State.STALE
+            return state(key, object) == State.STALE
                     && !changes.wouldServe(Objects.requireNonNull(request.route()), key, object);
         }
     }
@@ -373,7 +379,7 @@ public final class Refresher implements CacheRefresher {
             return found == Acquired.Nothing.ON_DISK;
         }
         try (object) {
-            return state(request.key(), object.head()) == State.FRESH;
+            return state(request.key(), object) == State.FRESH;
         }
     }
 
@@ -427,10 +433,11 @@ public final class Refresher implements CacheRefresher {
             return;
         }
         try (ObjectRef object = found instanceof ObjectRef acquired ? acquired : null) {
-            StoredHead head = object == null ? null : object.head();
-            if (head != null
-                    && head.verdict(cluster.activePurges(), request.key()) == Verdict.CURRENT
-                    && Expiry.isYoung(head.freshness(), clock.millis())) {
+            if (object != null
+                    && object.head().verdict(cluster.activePurges(), request.key())
+                            == Verdict.CURRENT
+                    && Expiry.isYoung(
+                            freshness(request.key(), object), fill.purpose(), clock.millis())) {
                 whenDone.accept(Outcome.HIT, 0);
                 return;
             }
@@ -451,7 +458,7 @@ public final class Refresher implements CacheRefresher {
             // If the refresh failed, the cache still holds the old response, which is about to
             // expire.
             if (object == null
-                    || state(request.key(), object.head()) != State.FRESH
+                    || state(request.key(), object) != State.FRESH
                     || (source == Outcome.MISS
                             && object.head().freshness().responseTimeMillis() < startMillis)) {
                 return new Result(source, 0, 0, 0, 0, bodyBytes);

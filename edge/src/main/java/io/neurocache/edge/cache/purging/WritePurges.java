@@ -156,10 +156,10 @@ public final class WritePurges implements ChangeDetector {
                 switch (effect) {
                     case null -> Invalidation.announcedPaths(head, response);
                     case EXPIRE_SITE -> List.of("/*");
-                    case EXPIRE, EXPIRE_SOON -> List.of();
+                    case EXPIRE, EXPIRE_THROTTLED, EXPIRE_SOON -> List.of();
                 };
         List<String> groups = new ArrayList<>(Invalidation.announcedGroups(head, response));
-        if (effect == Effect.EXPIRE || effect == Effect.EXPIRE_SOON) {
+        if (effect != null && effect != Effect.EXPIRE_SITE) {
             groups.add(CacheGroups.PAGES);
         }
         if (paths.isEmpty() && groups.isEmpty()) {
@@ -251,6 +251,7 @@ public final class WritePurges implements ChangeDetector {
         Purge.Mode mode = isSignedIn && removes ? Purge.Mode.HARD : Purge.Mode.INVALIDATE;
         boolean isEditor =
                 isSignedIn
+                        && effect != Effect.EXPIRE_THROTTLED
                         && effect != Effect.EXPIRE_SOON
                         && admitEditor(exchange.visitor().client());
         var cause = isEditor ? Invalidator.Cause.EDITOR : Invalidator.Cause.ANONYMOUS;
@@ -259,15 +260,22 @@ public final class WritePurges implements ChangeDetector {
         // rate limit for the same pages by making up a port.
         for (String authority : authoritiesOfSite(CacheKey.authority(request.key()))) {
             for (String group : groups) {
+                String tag = CacheGroups.tag(authority, group);
                 changes.add(
-                        new Change(
-                                Purge.Target.TAGS, CacheGroups.tag(authority, group), mode, cause));
+                        new Change(Purge.Target.TAGS, tag, modeFor(group, effect, mode), cause));
             }
             for (String path : paths) {
                 changes.add(changeOf("//" + authority, path, mode, cause));
             }
         }
         return changes;
+    }
+
+    /** A group that the origin has named is not served stale, whatever else the write matches. */
+    private static Purge.Mode modeFor(String group, @Nullable Effect effect, Purge.Mode usual) {
+        return effect == Effect.EXPIRE_SOON && group.equals(CacheGroups.PAGES)
+                ? Purge.Mode.OUTDATE
+                : usual;
     }
 
     /**

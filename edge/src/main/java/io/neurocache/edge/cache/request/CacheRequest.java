@@ -389,6 +389,11 @@ public record CacheRequest(
                 : with(head.with(AcceptEncoding.NAME, AcceptEncoding.UNENCODED));
     }
 
+    /** Returns whether a visitor waits for the response, either at this node or at a peer. */
+    public boolean isForVisitor() {
+        return purpose() == Purpose.VISITOR || purpose() == Purpose.REPLACEMENT;
+    }
+
     /** Returns why the request would be sent to the origin. */
     public Purpose purpose() {
         return own == null ? Purpose.VISITOR : own.purpose();

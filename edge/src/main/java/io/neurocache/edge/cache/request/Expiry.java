@@ -1,5 +1,6 @@
 package io.neurocache.edge.cache.request;
 
+import io.neurocache.edge.client.Purpose;
 import io.neurocache.edge.http.rules.Freshness;
 import io.neurocache.edge.model.config.Limits;
 import io.neurocache.edge.model.config.Route;
@@ -51,8 +52,14 @@ public final class Expiry {
      * Returns whether it is too early to refresh a response. A refresh is due during the last tenth
      * of the response's lifetime. For short lifetimes, this window is widened to one second or half
      * the lifetime, whichever is less. {@code Warmer.maxLeadSeconds} must stay within the window.
+     *
+     * <p>A preset's page is due only during the last tenth of the time for which it may be served,
+     * unless it has been purged or an operator asks for the prefetch.
      */
-    public static boolean isYoung(Freshness freshness, long nowMillis) {
+    public static boolean isYoung(Freshness freshness, Purpose purpose, long nowMillis) {
+        if (freshness.isPresetPage() && !freshness.isSoftPurged() && purpose != Purpose.PREFETCH) {
+            return freshMillis(freshness, nowMillis) > servedMillis(freshness) / 10;
+        }
         long lifetime = freshness.freshnessLifetimeMillis();
         long lastPart = Math.max(lifetime / 10, Math.min(lifetime / 2, 1_000));
         return freshness.isServable(nowMillis + lastPart);

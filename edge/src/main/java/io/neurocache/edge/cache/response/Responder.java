@@ -102,7 +102,9 @@ public final class Responder {
         long lifetimeMillis = Expiry.lifetimeMillis(route, head, length);
         exchange.selected(
                 Expiry.freshMillis(head.freshness(), clock.millis()),
-                head.freshness().isSoftPurged() ? -1 : lifetimeMillis,
+                head.freshness().isSoftPurged() && !head.freshness().isPresetPage()
+                        ? -1
+                        : lifetimeMillis,
                 Expiry.staleMillis(head.freshness()),
                 variant);
     }

@@ -1,5 +1,6 @@
 package io.neurocache.edge.cache.upstream;
 
+import io.neurocache.edge.client.OwnRequest;
 import io.neurocache.edge.http.Field;
 import io.neurocache.edge.http.FieldKind;
 import io.neurocache.edge.http.Fields;
@@ -165,6 +166,9 @@ public final class UpstreamRequestBuilder {
         fields.set(PeerRequestInfo.NAME, visitor.toPeer());
         if (KeyedFields.names(request.fields()).contains(KeyedFields.ORIGIN)) {
             fields.add(PeerRequestInfo.NAME, KeyedFields.PEER_MEMBER);
+        }
+        if (OwnRequest.isForCrawler(request.fields())) {
+            fields.add(PeerRequestInfo.NAME, OwnRequest.CRAWLER);
         }
         String key = client.key();
         Slice slice = Slice.ofKey(key);

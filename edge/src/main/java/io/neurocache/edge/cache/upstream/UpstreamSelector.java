@@ -82,6 +82,7 @@ public final class UpstreamSelector {
     final EdgeCounters counters;
     final SteadyClock clock;
     final Handover handover = new Handover();
+    private final PageMarks marks;
     private volatile PeerSet peerSet = PeerSet.ALONE;
 
     /**
@@ -112,6 +113,7 @@ public final class UpstreamSelector {
         this.cluster = context.cluster();
         this.counters = context.counters();
         this.clock = context.clock();
+        this.marks = new PageMarks(clock);
     }
 
     /**
@@ -446,8 +448,8 @@ public final class UpstreamSelector {
     }
 
     /**
-     * Sends a request like {@link OriginClient#send}. It also finds the files of a static site, and
-     * follows any redirects that the caller's route allows.
+     * Sends a request like {@link OriginClient#send}. It also finds the files of a static site,
+     * follows any redirects that the caller's route allows, and labels a firewall's pages.
      */
     public OriginCall askOrigin(
             EventLoop loop,
@@ -463,6 +465,11 @@ public final class UpstreamSelector {
                         && !head.fields().contains("Upgrade");
         if (isStatic || group.rules().s3() != null) {
             return new StaticSiteCall(this, loop, group, head, caller, listener).start();
+        }
+        if (MarkCheckingCall.appliesTo(head, bodyLength, caller)) {
+            var call = new MarkCheckingCall(marks, group, head, caller.purpose(), listener);
+            call.forwardTo(send(loop, group, head, bodyLength, caller, call));
+            return call;
         }
         return send(loop, group, head, bodyLength, caller, listener);
     }

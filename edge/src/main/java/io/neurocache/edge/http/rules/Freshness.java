@@ -34,6 +34,9 @@ import org.jspecify.annotations.Nullable;
  * @param isSoftPurged whether the response has been soft-purged or invalidated
  * @param isInvalidated whether a write has outdated the response, so that it is only good for an
  *     outage
+ * @param isPresetPage whether the response has the default lifetime of a site whose preset keeps
+ *     pages for hours, and may be served while it is refreshed. The origin has not agreed to that,
+ *     so it ends with a soft purge or a failed refresh.
  * @param source how the lifetime was determined
  */
 public record Freshness(
@@ -47,6 +50,7 @@ public record Freshness(
         boolean staleForbidden,
         boolean isSoftPurged,
         boolean isInvalidated,
+        boolean isPresetPage,
         Source source) {
 
     /** The number of bytes that {@link #writeTo} writes. */
@@ -67,8 +71,13 @@ public record Freshness(
     private static final int STALE_FORBIDDEN_BIT = 2;
     private static final int SOFT_PURGED_BIT = 4;
     private static final int INVALIDATED_BIT = 8;
+    private static final int PRESET_PAGE_BIT = 16;
     private static final int KNOWN_BITS =
-            ALWAYS_VALIDATE_BIT | STALE_FORBIDDEN_BIT | SOFT_PURGED_BIT | INVALIDATED_BIT;
+            ALWAYS_VALIDATE_BIT
+                    | STALE_FORBIDDEN_BIT
+                    | SOFT_PURGED_BIT
+                    | INVALIDATED_BIT
+                    | PRESET_PAGE_BIT;
 
     /** Describes how the freshness lifetime of a response was determined. */
     public enum Source {
@@ -164,6 +173,7 @@ public record Freshness(
                     false,
                     false,
                     false,
+                    false,
                     Source.FIXED);
         }
         return stated.staleForbidden
@@ -178,6 +188,7 @@ public record Freshness(
                         true,
                         /* isSoftPurged= */ false,
                         /* isInvalidated= */ false,
+                        /* isPresetPage= */ false,
                         stated.source)
                 : stated;
     }
@@ -212,31 +223,40 @@ public record Freshness(
         // or configure the equivalent on a route, and expect both directives to work.
         // A response whose lifetime the route has shortened must remain usable during an outage.
         boolean shared = directives.sharedMaxAge() != CacheControl.ABSENT && shortenedSeconds == 0;
-        long whileRevalidate = directives.staleWhileRevalidate();
-        if (whileRevalidate == CacheControl.ABSENT) {
-            whileRevalidate = staleSecondsOfRoute(fields, directives, lifetime.source(), policy);
-        }
+        Source source = sourceOf(lifetime, directives, ignored);
+        long whileRevalidate =
+                explicitlyForbidden ? 0 : staleSeconds(fields, directives, source, policy);
         return new Freshness(
                 responseTimes.responseTimeMillis(),
                 correctedInitialAge(fields, responseTimes),
                 lifetime.millis(),
                 shortenedSeconds,
-                explicitlyForbidden ? 0 : whileRevalidate,
+                whileRevalidate,
                 explicitlyForbidden ? 0 : directives.staleIfError(),
                 noCache,
                 explicitlyForbidden || shared,
                 /* isSoftPurged= */ false,
                 /* isInvalidated= */ false,
-                directives.allowsReuse(ignored) && !directives.allowsReuse(Set.of())
-                        ? Source.OVERRIDDEN
-                        : lifetime.source());
+                policy.hasLongLivedPreset() && source == Source.DEFAULT && whileRevalidate > 0,
+                source);
     }
 
-    private static long staleSecondsOfRoute(
+    private static Source sourceOf(
+            Lifetime lifetime, CacheControl.Response directives, Set<Directive> ignored) {
+        return directives.allowsReuse(ignored) && !directives.allowsReuse(Set.of())
+                ? Source.OVERRIDDEN
+                : lifetime.source();
+    }
+
+    /** Returns the origin's {@code stale-while-revalidate}, or else the route's if it applies. */
+    private static long staleSeconds(
             Fields response,
             CacheControl.Response directives,
             Source lifetime,
             StorePolicy policy) {
+        if (directives.staleWhileRevalidate() != CacheControl.ABSENT) {
+            return directives.staleWhileRevalidate();
+        }
         boolean isGuessed =
                 (lifetime == Source.DEFAULT
                                 && policy.caching() == StorePolicy.Caching.DEFAULT_FOR_PAGES)
@@ -429,11 +449,13 @@ public record Freshness(
 
     /**
      * Like {@link #isServable}, but also accepts a time at which the response was still being
-     * fetched. The rest of the fetch then does not count toward the response's age.
+     * fetched. The rest of the fetch then does not count toward the response's age. A preset's page
+     * qualifies for as long as it may be served stale, because a peer may send it at that age.
      */
     public boolean wasServableAt(long millis) {
         long ageMillis = Math.max(0, correctedInitialAgeMillis + (millis - responseTimeMillis));
-        return !alwaysValidate && freshnessLifetimeMillis > ageMillis;
+        long staleMillis = isPresetPage ? staleWhileRevalidateSeconds * 1000 : 0;
+        return !alwaysValidate && freshnessLifetimeMillis + staleMillis > ageMillis;
     }
 
     /** Returns whether the origin wants the response to be validated before every use. */
@@ -463,11 +485,43 @@ public record Freshness(
 
     /**
      * Returns a copy that expires no later than the given time. This is how soft purges are
-     * applied.
+     * applied. A preset's page is then no longer served while it is refreshed.
      */
     public Freshness staleFrom(long millis) {
         return with(
-                Math.min(freshnessLifetimeMillis, currentAgeMillis(millis)), alwaysValidate, true);
+                Math.min(freshnessLifetimeMillis, currentAgeMillis(millis)),
+                isPresetPage ? 0 : staleWhileRevalidateSeconds,
+                /* isPurged= */ true);
+    }
+
+    /**
+     * Returns a copy that expires no later than the given time. A preset's page may still be served
+     * while it is refreshed, up to the same age as before. Any other response is invalidated.
+     */
+    public Freshness outdatedAt(long millis) {
+        Freshness expired = invalidatedAt(millis);
+        if (!isPresetPage) {
+            return expired;
+        }
+        long lostSeconds = (freshnessLifetimeMillis - expired.freshnessLifetimeMillis) / 1000;
+        return new Freshness(
+                responseTimeMillis,
+                expired.correctedInitialAgeMillis,
+                expired.freshnessLifetimeMillis,
+                /* shortenedSeconds= */ 0,
+                staleWhileRevalidateSeconds + lostSeconds,
+                staleIfErrorSeconds,
+                alwaysValidate,
+                staleForbidden,
+                /* isSoftPurged= */ true,
+                /* isInvalidated= */ false,
+                /* isPresetPage= */ true,
+                source);
+    }
+
+    /** Returns a copy that is not served while it is being revalidated. */
+    public Freshness withoutStaleWindow() {
+        return with(freshnessLifetimeMillis, 0, isSoftPurged);
     }
 
     /**
@@ -487,6 +541,7 @@ public record Freshness(
                 staleForbidden,
                 /* isSoftPurged= */ true,
                 /* isInvalidated= */ true,
+                /* isPresetPage= */ false,
                 source);
     }
 
@@ -506,21 +561,23 @@ public record Freshness(
                 staleForbidden,
                 isSoftPurged,
                 isInvalidated,
+                isPresetPage,
                 source);
     }
 
-    private Freshness with(long lifetimeMillis, boolean validates, boolean isPurged) {
+    private Freshness with(long lifetimeMillis, long staleSeconds, boolean isPurged) {
         return new Freshness(
                 responseTimeMillis,
                 correctedInitialAgeMillis,
                 lifetimeMillis,
                 isPurged ? 0 : shortenedSeconds,
-                staleWhileRevalidateSeconds,
+                staleSeconds,
                 staleIfErrorSeconds,
-                validates,
+                alwaysValidate,
                 staleForbidden,
                 isPurged,
                 isInvalidated,
+                isPresetPage && staleSeconds > 0,
                 source);
     }
 
@@ -533,7 +590,8 @@ public record Freshness(
                 (alwaysValidate ? ALWAYS_VALIDATE_BIT : 0)
                         | (staleForbidden ? STALE_FORBIDDEN_BIT : 0)
                         | (isSoftPurged ? SOFT_PURGED_BIT : 0)
-                        | (isInvalidated ? INVALIDATED_BIT : 0);
+                        | (isInvalidated ? INVALIDATED_BIT : 0)
+                        | (isPresetPage ? PRESET_PAGE_BIT : 0);
         buffer.putLong(responseTimeMillis)
                 .putLong(correctedInitialAgeMillis)
                 .putLong(freshnessLifetimeMillis)
@@ -569,6 +627,7 @@ public record Freshness(
                     (flags & STALE_FORBIDDEN_BIT) != 0,
                     (flags & SOFT_PURGED_BIT) != 0,
                     (flags & INVALIDATED_BIT) != 0,
+                    (flags & PRESET_PAGE_BIT) != 0,
                     source);
         } catch (IllegalArgumentException negative) {
             return null;

@@ -30,7 +30,8 @@ public record StaleIfError(long seconds, boolean isExplicit) {
     public static boolean isServerTrouble(ResponseHead response) {
         return response.status() == 429
                 || response.status() >= 500
-                || response.fields().contains(Storability.Reason.DEGRADED.field());
+                || response.fields().contains(Storability.Reason.DEGRADED.field())
+                || response.fields().contains(Storability.Reason.UNMARKED.field());
     }
 
     /** Returns whether a status means that the origin is failing or overloaded. */

@@ -121,6 +121,11 @@ public final class Storability {
         NOT_REUSABLE("no-freshness-no-validator", ""),
         /** Ghost has sent a page without its posts, because a query was too slow. */
         DEGRADED("degraded", "X-Ghost-Degraded-Render"),
+        /**
+         * The node's own request got a page without the marks of the site's application. The node
+         * adds this reason's header to such a page when it arrives.
+         */
+        UNMARKED("unmarked", "NeuroCache-Unmarked"),
         /** The response exceeds the maximum object size. */
         TOO_LARGE("too-large", "Content-Length"),
         NO_ROOM("no-room", ""),
@@ -354,6 +359,9 @@ public final class Storability {
             ResponseHead response, CacheControl.Response directives, Freshness freshness) {
         if (response.fields().contains(Reason.DEGRADED.field())) {
             return Reason.DEGRADED;
+        }
+        if (response.fields().contains(Reason.UNMARKED.field())) {
+            return Reason.UNMARKED;
         }
         boolean cacheable =
                 (freshness.source() != Freshness.Source.HEURISTIC

@@ -20,6 +20,8 @@ import org.jspecify.annotations.Nullable;
  *     unless the response specifies its own limit
  * @param isStaleOnlyIfGuessed whether that period applies only to a preset's guesses, because a
  *     preset must not extend a lifetime that somebody chose
+ * @param hasLongLivedPreset whether the route has a preset that keeps pages for hours, even if the
+ *     operator has changed its lifetimes; see {@link Freshness#isPresetPage}
  * @param ignored the directives to ignore in responses that have a lifetime
  * @param keyFields the headers and cookies that select a variant in addition to those listed in
  *     Vary
@@ -37,6 +39,7 @@ public record StorePolicy(
         Map<Integer, Long> ttlByStatus,
         long staleWhileRevalidateSeconds,
         boolean isStaleOnlyIfGuessed,
+        boolean hasLongLivedPreset,
         Set<Directive> ignored,
         KeyFields keyFields,
         long minTtlSeconds,
@@ -62,6 +65,7 @@ public record StorePolicy(
                     Map.of(),
                     0,
                     /* isStaleOnlyIfGuessed= */ false,
+                    /* hasLongLivedPreset= */ false,
                     Set.of(),
                     KeyFields.NONE,
                     0,

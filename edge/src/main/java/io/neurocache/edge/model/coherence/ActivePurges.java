@@ -70,31 +70,38 @@ public final class ActivePurges {
     private volatile int sinceSwept;
 
     /**
-     * The log indexes of the latest hard and soft purges of a name, and the time of the soft purge.
-     * An index of 0 means that there was no such purge. An invalidation also counts as a soft
-     * purge.
+     * The log indexes of a name's latest purge in each {@link Purge.Mode}, and the time of the
+     * latest one that was not hard. An index of 0 means that there was no such purge.
      */
-    private record Epoch(long hard, long soft, long invalidation, long softMillis) {
-        static final Epoch NONE = new Epoch(0, 0, 0, 0);
+    private record Epoch(long hard, long soft, long invalidation, long outdating, long softMillis) {
+        static final Epoch NONE = new Epoch(0, 0, 0, 0, 0);
 
         Epoch or(Epoch other) {
-            return other.hard <= hard && other.soft <= soft && other.invalidation <= invalidation
+            return other.hard <= hard
+                            && other.soft <= soft
+                            && other.invalidation <= invalidation
+                            && other.outdating <= outdating
                     ? this
                     : new Epoch(
                             Math.max(hard, other.hard),
                             Math.max(soft, other.soft),
                             Math.max(invalidation, other.invalidation),
-                            other.soft > soft ? other.softMillis : softMillis);
+                            Math.max(outdating, other.outdating),
+                            other.latestSoft() > latestSoft() ? other.softMillis : softMillis);
+        }
+
+        long latestSoft() {
+            return Math.max(soft, Math.max(invalidation, outdating));
         }
 
         long latest() {
-            return Math.max(hard, soft);
+            return Math.max(hard, latestSoft());
         }
 
         Verdict of(long asOfIndex) {
             return asOfIndex < hard
                     ? Verdict.PURGED
-                    : asOfIndex < soft ? Verdict.SOFT_PURGED : Verdict.CURRENT;
+                    : asOfIndex < latestSoft() ? Verdict.SOFT_PURGED : Verdict.CURRENT;
         }
     }
 
@@ -179,9 +186,14 @@ public final class ActivePurges {
      */
     public Freshness applyTo(Freshness stored, long asOfIndex, String key, MemorySegment tags) {
         Epoch epoch = ofObject(asOfIndex, key, tags);
-        return asOfIndex < epoch.invalidation
-                ? stored.invalidatedAt(epoch.softMillis)
-                : stored.staleFrom(epoch.softMillis);
+        if (asOfIndex < epoch.invalidation) {
+            return stored.invalidatedAt(epoch.softMillis);
+        }
+        if (asOfIndex >= epoch.outdating) {
+            return stored.staleFrom(epoch.softMillis);
+        }
+        Freshness purged = asOfIndex < epoch.soft ? stored.staleFrom(epoch.softMillis) : stored;
+        return purged.outdatedAt(epoch.softMillis);
     }
 
     private Epoch ofObject(long asOfIndex, String key, MemorySegment tags) {
@@ -275,15 +287,16 @@ public final class ActivePurges {
         }
         Epoch epoch =
                 switch (purge.mode()) {
-                    case HARD -> new Epoch(index, 0, 0, 0);
-                    case SOFT -> new Epoch(0, index, 0, nowMillis);
-                    case INVALIDATE -> new Epoch(0, index, index, nowMillis);
+                    case HARD -> new Epoch(index, 0, 0, 0, 0);
+                    case SOFT -> new Epoch(0, index, 0, 0, nowMillis);
+                    case INVALIDATE -> new Epoch(0, 0, index, 0, nowMillis);
+                    case OUTDATE -> new Epoch(0, 0, 0, index, nowMillis);
                 };
         switch (purge.target()) {
             case KEYS -> {
                 purge.names().stream()
                         .filter(key ->
-                                purge.mode() == Purge.Mode.SOFT
+                                !purge.mode().reachesKeysAtOnce()
                                         || DecodedUrls.hasOtherEncodings(key))
                         .forEach(key -> add(hashOfKey(key), epoch));
                 lastOfKey = index;

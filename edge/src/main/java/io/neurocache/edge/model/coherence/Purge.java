@@ -44,7 +44,21 @@ public record Purge(Target target, List<String> names, Mode mode) {
          * Marks the responses as stale after a write. They are served again only during an outage,
          * and their validators are not trusted, because many origins fail to change them.
          */
-        INVALIDATE
+        INVALIDATE,
+        /**
+         * Marks the responses as stale after a change that may take a visit to appear, such as an
+         * order. A preset's page may be served while it is refreshed, unless another purge forbids
+         * that. Any other response is invalidated.
+         */
+        OUTDATE;
+
+        /**
+         * Returns whether a purge of keys changes the stored objects at once, instead of leaving
+         * them to the next sweep.
+         */
+        boolean reachesKeysAtOnce() {
+            return this == HARD || this == INVALIDATE;
+        }
     }
 
     /**
@@ -85,7 +99,7 @@ public record Purge(Target target, List<String> names, Mode mode) {
      */
     public boolean needsSweep() {
         return target != Target.KEYS
-                || mode == Mode.SOFT
+                || !mode.reachesKeysAtOnce()
                 || names.stream().anyMatch(DecodedUrls::hasOtherEncodings);
     }
 }

@@ -45,6 +45,12 @@ public final class Route {
     /** A missing file costs several requests, and a bucket's provider charges for each. */
     private static final Duration BUCKET_ERROR_TTL = Duration.ofSeconds(10);
 
+    /**
+     * The shortest default lifetime that a preset can afford only because it detects the edits of
+     * its application.
+     */
+    private static final Duration LONG_TTL = Duration.ofHours(1);
+
     private static final int IDENTITY_BITS = 48;
 
     private static final Glob EVERYTHING = Glob.of("**");
@@ -73,6 +79,7 @@ public final class Route {
     private final boolean isConditional;
     private final long identity;
     private final boolean asksForReadAhead;
+    private final boolean hasLongLivedPages;
     private final String cacheRule;
     private final List<String> wildcardTags;
 
@@ -152,6 +159,12 @@ public final class Route {
         isConditional = !distinctions.isEmpty();
         identity = hashSettings(distinctions, hosts);
         asksForReadAhead = asksForReadAhead(applied);
+        hasLongLivedPages =
+                storePolicy.caching() == Caching.DEFAULT_FOR_PAGES
+                        && hasWindowOfLongLivedPreset()
+                        && find(RouteKey.MAX_TTL) == null
+                        && !storePolicy.ttlByStatus().containsKey(200)
+                        && !storePolicy.ttlByStatus().containsKey(2);
         cacheRule =
                 applied.stream()
                         .filter(each -> each.keys.contains(RouteKey.CACHE))
@@ -211,7 +224,7 @@ public final class Route {
         long usualTtlSeconds = isBucket() ? BUCKET_TTL.toSeconds() : StorePolicy.ESTIMATED;
         long defaultTtlSeconds = hasSecret ? 0 : usualTtlSeconds;
         Duration ttl = find(RouteKey.TTL);
-        Duration lifetime = ttl == null ? find(RouteKey.DEFAULT_TTL) : ttl;
+        Duration lifetime = ttl == null ? defaultTtl() : ttl;
         Caching byDefault =
                 isFromPreset(RouteKey.DEFAULT_TTL) ? Caching.DEFAULT_FOR_PAGES : Caching.AS_STATED;
         Map<Integer, Long> byStatus = new HashMap<>();
@@ -230,13 +243,56 @@ public final class Route {
                         : ttl == null ? byDefault : Caching.FIXED_TTL,
                 get(RouteKey.COMPRESS),
                 byStatus,
-                get(RouteKey.STALE_WHILE_REVALIDATE, StaleWindow.OFF).fixed().toSeconds(),
+                staleWindow().fixed().toSeconds(),
                 isFromPreset(RouteKey.STALE_WHILE_REVALIDATE),
+                hasLongLivedPreset(),
                 Set.copyOf(get(RouteKey.IGNORE_CACHE_CONTROL)),
                 keyFields,
                 hasSecret ? 0 : get(RouteKey.MIN_TTL).toSeconds(),
                 get(RouteKey.MAX_TTL, Duration.ofSeconds(StorePolicy.UNLIMITED)).toSeconds(),
                 get(RouteKey.SHARING));
+    }
+
+    /** Returns {@code default-ttl}. A preset's long lifetime does not exceed {@code max-ttl}. */
+    private @Nullable Duration defaultTtl() {
+        Duration lifetime = find(RouteKey.DEFAULT_TTL);
+        Duration limit = find(RouteKey.MAX_TTL);
+        boolean isLimited =
+                limit != null && hasLongLivedPreset() && isFromPreset(RouteKey.DEFAULT_TTL);
+        return isLimited && lifetime != null && lifetime.compareTo(limit) > 0 ? limit : lifetime;
+    }
+
+    /**
+     * Returns {@code stale-while-revalidate}. An operator who has set {@code max-ttl} does not
+     * expect a preset to add hours to it.
+     */
+    private StaleWindow staleWindow() {
+        return find(RouteKey.MAX_TTL) != null && hasWindowOfLongLivedPreset()
+                ? StaleWindow.OFF
+                : get(RouteKey.STALE_WHILE_REVALIDATE, StaleWindow.OFF);
+    }
+
+    private boolean hasWindowOfLongLivedPreset() {
+        return hasLongLivedPreset() && isFromPreset(RouteKey.STALE_WHILE_REVALIDATE);
+    }
+
+    private boolean hasLongLivedPreset() {
+        return applied.stream().map(Applied::rule).anyMatch(Route::isLongLivedPreset);
+    }
+
+    /** Returns whether a rule belongs to a preset, and lets it keep pages for hours. */
+    public static boolean isLongLivedPreset(Rule rule) {
+        return !rule.source().preset().isEmpty()
+                && rule.get(RouteKey.DEFAULT_TTL, Duration.ZERO).compareTo(LONG_TTL) >= 0;
+    }
+
+    /**
+     * Returns whether a preset keeps this route's pages for hours, as those for WordPress and Ghost
+     * do, and the operator has changed neither their lifetime nor the time for which they are
+     * served stale. Files, JSON and responses that state a lifetime are not among those pages.
+     */
+    public boolean hasLongLivedPages() {
+        return hasLongLivedPages;
     }
 
     private long hashSettings(List<String> distinctions, List<String> hosts) {
@@ -525,18 +581,17 @@ public final class Route {
 
     /**
      * Returns whether {@code stale-while-revalidate: auto} applies to a response whose lifetime has
-     * the given source. By default, it applies only if neither the origin nor the operator chose
-     * the lifetime, and the route does not limit the age of its responses with {@code max-ttl}.
+     * the given source. By default, it applies only if the lifetime is an estimate, and the route
+     * does not limit the age of its responses with {@code max-ttl}. A preset's window for
+     * long-lived pages leaves that default to the files.
      */
     public boolean usesAutoStale(Freshness.Source lifetime) {
         StaleWindow window = find(RouteKey.STALE_WHILE_REVALIDATE);
-        if (window != null) {
+        if (window != null
+                && !(storePolicy.hasLongLivedPreset() && storePolicy.isStaleOnlyIfGuessed())) {
             return window.isAuto();
         }
-        return find(RouteKey.MAX_TTL) == null
-                && (lifetime == Freshness.Source.HEURISTIC
-                        || (lifetime == Freshness.Source.DEFAULT
-                                && isFromPreset(RouteKey.DEFAULT_TTL)));
+        return find(RouteKey.MAX_TTL) == null && lifetime == Freshness.Source.HEURISTIC;
     }
 
     /**

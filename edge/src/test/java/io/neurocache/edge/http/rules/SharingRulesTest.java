@@ -174,6 +174,7 @@ final class SharingRulesTest {
                 Map.of(),
                 0,
                 /* isStaleOnlyIfGuessed= */ false,
+                /* hasLongLivedPreset= */ false,
                 given.contains("lenient") ? Set.of(StorePolicy.Directive.PRIVATE) : Set.of(),
                 KeyFields.NONE,
                 0,

@@ -81,7 +81,7 @@ final class ArchiveWriter {
                                 .allMatch(tag -> LongUrls.isTag(tag) || CacheGroups.isTag(tag));
         if (isLeader
                 && !purge.removesKeys()
-                && purge.mode() != Purge.Mode.INVALIDATE
+                && (purge.mode() == Purge.Mode.HARD || purge.mode() == Purge.Mode.SOFT)
                 && !hasOnlyImplicitTags) {
             record(purge, index);
         }

@@ -150,6 +150,7 @@ final class OriginsFileTest {
                         Map.of(),
                         0,
                         /* isStaleOnlyIfGuessed= */ false,
+                        /* hasLongLivedPreset= */ false,
                         Set.of(),
                         KeyFields.NONE,
                         0,

@@ -205,14 +205,14 @@ class PresetTest {
     }
 
     @Test
-    void wordpressLifetimeDefaultsToTenMinutes() throws Exception {
+    void wordpressPagesAreServedForTenHours() throws Exception {
         try (EchoSite site = site("wordpress")) {
             site.responds(200);
             site.get("/p");
             site.store("/p", "Cookie: consent=1");
-            site.pass(Duration.ofSeconds(599));
+            site.pass(Duration.ofMinutes(59));
             assertTrue(site.get("/p").isHit());
-            site.pass(Duration.ofSeconds(2));
+            site.pass(Duration.ofMinutes(542));
             assertFalse(site.get("/p").isHit());
         }
     }

@@ -52,7 +52,12 @@ public sealed interface EdgeRequest extends Request, Request.Write {
             /** Marks the objects as stale. */
             SOFT,
             /** Marks the objects as stale, and keeps them only for an outage of the origin. */
-            INVALIDATE
+            INVALIDATE,
+            /**
+             * Works like {@link #INVALIDATE}, but lets a preset's pages be served while they are
+             * refreshed.
+             */
+            OUTDATE
         }
 
         /** Specifies how a purge selects the objects that it applies to. */
@@ -76,7 +81,16 @@ public sealed interface EdgeRequest extends Request, Request.Write {
                 @Default("null") @Nullable Boolean all,
                 @Default boolean soft,
                 @Default boolean invalidate,
-                @Default long nonce) {}
+                @Default boolean outdate,
+                @Default long nonce) {
+            /** Returns the mode, which is the strictest one if several flags are set. */
+            private Mode mode() {
+                if (invalidate) {
+                    return Mode.INVALIDATE;
+                }
+                return soft ? Mode.SOFT : outdate ? Mode.OUTDATE : Mode.HARD;
+            }
+        }
 
         /**
          * Creates a purge from its JSON form.
@@ -92,7 +106,7 @@ public sealed interface EdgeRequest extends Request, Request.Write {
                                     .count()
                             == 1,
                     "a purge requires exactly one of \"keys\", \"prefix\", \"tags\", \"all\"");
-            Mode mode = scope.invalidate ? Mode.INVALIDATE : scope.soft ? Mode.SOFT : Mode.HARD;
+            Mode mode = scope.mode();
             if (scope.keys != null) {
                 return new Purge(id, Target.KEYS, scope.keys, mode, scope.nonce);
             } else if (scope.tags != null) {
@@ -106,15 +120,15 @@ public sealed interface EdgeRequest extends Request, Request.Write {
 
         @JsonValue
         public Scope scope() {
-            boolean isSoft = mode == Mode.SOFT;
-            boolean invalidates = mode == Mode.INVALIDATE;
-            return switch (target) {
-                case KEYS -> new Scope(names, null, null, null, isSoft, invalidates, nonce);
-                case PREFIX ->
-                        new Scope(null, names.getFirst(), null, null, isSoft, invalidates, nonce);
-                case TAGS -> new Scope(null, null, names, null, isSoft, invalidates, nonce);
-                case ALL -> new Scope(null, null, null, true, isSoft, invalidates, nonce);
-            };
+            return new Scope(
+                    target == Target.KEYS ? names : null,
+                    target == Target.PREFIX ? names.getFirst() : null,
+                    target == Target.TAGS ? names : null,
+                    target == Target.ALL ? Boolean.TRUE : null,
+                    mode == Mode.SOFT,
+                    mode == Mode.INVALIDATE,
+                    mode == Mode.OUTDATE,
+                    nonce);
         }
     }
 

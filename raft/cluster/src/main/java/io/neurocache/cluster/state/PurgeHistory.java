@@ -43,7 +43,8 @@ public final class PurgeHistory {
             List.of(Target.KEYS, Target.PREFIX, Target.TAGS, Target.ALL);
 
     /** The modes in the order of their codes, which are stored on disk. */
-    private static final List<Mode> MODES = List.of(Mode.HARD, Mode.SOFT, Mode.INVALIDATE);
+    private static final List<Mode> MODES =
+            List.of(Mode.HARD, Mode.SOFT, Mode.INVALIDATE, Mode.OUTDATE);
 
     private final KvTable table;
     private final long maxBytes;

@@ -1,0 +1,189 @@
+package io.neurocache.edge.cache.upstream;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
+import io.neurocache.edge.client.Caller;
+import io.neurocache.edge.client.OriginFailure;
+import io.neurocache.edge.client.OriginListener;
+import io.neurocache.edge.client.Purpose;
+import io.neurocache.edge.http.Fields;
+import io.neurocache.edge.http.RequestHead;
+import io.neurocache.edge.http.ResponseHead;
+import io.neurocache.edge.http.Tokens;
+import io.neurocache.edge.http.rules.MediaTypes;
+import io.neurocache.edge.http.rules.Storability.Reason;
+import io.neurocache.edge.model.config.OriginGroup;
+import io.neurocache.edge.model.insight.OriginSample;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.zip.GZIPInputStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Looks for the {@linkplain PageMarks marks} of WordPress and Ghost in a page with status 200. If
+ * the node's own request gets a page without the marks that are expected, this call adds the header
+ * of {@link Reason#UNMARKED}, which keeps every node from storing that page.
+ *
+ * <p>Unless the headers have a mark, such a page is held back until the start of its body has
+ * arrived. A visitor's page is never held back or changed. An instance is confined to the call's
+ * event loop.
+ */
+final class MarkCheckingCall extends ForwardingCall implements OriginListener {
+    /** The marks by which the presets recognize their applications, in a Link header or a tag. */
+    private static final List<String> MARKS =
+            List.of(
+                    "rel=\"https://api.w.org/\"",
+                    "<meta name=\"generator\" content=\"WordPress",
+                    "<meta name=\"generator\" content=\"Ghost ");
+
+    private static final int MAX_BYTES = OriginSample.MAX_BODY_BYTES;
+
+    private final PageMarks marks;
+    private final String site;
+    private final String url;
+    private final boolean isForVisitor;
+    private final OriginListener next;
+
+    private @Nullable Page page;
+    private boolean isCanceled;
+
+    /** A page whose marks can only be in its body, which is still arriving. */
+    private record Page(
+            ResponseHead head, long bodyLength, ByteArrayOutputStream start, boolean isHeld) {}
+
+    MarkCheckingCall(
+            PageMarks marks,
+            OriginGroup origins,
+            RequestHead request,
+            Purpose purpose,
+            OriginListener next) {
+        String target = request.target();
+        this.marks = marks;
+        this.site = origins.site().name();
+        // The node's own request lacks the parameters that the cache ignores.
+        this.url =
+                request.authority()
+                        + target.substring(0, Tokens.indexOf(target, '?', 0, target.length()));
+        this.isForVisitor = purpose == Purpose.VISITOR;
+        this.next = next;
+    }
+
+    /** Returns whether a request is a visitor's or may be stored, and may get a page with marks. */
+    static boolean appliesTo(RequestHead request, long bodyLength, Caller caller) {
+        boolean matters =
+                switch (caller.purpose()) {
+                    case VISITOR, REPLACEMENT, REVALIDATION, AUTO_REVALIDATION -> true;
+                    default -> caller.purpose().isPrefetch();
+                };
+        return matters
+                && caller.expectsMarks()
+                && request.method().equals("GET")
+                && bodyLength == 0
+                && !request.fields().contains("Upgrade");
+    }
+
+    @Override
+    public void interim(ResponseHead head) {
+        next.interim(head);
+    }
+
+    @Override
+    public void head(ResponseHead head, long bodyLength) {
+        Fields fields = head.fields();
+        String coding = fields.first("Content-Encoding");
+        boolean isPage = head.status() == 200 && MediaTypes.isHtml(fields);
+        if (isPage && fields.all("Link").stream().anyMatch(MarkCheckingCall::hasMark)) {
+            marks.learn(site, url, isForVisitor, /* hasMarks= */ true);
+        } else if (isPage && (coding == null || coding.equals("gzip"))) {
+            boolean isHeld = !isForVisitor && marks.areExpected(site, url);
+            page = new Page(head, bodyLength, new ByteArrayOutputStream(), isHeld);
+            if (isHeld) {
+                return;
+            }
+        }
+        next.head(head, bodyLength);
+    }
+
+    @Override
+    public void data(ByteBuf data) {
+        Page arriving = page;
+        if (arriving == null) {
+            next.data(data);
+            return;
+        }
+        int length = Math.min(MAX_BYTES - arriving.start.size(), data.readableBytes());
+        arriving.start.writeBytes(ByteBufUtil.getBytes(data, data.readerIndex(), length));
+        if (arriving.isHeld) {
+            data.skipBytes(length);
+        }
+        if (arriving.start.size() == MAX_BYTES) {
+            judge(arriving);
+        }
+        if (isCanceled || !data.isReadable()) {
+            data.release();
+        } else {
+            next.data(data);
+        }
+    }
+
+    @Override
+    public void end(Fields trailers) {
+        if (page != null) {
+            judge(page);
+        }
+        if (!isCanceled) {
+            next.end(trailers);
+        }
+    }
+
+    @Override
+    public void failed(OriginFailure failure) {
+        next.failed(failure);
+    }
+
+    @Override
+    public void cancel() {
+        isCanceled = true;
+        super.cancel();
+    }
+
+    /** Looks for marks in the start of the body, and passes on whatever has been held back. */
+    private void judge(Page arrived) {
+        page = null;
+        byte[] start = arrived.start.toByteArray();
+        Fields fields = arrived.head.fields();
+        byte[] text = fields.contains("Content-Encoding") ? decoded(start) : start;
+        boolean hasMarks = hasMark(new String(text, StandardCharsets.ISO_8859_1));
+        marks.learn(site, url, isForVisitor, hasMarks);
+        if (!arrived.isHeld) {
+            return;
+        }
+        Fields labeled =
+                hasMarks ? fields : fields.toBuilder().set(Reason.UNMARKED.field(), "?1").build();
+        next.head(arrived.head.withFields(labeled), arrived.bodyLength);
+        if (!isCanceled && start.length > 0) {
+            next.data(Unpooled.wrappedBuffer(start));
+        }
+    }
+
+    private static boolean hasMark(String text) {
+        return MARKS.stream().anyMatch(text::contains);
+    }
+
+    /** Decodes as much as possible of the start of a gzip stream, up to {@link #MAX_BYTES}. */
+    private static byte[] decoded(byte[] start) {
+        // Bytes that were not decoded stay zero, and so cannot be part of a mark.
+        byte[] text = new byte[MAX_BYTES];
+        try (InputStream in = new GZIPInputStream(new ByteArrayInputStream(start))) {
+            var _ = in.readNBytes(text, 0, text.length);
+        } catch (IOException _) {
+            // The stream is damaged or has been cut off, but its start may still have a mark.
+        }
+        return text;
+    }
+}
