@@ -74,7 +74,8 @@ final class NodeSimulation implements Edges {
     private final Origin origin;
     private final Traffic traffic;
     private final SimZones zones;
-    private final @Nullable SiteVisitors visitors;
+    private @Nullable SiteVisitors visitors;
+    private @Nullable Shop shop;
     private final Map<String, Long> counts;
     private final Map<Integer, SlabDisk> disks = new HashMap<>();
     private final Map<Integer, SimEdge> edges = new HashMap<>();
@@ -113,7 +114,7 @@ final class NodeSimulation implements Edges {
         origin = new Origin(plan);
         traffic = new Traffic(this);
         zones = new SimZones(this);
-        visitors = hasLogins ? new SiteVisitors(this) : null;
+        visitors = hasLogins ? new SiteVisitors(this, /* hasOldPages= */ false) : null;
         world().trace(plan.toString());
     }
 
@@ -143,6 +144,17 @@ final class NodeSimulation implements Edges {
     static void liveWithChecks(
             long seed, Map<String, Long> counts, @Nullable Consumer<String> tracer) {
         live(seed, false, counts, NodeSimulation::withChecks, tracer);
+    }
+
+    /**
+     * Runs a simulation with a {@link Shop} and with {@link SiteVisitors}, in which the presets for
+     * WordPress and Ghost serve pages while they are refreshed.
+     *
+     * @param counts receives the number of times that each kind of event occurred
+     */
+    static void liveWithPresetPages(
+            long seed, Map<String, Long> counts, @Nullable Consumer<String> tracer) {
+        live(seed, false, counts, NodeSimulation::withPresetPages, tracer);
     }
 
     /**
@@ -350,6 +362,9 @@ final class NodeSimulation implements Edges {
         if (visitors != null) {
             visitors.start();
         }
+        if (shop != null) {
+            shop.start();
+        }
         backUpLater();
         troubles =
                 new LeaseTroubles(
@@ -549,7 +564,10 @@ origins:
             text = text.replace("192.0.2.1", "192.0.2.0/24") + "trusted-proxies: 192.0.2.1\n";
         }
         return ROUTES.computeIfAbsent(
-                zones.withShield(visitors == null ? text : text + visitors.site()),
+                zones.withShield(
+                        visitors == null
+                                ? text
+                                : text + visitors.sites(shop == null ? "" : Shop.SITE)),
                 this::readRoutes);
     }
 
@@ -568,6 +586,12 @@ origins:
     NodeSimulation withChecks() {
 
         hasChecks = true;
+        return this;
+    }
+
+    private NodeSimulation withPresetPages() {
+        visitors = new SiteVisitors(this, /* hasOldPages= */ true);
+        shop = new Shop(this);
         return this;
     }
 
@@ -625,6 +649,9 @@ origins:
     Origin.Response respond(RequestHead request, long askedIndex) {
         if (scriptedOrigin != null && !request.authority().equals(Key.HOST)) {
             return scriptedOrigin.apply(request);
+        }
+        if (shop != null && request.authority().equals(Shop.HOST) && !origin.isDown()) {
+            return shop.respond(request);
         }
         if (downloads != null && Downloads.isForFile(request) && !origin.isDown()) {
             return downloads.respond(request);

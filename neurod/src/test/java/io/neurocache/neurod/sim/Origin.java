@@ -36,6 +36,7 @@ final class Origin {
     private final boolean hasGuesses;
     private int filmResponses;
     private boolean isDown;
+    private int outages;
 
     /** The page whose responses are delayed in transit, or -1 if there is none. */
     private int heldPage = -1;
@@ -105,7 +106,13 @@ final class Origin {
     }
 
     void setDown(boolean down) {
+        outages += down && !isDown ? 1 : 0;
         isDown = down;
+    }
+
+    /** Returns the number of outages that have begun. */
+    int outages() {
+        return outages;
     }
 
     Response respond(RequestHead request, long askedIndex) {

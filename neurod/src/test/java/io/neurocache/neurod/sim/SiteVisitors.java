@@ -44,7 +44,11 @@ final class SiteVisitors {
         TTL("ttl: 3s", "sid"),
         WORDPRESS("preset: wordpress", "wordpress_logged_in_1"),
         DJANGO("preset: django", "sessionid"),
-        NEXTJS("preset: nextjs", "sid");
+        NEXTJS("preset: nextjs", "sid"),
+        GHOST("preset: ghost", "ghost-members-ssr");
+
+        /** The settings of ordinary runs. Adding one would change the meaning of recorded seeds. */
+        static final List<Settings> USUAL = List.of(DEFAULT, TTL, WORDPRESS, DJANGO, NEXTJS);
 
         final String yaml;
         final String sessionCookie;
@@ -55,7 +59,7 @@ final class SiteVisitors {
         }
 
         boolean countsUnknownCookies() {
-            return this != WORDPRESS && this != DJANGO;
+            return this != WORDPRESS && this != DJANGO && this != GHOST;
         }
     }
 
@@ -82,15 +86,23 @@ final class SiteVisitors {
     private final Firewall firewall;
     private final PrivacyRules rules;
     private final List<Person> people;
+    private final boolean hasOldPages;
     private int visits;
 
-    SiteVisitors(NodeSimulation simulation) {
+    /**
+     * Creates the visitors of a site whose settings depend on the seed.
+     *
+     * @param hasOldPages whether the site runs WordPress or Ghost, and its pages arrive with an age
+     *     at which they are served while they are refreshed
+     */
+    SiteVisitors(NodeSimulation simulation, boolean hasOldPages) {
+        this.hasOldPages = hasOldPages;
         this.simulation = simulation;
         world = simulation.world();
         random = SimRandom.of(simulation.plan().seed(), STREAM);
-        settings =
-                Settings.values()[
-                        Math.floorMod(simulation.plan().seed() / 2, Settings.values().length)];
+        List<Settings> choices =
+                hasOldPages ? List.of(Settings.WORDPRESS, Settings.GHOST) : Settings.USUAL;
+        settings = choices.get(Math.floorMod(simulation.plan().seed() / 2, choices.size()));
         application = new Application(random, simulation.plan().hasFilms());
         firewall = new Firewall(simulation.plan().seed());
         rules = new PrivacyRules(world, application, settings == Settings.TTL);
@@ -114,13 +126,15 @@ final class SiteVisitors {
 
     /**
      * Returns the part of origins.yaml with the site. All visitors arrive through a trusted proxy.
+     *
+     * @param other another site's entry, or an empty string
      */
-    String site() {
+    String sites(String other) {
         return """
         trusted-proxies: 192.0.2.1
-        sites: [{ hosts: %s, origin: 'http://localhost:2', stale-when-partitioned: 0s, %s }]
+        sites: [{ hosts: %s, origin: 'http://localhost:2', stale-when-partitioned: 0s, %s }, %s]
         """
-                .formatted(Application.HOST, settings.yaml);
+                .formatted(Application.HOST, settings.yaml, other);
     }
 
     PrivacyRules rules() {
@@ -129,8 +143,8 @@ final class SiteVisitors {
 
     /** Checks a request of a node, and returns the application's response. */
     Origin.Response respond(RequestHead request) {
-        if (request.target().equals("/")) {
-            // The preset for Next.js polls the home page to check for a new build.
+        if (!request.target().startsWith("/m/")) {
+            // The presets poll the application for changes, and buyers place orders.
             return new Origin.Response(new ResponseHead(200, Fields.EMPTY), "home");
         }
         Page page = application.page(Traffic.number(request.target()));
@@ -145,6 +159,11 @@ final class SiteVisitors {
         if (world.isTraced()) {
             world.trace(request + " is answered with " + response.head());
         }
+        if (hasOldPages && !simulation.isCalm() && !page.caching().statesLifetime()) {
+            Fields aged =
+                    response.head().fields().toBuilder().add("Age", Shop.anyAge(random)).build();
+            return new Origin.Response(response.head().withFields(aged), response.body());
+        }
         return response;
     }
 
@@ -158,6 +177,16 @@ final class SiteVisitors {
         simulation
                 .traffic()
                 .every(500, () -> application.change(random.nextInt(Application.PAGES)));
+        if (hasOldPages) {
+            simulation.traffic().every(1_000, this::order);
+        }
+    }
+
+    private void order() {
+        var request =
+                new RequestHead(
+                        "POST", "https", Application.HOST, "/?wc-ajax=checkout", Fields.EMPTY);
+        simulation.traffic().send(simulation.traffic().anyNode(), request, "", (_, _, _) -> {});
     }
 
     /** Lets first visits race, so that some nodes know a guessed page while their peers do not. */
