@@ -4,7 +4,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.neurocache.edge.client.Caller;
-import io.neurocache.edge.client.OriginFailure;
+import io.neurocache.edge.client.ForwardingListener;
 import io.neurocache.edge.client.OriginListener;
 import io.neurocache.edge.client.Purpose;
 import io.neurocache.edge.http.Fields;
@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  * arrived. A visitor's page is never held back or changed. An instance is confined to the call's
  * event loop.
  */
-final class MarkCheckingCall extends ForwardingCall implements OriginListener {
+final class MarkCheckingCall extends ForwardingCall implements ForwardingListener {
     /** The marks by which the presets recognize their applications, in a Link header or a tag. */
     private static final List<String> MARKS =
             List.of(
@@ -88,8 +88,8 @@ final class MarkCheckingCall extends ForwardingCall implements OriginListener {
     }
 
     @Override
-    public void interim(ResponseHead head) {
-        next.interim(head);
+    public OriginListener next() {
+        return next;
     }
 
     @Override
@@ -139,11 +139,6 @@ final class MarkCheckingCall extends ForwardingCall implements OriginListener {
         if (!isCanceled) {
             next.end(trailers);
         }
-    }
-
-    @Override
-    public void failed(OriginFailure failure) {
-        next.failed(failure);
     }
 
     @Override
