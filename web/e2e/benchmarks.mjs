@@ -55,7 +55,7 @@ relayedTest("the page draws at least 50 frames/s at 40 events/s", async ({ page,
 test("the first meaningful paint comes within 1.5 s", async ({ page }) => {
     await page.addInitScript(() => {
         new MutationObserver((_, observer) => {
-            if (!document.body?.textContent.includes("% from cache")) return;
+            if (!document.body?.textContent.includes("did not wait")) return;
             requestAnimationFrame(() => {
                 globalThis.paintedAt ??= performance.now();
             });

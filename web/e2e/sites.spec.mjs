@@ -24,7 +24,7 @@ test("the cached pages come first, and a scraper is three clicks away", async ({
     await page.goto("/ui/sites");
     await page.getByRole("link", { name: SITE, exact: true }).click();
     await expect(page.locator("h1")).toContainText(SITE);
-    await expect(page.getByTestId("pages")).toContainText("20 of 43 page views");
+    await expect(page.getByTestId("pages")).toContainText("20 of 26 page views");
     await expect(page.getByTestId("pages")).toContainText("Cache-Control: no-store");
     await expect(page.getByTestId("saved")).toHaveText(
         /^In the last hour, the cache served 20\.0 KiB and saved the origin 20 requests, or about .+ of work\.$/,
@@ -41,6 +41,18 @@ test("the cached pages come first, and a scraper is three clicks away", async ({
     await expect(rowsOf(page, "Paths")).toHaveText(["/wp-login.php"]);
     await page.getByRole("link", { name: "Explain /wp-login.php" }).click();
     await expect(page.locator(".chain")).toBeVisible();
+});
+
+test("the overview shows one percentage, that of people's page views", async ({ page, node }) => {
+    await node.visit("/", { times: 21 });
+    await node.visit("/cart", { times: 4 });
+    await node.visit("/", { times: 30, agent: "PriceBot/2.1" });
+
+    await page.goto("/ui/overview");
+    await expect(page.locator("h1")).toContainText("80 % of page views did not wait.");
+    await expect(page.getByLabel("Did not wait for the origin")).toContainText("20 of 25");
+    await expect(page.getByLabel("Top paths")).toContainText("/cart");
+    expect((await page.getByRole("main").textContent()).match(/%/g)).toHaveLength(1);
 });
 
 test("what visitors send is shown as text, and does not widen the page", async ({ page, node }) => {

@@ -17,7 +17,7 @@ relayedTest("loading shows dashes first, then what is awaited", async ({ page, r
     relay.hold();
     await stopClock(page);
     await page.goto("/ui/overview");
-    await expect(page.locator("h1")).toContainText("— req/s, — % from cache.");
+    await expect(page.locator("h1")).toContainText("— % of page views did not wait.");
     await expect(page.getByText("Waiting")).toHaveCount(0);
     await page.clock.runFor(2_000);
     await expect(page.locator("h1")).toContainText("Waiting for the node to respond.");
@@ -50,7 +50,7 @@ test.describe("a new node", () => {
         await expect(page.locator("figcaption b")).toHaveText(["—", "0", "0", "—"]);
         await expectAccessible(page);
         await page.getByRole("link", { name: "Overview" }).click();
-        await expect(page.locator("h1")).toHaveText(/No requests in the last.*reaches this node/);
+        await expect(page.locator("h1")).toHaveText(/No page views yet.*reaches this node/);
         await expect(page.getByRole("main")).not.toContainText(/NaN|0\s%/);
         await expectAccessible(page);
         await page.getByRole("link", { name: "Cache", exact: true }).click();

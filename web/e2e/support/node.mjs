@@ -9,6 +9,8 @@ import { promisify } from "node:util";
 import { expect } from "@playwright/test";
 import { SITE } from "./origin.mjs";
 
+const BROWSER = "Mozilla/5.0 Firefox/140.0";
+
 const NEUROCTL = fileURLToPath(new URL("../../../bin/neuroctl", import.meta.url));
 
 /** A client of one running node, with which a test acts as its operator or as a visitor. */
@@ -86,8 +88,13 @@ export class NodeClient {
     }
 
     /** Requests a page of a site, and returns the last response. `fetch` cannot choose the host. */
-    async visit(path, { times = 1, host = SITE, client = "198.51.100.4", agent = "Firefox" } = {}) {
-        const headers = { host, "x-forwarded-proto": "https", "x-forwarded-for": client };
+    async visit(path, { times = 1, host = SITE, client = "198.51.100.4", agent = BROWSER } = {}) {
+        const headers = {
+            host,
+            accept: "text/html",
+            "x-forwarded-proto": "https",
+            "x-forwarded-for": client,
+        };
         if (agent !== "") headers["user-agent"] = agent;
         let response;
         for (let i = 0; i < times; i++) {

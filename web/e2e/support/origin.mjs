@@ -17,7 +17,7 @@ export class Origin {
         this.requests++;
         const [status, headers] = PAGES[request.url] ?? [200, SHARED];
         response.writeHead(this.isFailing ? 500 : status, {
-            "content-type": "text/plain",
+            "content-type": "text/html",
             "content-length": this.bodyBytes,
             ...headers,
         });

@@ -89,6 +89,8 @@ export class Visitors {
         const edge = this.#edge();
         const headers = {
             host: HOST,
+            accept: /^\/(img|api)\//.test(wanted.path) ? "*/*" : "text/html",
+            "user-agent": "Mozilla/5.0",
             "x-forwarded-for": wanted.visitor,
             "x-forwarded-proto": "https",
         };

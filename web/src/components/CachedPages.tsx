@@ -1,20 +1,22 @@
 import { useState } from "react";
 import type { Change } from "../api/config";
-import { percent } from "../domain/format";
-import { describeViews, type Pages, pageShare } from "../domain/siteTraffic";
+import { type Site, shareCounts, shareOf, sharePercent } from "../domain/siteTraffic";
 import { ChangeDialog } from "./ChangeDialog";
 import { FindingActions } from "./Findings";
 
-/** Shows how many of a site's pages came from the cache, with the largest obstacle and its fix. */
-export function CachedPages({ pages, seconds }: { pages: Pages; seconds: number }) {
+/** Shows how many of a site's page views did not wait, with the largest obstacle and its fix. */
+export function CachedPages({ site, period }: { site: Site; period: string }) {
     const [change, setChange] = useState<Change | null>(null);
-    const { obstacle } = pages;
+    const { obstacle } = site.pages;
+    const share = shareOf([site]);
     return (
         <div className="cached-pages" data-testid="pages">
             <p>
-                <small>Pages served from the cache</small>
-                <b>{percent(pageShare(pages), 0)}</b>
-                <small>{describeViews(pages, seconds)}</small>
+                <small>Did not wait for the origin</small>
+                <b>{sharePercent(share)}</b>
+                <small>
+                    {shareCounts(share)} in the last {period}
+                </small>
             </p>
             {obstacle ? (
                 <div>

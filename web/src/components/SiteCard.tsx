@@ -10,13 +10,13 @@ interface SiteCardProps {
     site: Site;
     /** The link to the site's own page, or null if the card is on that page. */
     href: string | null;
-    /** The time that the site's page views cover. */
-    seconds: number;
+    /** The time that the figures cover, such as "hour". */
+    period: string;
     onPurge: () => void;
 }
 
 /** Shows a site's application, origins and certificate, its traffic, and a purge button. */
-export function SiteCard({ site, href, seconds, onPurge }: SiteCardProps) {
+export function SiteCard({ site, href, period, onPurge }: SiteCardProps) {
     const canModify = useCanModify();
     const name = siteName(site.site);
     const origins = new Set(site.hosts.flatMap((host) => host.origins.map(shortOrigin)));
@@ -57,7 +57,7 @@ export function SiteCard({ site, href, seconds, onPurge }: SiteCardProps) {
                     </button>
                 ) : null}
             </header>
-            <CachedPages pages={site.pages} seconds={seconds} />
+            <CachedPages site={site} period={period} />
             <SiteCharts history={site.history} />
             {application && href === null ? <p className="soft">{application.summary}</p> : null}
         </section>

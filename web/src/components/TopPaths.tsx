@@ -1,5 +1,5 @@
-import { count, percent, perSecond } from "../domain/format";
-import { cachedShare, shortNames } from "../domain/siteTraffic";
+import { count, perSecond } from "../domain/format";
+import { shortNames } from "../domain/siteTraffic";
 import { explainQuery } from "../screens/screens";
 import { useLinkTo } from "../store/hooks";
 import type { PolledTraffic } from "../store/siteTraffic";
@@ -18,7 +18,7 @@ export function TopPaths({ top, by }: { top: PolledTraffic; by: "requests" | "er
             <h2>
                 <Link href={linkTo("/sites", { last: "5m", by })}>{title}</Link>
                 <span>req/s</span>
-                <span>{isErrors ? "errors" : "cached"}</span>
+                <span>{isErrors ? "errors" : "misses"}</span>
             </h2>
             {top.isPresent ? null : <OnlyLive />}
             {top.traffic?.paths.length === 0 ? (
@@ -34,7 +34,7 @@ export function TopPaths({ top, by }: { top: PolledTraffic; by: "requests" | "er
                             <code title={path.name}>{labels[i]}</code>
                             <span>{perSecond(path.requests / Math.max(1, seconds))}</span>
                             <span className={isErrors ? "bad" : ""}>
-                                {isErrors ? count(path.errors) : percent(cachedShare(path), 0)}
+                                {count(isErrors ? path.errors : path.origin)}
                             </span>
                         </Link>
                     </li>

@@ -1,6 +1,5 @@
 import { type RefObject, useEffect, useMemo, useRef, useState } from "react";
 import { perSecond } from "../domain/format";
-import { wholePercent } from "../domain/headline";
 import { originOf } from "../domain/routes";
 import { OUTCOME_NAMES, OUTCOMES } from "../domain/traffic";
 import type { Traffic } from "../domain/trafficNow";
@@ -118,9 +117,7 @@ function useSummary(scene: Scene, traffic: Traffic): string {
             (outcome) => `${OUTCOME_NAMES[outcome]} ${perSecond(traffic.by[outcome])}`,
         );
         const edges = scene.edges.map((edge) =>
-            edge.isUp
-                ? `${edge.name} ${perSecond(edge.total)}, ${wholePercent(edge.by)} from cache`
-                : `${edge.name} unreachable`,
+            edge.isUp ? `${edge.name} ${perSecond(edge.total)}` : `${edge.name} unreachable`,
         );
         const origins = scene.origins.map((origin) =>
             origin.isFailing

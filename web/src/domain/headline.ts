@@ -1,13 +1,14 @@
 import { counted, NO_DATA, percent, perSecond, timeOfDay } from "./format";
 import { kindOf, type Problem } from "./problems";
 import { shortOrigin } from "./routes";
+import { type Share, shareCounts, sharePercent } from "./siteTraffic";
 import { cachedShare, type Outcomes } from "./traffic";
 import type { Traffic } from "./trafficNow";
 
 export interface Headline {
     tone: "good" | "warn" | "bad" | "unknown";
     /**
-     * The traffic summary. It is followed by `rest`, which describes the most serious problem, if
+     * The figure that the page leads with. It is followed by `rest`, which describes the most serious problem, if
      * there is one.
      */
     main: string;
@@ -20,33 +21,46 @@ const FEW = 20;
 /**
  * Returns the headline of the overview page. `traffic` holds the current rates, and `minute` covers
  * the last minute.
+ *
+ * `day` is the share that did not wait during the last day, or "loading". It is null for the past
+ * and for recordings, which have only the rates, so the headline then describes those.
  */
 export function headline(
+    day: Share | "loading" | null,
     traffic: Traffic,
     minute: Traffic,
     problems: readonly Problem[],
 ): Headline {
-    const main = volume(traffic, minute);
+    const main = day === null ? volume(traffic, minute) : lead(day);
     const worst = problems[0];
     if (worst !== undefined) {
         const tone = worst.severity === "error" ? "bad" : "warn";
         return { tone, main, rest: sentence(worst) };
     }
-    if (traffic.isKnown && minute.requests === 0) {
+    // A quiet site has many minutes without a request, which are no reason to doubt its setup.
+    const mayHaveVisitors = day === "loading" || (day !== null && day.total > 0);
+    if (minute.isKnown && minute.requests === 0 && !mayHaveVisitors) {
         return {
             tone: "unknown",
             main,
             rest: "Check that your site's traffic reaches this node.",
         };
     }
-    if (!traffic.isKnown) return { tone: "unknown", main, rest: "" };
+    if (!minute.isKnown) return { tone: "unknown", main, rest: "" };
     const rest =
         traffic.origins.length === 0 ? "No origins are configured." : "All origins are up.";
     return { tone: "good", main, rest };
 }
 
+function lead(day: Share | "loading"): string {
+    if (day === "loading") return `${NO_DATA} % of page views did not wait.`;
+    if (day.total === 0) return "No page views yet.";
+    const part = day.total < FEW ? shareCounts(day) : `${sharePercent(day)} of ${day.noun}s`;
+    return `${part} did not wait.`;
+}
+
 function volume(traffic: Traffic, minute: Traffic): string {
-    if (!traffic.isKnown) return `${NO_DATA} req/s, ${NO_DATA} % from cache.`;
+    if (!minute.isKnown) return `${NO_DATA} req/s, ${NO_DATA} % from cache.`;
     if (traffic.requests >= FEW) {
         return `${perSecond(traffic.total)} req/s, ${wholePercent(traffic.by)} from cache.`;
     }
@@ -63,7 +77,7 @@ function volume(traffic: Traffic, minute: Traffic): string {
  * Formats the percentage of requests served from the cache. It is rounded down, so that 100% is
  * shown only if there were no misses.
  */
-export function wholePercent(by: Outcomes): string {
+function wholePercent(by: Outcomes): string {
     const share = cachedShare(by);
     return percent(share === null ? null : Math.floor(share * 100) / 100, 0);
 }

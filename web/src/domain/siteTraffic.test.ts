@@ -3,8 +3,10 @@ import {
     cachedShare,
     certificateOf,
     describeSavings,
-    describeViews,
-    pageShare,
+    type Site,
+    shareCounts,
+    shareOf,
+    sharePercent,
     shortNames,
     totalOf,
 } from "./siteTraffic";
@@ -17,12 +19,28 @@ test("URLs keep their host only if the hosts differ", () => {
     expect(short("https://a.example/", "https://b.example/")).toEqual(["a.example/", "b.example/"]);
 });
 
-test("the share of pages comes with its counts, and is unknown without page views", () => {
-    const pages = { views: 3, cached: 2, estimated: true };
-    const none = { views: 0, cached: 0, estimated: false };
-    expect([pageShare(pages), pageShare(none)]).toEqual([0.66, null]);
-    expect(describeViews(pages, 600)).toBe("about 2 of 3 page views in the last 10 min");
-    expect(describeViews(none, 600)).toBe("no page views in the last 10 min");
+function siteWith(pages: Site["pages"], cached = 0, misses = 0): Site {
+    return { ...totalOf([]), site: "a.example", pages, cached, misses, hosts: [], history: [] };
+}
+
+function described(...sites: Site[]): string {
+    return `${sharePercent(shareOf(sites))}, ${shareCounts(shareOf(sites))}`;
+}
+
+test("the share counts the page views of all sites, whatever their files do", () => {
+    const blog = siteWith({ requests: 90, views: 3, cached: 2 }, 900, 100);
+    const shop = siteWith({ requests: 1, views: 1, cached: 0 }, 0, 1);
+    const bucket = siteWith({ requests: 0, views: 0, cached: 0 }, 9, 1);
+    expect(described(blog)).toMatch(/^66\s%, 2 of 3 page views$/);
+    expect(described(blog, shop, bucket)).toMatch(/^50\s%, 2 of 4 page views$/);
+    expect(described(bucket)).toMatch(/^90\s%, 9 of 10 requests$/);
+});
+
+test("a site that only crawlers have visited has no share yet", () => {
+    expect(described(siteWith({ requests: 5, views: 0, cached: 0 }, 0, 5))).toBe(
+        "—, no page views",
+    );
+    expect(described()).toBe("—, no page views");
 });
 
 test("100 % means all requests, and an unknown time is left out", () => {

@@ -1,5 +1,5 @@
 import { isObject } from "../api/wire";
-import { bytes, count, counted, duration, waitingTime } from "./format";
+import { bytes, count, counted, percent, waitingTime } from "./format";
 
 interface Counts {
     requests: number;
@@ -59,29 +59,53 @@ export interface Fix {
     command: string;
 }
 
-/** A site's page views, which exclude requests for files, and the largest obstacle to caching. */
+/** A site's page views, and the largest obstacle to caching. */
 export interface Pages {
+    /** All requests for pages, including those of crawlers and other programs. */
+    requests: number;
+    /** The requests for pages that people sent. */
     views: number;
+    /** The page views that did not wait for the application. */
     cached: number;
-    estimated: boolean;
     obstacle?: Finding | null;
 }
 
-/** Returns the fraction of page views served from the cache, or null if there were none. */
-export function pageShare({ cached, views }: Pages): number | null {
-    return cachedShare({ cached, requests: views });
+/** How many page views, or how many requests, did not wait for an origin. */
+export interface Share {
+    cached: number;
+    total: number;
+    noun: "page view" | "request";
 }
 
-/** Describes the counts behind `pageShare`, which cover the given time. */
-export function describeViews({ cached, views, estimated }: Pages, seconds: number): string {
-    const part =
-        views === 0 ? "no page views" : `${count(cached)} of ${counted(views, "page view")}`;
-    return `${estimated ? "about " : ""}${part} in the last ${duration(seconds * 1000)}`;
+/**
+ * Returns the figure that the dashboard leads with, for the given sites together. Sites without
+ * any pages, such as a bucket or an API, get the share of their requests instead of page views.
+ */
+export function shareOf(sites: readonly Site[]): Share {
+    const sum = (field: (site: Site) => number) =>
+        sites.reduce((all, site) => all + field(site), 0);
+    const served = sum(({ cached, misses, errors }) => cached + misses + errors);
+    if (served > 0 && sum(({ pages }) => pages.requests) === 0) {
+        return { cached: sum(({ cached }) => cached), total: served, noun: "request" };
+    }
+    const total = sum(({ pages }) => pages.views);
+    return { cached: sum(({ pages }) => pages.cached), total, noun: "page view" };
+}
+
+/** Formats a share as a whole percentage, or as a dash if nothing was counted. */
+export function sharePercent({ cached, total }: Share): string {
+    return percent(cachedShare({ cached, requests: total }), 0);
+}
+
+/** Describes the counts behind a share. */
+export function shareCounts({ cached, total, noun }: Share): string {
+    return total === 0 ? "no page views" : `${count(cached)} of ${counted(total, noun)}`;
 }
 
 export interface Site extends Savings {
     site: string;
     pages: Pages;
+    misses: number;
     hosts: readonly Host[];
     /** The traffic in equal intervals, oldest first. Only the busiest sites have a history. */
     history: readonly SitePoint[];

@@ -5,6 +5,7 @@ import { headline } from "./headline";
 import { beginOf, filled, outcomesOf, readHistory } from "./history";
 import { effectOf, problemsAt } from "./problems";
 import { samplesIn } from "./samples";
+import type { Share } from "./siteTraffic";
 import { layersOf, topOf } from "./stack";
 import { EMPTY_STATE } from "./state";
 import { timeTicks } from "./timeAxis";
@@ -16,18 +17,35 @@ const outage = eventsOf("outage");
 const END = outage.length - 1;
 const OUTAGE = foldAll(outage);
 
-function headlineOf(name: "outage" | "shop" | "zero" | "short"): string {
+function headlineOf(
+    name: "outage" | "shop" | "zero" | "short",
+    day: Share | "loading" | null = null,
+): string {
     const events = eventsOf(name);
     const state = foldAll(events);
     const end = events.length - 1;
     const traffic = trafficAt(events, end, state);
     const minute = trafficAt(events, end, state, 60_000);
-    const { main, rest } = headline(traffic, minute, problemsAt(state));
+    const { main, rest } = headline(day, traffic, minute, problemsAt(state));
     return `${main} ${rest}`;
 }
 
 describe("the headline", () => {
-    test("says that all is well", () => {
+    test.each([
+        ["shop", 53, 60, "page view", /^88\s% of page views did not wait\. All origins are up\.$/],
+        ["shop", 9, 12, "page view", /^9 of 12 page views did not wait\./],
+        ["shop", 999, 1000, "request", /^99\s% of requests did not wait\./],
+        ["zero", 53, 60, "page view", /^88\s% of page views did not wait\. (?!Check)/],
+        ["zero", 0, 0, "page view", /^No page views yet\. Check that/],
+    ] as const)("of %s leads with %i of %i for the day", (name, cached, total, noun, text) => {
+        expect(headlineOf(name, { cached, total, noun })).toMatch(text);
+    });
+
+    test("shows no other figure while that of the day is loading", () => {
+        expect(headlineOf("shop", "loading")).toMatch(/^— % of page views did not wait\./);
+    });
+
+    test("describes the rates of a recording", () => {
         expect(headlineOf("shop")).toMatch(
             /^3\d\d req\/s, 9\d % from cache\. All origins are up\.$/,
         );
@@ -55,7 +73,7 @@ describe("the headline", () => {
         const state = { ...foldAll(events), leader: 1 };
         const [traffic, minute] = [10_000, 60_000].map((ms) => trafficAt(events, 1, state, ms));
         if (traffic === undefined || minute === undefined) throw new Error("no traffic");
-        expect(headline(traffic, minute, []).main).toBe(
+        expect(headline(null, traffic, minute, []).main).toBe(
             "12 requests in the last minute, 9 from cache.",
         );
     });

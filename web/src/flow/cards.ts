@@ -1,5 +1,4 @@
 import { count, NO_DATA, perSecond } from "../domain/format";
-import { wholePercent } from "../domain/headline";
 import { narrowOrigin } from "../domain/routes";
 import { OUTCOMES } from "../domain/traffic";
 import { isDimmed, type Stage } from "./bands";
@@ -121,10 +120,9 @@ function drawEdgeText(stage: Stage, edge: SceneEdge, box: Box): void {
     const { context, layout, palette } = stage;
     const x = box.x + (layout.isDown ? 9 : 16);
     const max = box.x + box.width - x - 4;
-    const lines = edge.isUp && !layout.isDown && box.height >= 60 ? 3 : 2;
     const middle = box.y + box.height / 2;
     const isCompact = !layout.isDown && box.height < 60;
-    const y = layout.isDown ? box.y + 25 : middle - (lines === 3 ? 14 : isCompact ? 4 : 5);
+    const y = layout.isDown ? box.y + 25 : middle - (isCompact ? 4 : 5);
     const color = edge.isUp ? palette.text : palette.bad;
     const width = write(stage, edge.name, x, y, { size: 15, weight: 600, color, max });
     if (edge.isLeader) {
@@ -134,7 +132,6 @@ function drawEdgeText(stage: Stage, edge: SceneEdge, box: Box): void {
         context.fill(new Path2D(CROWN));
         context.restore();
     }
-    const cached = wholePercent(edge.by);
     const small = { size: layout.isDown ? 12 : 13, max };
     const second = y + (isCompact ? 17 : 20);
     if (!edge.isUp) write(stage, "unreachable", x, second, { ...small, color: palette.bad });
@@ -143,9 +140,6 @@ function drawEdgeText(stage: Stage, edge: SceneEdge, box: Box): void {
     } else {
         const rate = `${perSecond(edge.total)} req/s`;
         write(stage, rate, x, second, { ...small, color: palette.text });
-        if (lines < 3) return;
-        const words = layout.isWide ? "from cache" : "cached";
-        write(stage, `${cached} ${words}`, x, y + 38, { ...small, color: palette.soft });
     }
 }
 

@@ -10,11 +10,11 @@ import { SavePicture } from "../components/SavePicture";
 import { StatusSign } from "../components/StatusSign";
 import { TopPaths } from "../components/TopPaths";
 import { TrafficFlow } from "../components/TrafficFlow";
-import { clock, percent } from "../domain/format";
+import { clock, nodeName } from "../domain/format";
 import type { Happening } from "../domain/happenings";
-import type { Headline } from "../domain/headline";
+import { type Headline, headline as headlineOf } from "../domain/headline";
 import { kindOf } from "../domain/problems";
-import { pageShare, siteName } from "../domain/siteTraffic";
+import { type SiteTraffic, shareCounts, shareOf, siteName } from "../domain/siteTraffic";
 import { useHappenings } from "../store/archive";
 import { useFindings } from "../store/findings";
 import { useDelay, useIsCurrent, useView } from "../store/hooks";
@@ -37,7 +37,11 @@ const SLOW_MS = 2_000;
  */
 export function OverviewScreen() {
     const isCurrent = useIsCurrent();
-    const { traffic, problems, headline } = useService();
+    const { traffic, minute, problems } = useService();
+    const day = useSiteTraffic({ window: "24h", by: "requests", limit: "1" });
+    const pending = day.isPresent && day.failure === null ? "loading" : null;
+    const share = day.traffic === null ? pending : shareOf(day.traffic.sites);
+    const headline = headlineOf(share, traffic, minute, problems);
     const isFailing = problems.some((problem) => kindOf(problem) === "origin-failing");
     const by = isFailing ? "errors" : "requests";
     const top = useSiteTraffic({ window: "5m", by, limit: String(PATHS) });
@@ -91,7 +95,7 @@ export function OverviewScreen() {
                         <Findings found={found} />
                     </section>
                     <ErrorBoundary what="the pages">
-                        <BusiestSites />
+                        {day.traffic === null ? null : <BusiestSites day={day.traffic} />}
                     </ErrorBoundary>
                     <ErrorBoundary what="the paths">
                         <TopPaths top={top} by={by} />
@@ -108,23 +112,32 @@ export function OverviewScreen() {
     );
 }
 
-/** Lists the share of cached pages and the largest obstacle for the sites with the most requests. */
-function BusiestSites() {
-    const { traffic } = useSiteTraffic({ window: "1h", by: "requests", limit: "1" });
-    const sites = traffic?.sites.filter(({ pages }) => pages.views > 0).slice(0, LISTED) ?? [];
+/** Lists the counts behind the headline, and the largest obstacle, for the busiest sites. */
+function BusiestSites({ day }: { day: SiteTraffic }) {
+    const sites = day.sites.filter(({ requests }) => requests > 0).slice(0, LISTED);
     if (sites.length === 0) return null;
+    const missing = day.missing_nodes.map(nodeName).join(", ");
     return (
-        <section aria-label="Pages served from the cache" className="busiest-sites">
-            <h2>Pages served from the cache</h2>
-            {sites.map(({ site, pages }) => (
-                <article key={site} className="problem">
+        <section aria-label="Did not wait for the origin" className="busiest-sites">
+            <h2>
+                Did not wait for the origin<span>last 24 h</span>
+            </h2>
+            {sites.map((each) => (
+                <article key={each.site} className="problem">
                     <h3>
-                        <Link href={linkTo("/sites", { site })}>{siteName(site)}</Link>
-                        {percent(pageShare(pages), 0)}
+                        <Link href={linkTo("/sites", { site: each.site, last: "24h" })}>
+                            {siteName(each.site)}
+                        </Link>
+                        <span>{shareCounts(shareOf([each]))}</span>
                     </h3>
-                    {pages.obstacle ? <p>Largest obstacle: {pages.obstacle.title}.</p> : null}
+                    {each.pages.obstacle ? (
+                        <p>Largest obstacle: {each.pages.obstacle.title}.</p>
+                    ) : null}
                 </article>
             ))}
+            {missing === "" ? null : (
+                <p className="calm">These numbers exclude {missing}, which did not respond.</p>
+            )}
         </section>
     );
 }

@@ -11,15 +11,16 @@ import { Certificate, SiteCard } from "../components/SiteCard";
 import { SiteChanges } from "../components/SiteChanges";
 import { TableScroll } from "../components/TableScroll";
 import { TopList } from "../components/TopList";
-import { count, duration, nodeName, percent } from "../domain/format";
+import { count, duration, nodeName } from "../domain/format";
 import {
     describeSavings,
     type ListName,
     MEASURES,
     type Measure,
-    pageShare,
     type Site,
     type SiteTraffic,
+    shareOf,
+    sharePercent,
     shortNames,
     siteName,
     totalOf,
@@ -202,8 +203,8 @@ function Saved({ traffic, period }: { traffic: SiteTraffic; period: string }) {
 }
 
 /** Shows a card for each of the busiest sites, and a table of any remaining sites. */
-function Sites({ traffic, last }: { traffic: SiteTraffic; last: string }) {
-    const { sites, seconds } = traffic;
+function Sites({ traffic, last }: { traffic: SiteTraffic; last: keyof typeof PERIODS }) {
+    const { sites } = traffic;
     const [purging, setPurging] = useState<Site>();
     const [action, setAction] = useState<Action | null>(null);
     const charted = sites.filter(({ history }) => history.length > 0);
@@ -217,7 +218,7 @@ function Sites({ traffic, last }: { traffic: SiteTraffic; last: string }) {
                     key={each.site}
                     site={each}
                     href={sites.length === 1 ? null : linkTo("/sites", { site: each.site, last })}
-                    seconds={seconds}
+                    period={PERIODS[last]}
                     onPurge={() => setPurging(each)}
                 />
             ))}
@@ -241,7 +242,7 @@ function SiteTable({ sites, last }: { sites: readonly Site[]; last: string }) {
                     <tr>
                         <th scope="col">Site</th>
                         <th scope="col" className="number">
-                            Pages from the cache
+                            Did not wait
                         </th>
                         <th scope="col" className="wide-only">
                             Largest obstacle
@@ -266,7 +267,7 @@ function SiteTable({ sites, last }: { sites: readonly Site[]; last: string }) {
                                     {siteName(each.site)}
                                 </Link>
                             </th>
-                            <td className="number">{percent(pageShare(each.pages), 0)}</td>
+                            <td className="number">{sharePercent(shareOf([each]))}</td>
                             <td className="wide-only">{each.pages.obstacle?.title}</td>
                             <td className="number wide-only">{count(each.origin)}</td>
                             <td className="number wide-only">{count(each.requests)}</td>

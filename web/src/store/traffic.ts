@@ -1,7 +1,6 @@
 import { useEffect, useMemo, useState } from "react";
 import { trafficHistory } from "../api/http";
 import type { Metrics } from "../api/wire.gen";
-import { type Headline, headline } from "../domain/headline";
 import {
     beginOf,
     filled,
@@ -27,12 +26,13 @@ export interface ShownProblem extends Problem {
 
 export interface Service {
     traffic: Traffic;
+    /** The traffic of the last minute. */
+    minute: Traffic;
     problems: readonly ShownProblem[];
-    headline: Headline;
 }
 
 /**
- * Returns the traffic, problems and headline for the displayed time. The result is updated whenever
+ * Returns the traffic and the problems for the displayed time. The result is updated whenever
  * a node reports new metrics.
  */
 export function useService(): Service {
@@ -54,7 +54,7 @@ export function useService(): Service {
         const isMinuteKnown =
             state.t - range[0] >= MINUTE_MS || (firstSeq !== null && firstSeq <= state.oldest);
         const isKnown = traffic.isKnown && (isMinuteKnown || minute.requests > 0);
-        return { traffic, problems, headline: headline({ ...traffic, isKnown }, minute, problems) };
+        return { traffic, minute: { ...minute, isKnown }, problems };
     }, [dashboard, second, reportedAt, state.leader]);
 }
 

@@ -307,11 +307,12 @@ class NodeCommandsIT {
                 """
                 {"seconds":3300,"estimated":true,"missing_nodes":[2],
                  "sites":[{"site":"a.example","requests":1000,"cached":999,"origin":4,"errors":1,
-                   "pages":{"views":3,"cached":2,"obstacle":
+                   "pages":{"requests":9,"views":3,"cached":2,"obstacle":
                      {"site":"a.example","title":"Cookie \\u001b","text":"Fix it."}},
                    "saved_bytes":1288490189,"saved_ms":2460000,"hosts":[
                    {"host":"a.example","certificate":"until May","expires_ms":5},
-                   {"host":"www.a.example","certificate":"until April","expires_ms":4}]},{"site":"b.example","pages":{}}],
+                   {"host":"www.a.example","certificate":"until April","expires_ms":4}]},{"site":"b.example","pages":{}},
+                   {"site":"bucket.example","requests":12,"cached":9,"misses":1,"pages":{}}],
                  "agents":[{"name":"x\\u001b[2J","requests":7,"origin":6,"bytes":900,"origin_ms":80}]}
                 """);
         pages.put(
@@ -328,9 +329,10 @@ class NodeCommandsIT {
                 targets);
         assertEquals(
                 """
-                SITE       PAGES FROM CACHE  HIT RATIO  CACHED BYTES  TIME SAVED  REQUESTS  TO ORIGIN  ERRORS  CERTIFICATE
-                a.example  66 % (2 of 3)     99 %       1.2 GiB       41 min      1000      4          1       until April
-                b.example  -                 -          0 B           -           0         0          0       -
+                SITE            DID NOT WAIT              CACHED BYTES  TIME SAVED  REQUESTS  CACHED  TO ORIGIN  ERRORS  CERTIFICATE
+                a.example       66 % (2 of 3 page views)  1.2 GiB       41 min      1000      999     4          1       until April
+                b.example       no page views             0 B           -           0         0       0          0       -
+                bucket.example  90 % (9 of 10 requests)   0 B           -           12        9       0          0       -
 
                 Largest obstacle for a.example: Cookie \\u001b
                   Fix it.
@@ -357,7 +359,7 @@ class NodeCommandsIT {
 
         assertEquals(0, run("site", "list"));
         assertThat(out.toString(UTF_8))
-                .contains("www.a.example  66 % (2 of 3)", "Cookie \\u001b\n  Fix it.");
+                .contains("www.a.example  66 % (2 of 3 page views)", "Cookie \\u001b\n  Fix it.");
     }
 
     @Test
@@ -673,17 +675,36 @@ class NodeCommandsIT {
     }
 
     @Test
-    void statusNamesEachSitesLargestObstacle() {
+    void statusLeadsWithThePageViewsOfAllSites() {
         pages.put("/metrics.json", "{\"cache\":{\"requests\":3}}");
         pages.put(
                 "/admin/traffic",
                 """
-                {"sites":[{"site":"a.example","hosts":[{}],
-                  "pages":{"views":3,"obstacle":{"title":"Cookie \\u001b"}}}]}
+                {"missing_nodes":[2],"sites":[{"site":"a.example","hosts":[{}],"cached":900,
+                  "pages":{"requests":50,"views":3,"obstacle":{"title":"Cookie \\u001b"}}},
+                  {"site":"b.example","hosts":[{}],"pages":{"requests":7,"views":7,"cached":6}}]}
                 """);
         assertEquals(0, run("status"), err::toString);
         assertThat(out.toString(UTF_8))
-                .contains("Site a.example: 0 % (0 of 3) of pages", "obstacle: Cookie \\u001b.");
+                .startsWith(
+                        """
+                        60 % of page views did not wait for the origin (6 of 10 in the last 24 hours). This excludes n2.
+                        Site a.example: 0 % (0 of 3 page views)
+                          Largest obstacle: Cookie \\u001b. Run neuroctl site list for the fix.
+                        Site b.example: 85 % (6 of 7 page views)
+
+                        NODE\
+                        """);
+    }
+
+    @Test
+    void statusShowsNoPercentageWhileOnlyCrawlersHaveVisited() {
+        pages.put("/metrics.json", "{\"cache\":{\"requests\":3}}");
+        pages.put(
+                "/admin/traffic",
+                "{\"sites\":[{\"site\":\"*\",\"misses\":3,\"pages\":{\"requests\":3}}]}");
+        assertEquals(0, run("status"), err::toString);
+        assertThat(out.toString(UTF_8)).startsWith("No page views yet.\n");
     }
 
     @Test

@@ -1,5 +1,7 @@
 package io.neurocache.base;
 
+import java.util.stream.Stream;
+
 /**
  * Recognizes web crawlers by their {@code User-Agent} header. Never use the result to grant access,
  * because any client can forge that header.
@@ -22,6 +24,13 @@ public final class Crawlers {
     /** A phone brand whose name contains "bot" and must not be mistaken for a crawler. */
     private static final String CUBOT = "cubot";
 
+    /**
+     * One bit for each letter that begins a mark. Most characters are ruled out by this alone,
+     * which matters because every page view is examined.
+     */
+    private static final int INITIALS =
+            Stream.of(MARKS).mapToInt(mark -> bit(mark.charAt(0))).reduce(0, (a, b) -> a | b);
+
     private Crawlers() {}
 
     /**
@@ -31,6 +40,9 @@ public final class Crawlers {
     public static boolean matches(CharSequence userAgent) {
         int end = Math.min(userAgent.length(), MAX_CHARS);
         for (int at = 0; at < end; at++) {
+            if ((INITIALS & bit(userAgent.charAt(at))) == 0) {
+                continue;
+            }
             if (hasAt(userAgent, at, CUBOT)) {
                 at += CUBOT.length() - 1;
                 continue;
@@ -42,6 +54,12 @@ public final class Crawlers {
             }
         }
         return false;
+    }
+
+    /** Returns the same bit for both cases of a letter, and no bit for other characters. */
+    private static int bit(char character) {
+        int index = (character | 0x20) - 'a';
+        return index >= 0 && index <= 'z' - 'a' ? 1 << index : 0;
     }
 
     private static boolean hasAt(CharSequence text, int at, String lowerCase) {

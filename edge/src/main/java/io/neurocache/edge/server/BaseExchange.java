@@ -334,6 +334,7 @@ abstract class BaseExchange extends RoutedExchange implements RequestBodyReader.
         phase = Phase.STREAMING;
         firstByteNanos = System.nanoTime() - startNanos;
         status = (short) head.status();
+        isHtml = FieldBlockReader.isHtml(head.fields(), storedFields);
         client.server().options.responses().responseStarted(this);
         remaining = bodyless || (!bodyFollows && length < 0) ? 0 : length;
         isEventStream = opensEventStream(head);

@@ -54,6 +54,12 @@ public final class EndedResponse extends RequestRecord {
         return to(to("/").request(), outcome).served(status, route);
     }
 
+    /** Marks the response as a page. */
+    public EndedResponse html() {
+        isHtml = true;
+        return this;
+    }
+
     /** Marks the response as aborted by the node. */
     public EndedResponse aborted(String cause) {
         isComplete = false;

@@ -6,6 +6,7 @@ import io.neurocache.cluster.admin.AdminReply.Finding;
 import io.neurocache.cluster.admin.AdminReply.SiteTraffic;
 import io.neurocache.cluster.admin.AdminReply.TopEntry;
 import io.neurocache.neuroctl.command.Action;
+import io.neurocache.neuroctl.command.CachedShare;
 import io.neurocache.neuroctl.command.CommandException;
 import io.neurocache.neuroctl.command.EdgeClient;
 import io.neurocache.neuroctl.command.FindingText;
@@ -108,7 +109,7 @@ public final class TopCommand implements Action.OnEdge {
             io.object(new Report(traffic, findings));
         } else {
             String header =
-                    "SITE,PAGES FROM CACHE,HIT RATIO,CACHED BYTES,TIME SAVED,REQUESTS,TO"
+                    "SITE,DID NOT WAIT,CACHED BYTES,TIME SAVED,REQUESTS,CACHED,TO"
                             + " ORIGIN,ERRORS,CERTIFICATE";
             io.out().table(header, traffic.sites(), TopCommand::row);
             io.out().lines(FindingText.obstacles(traffic.sites(), count));
@@ -125,7 +126,7 @@ public final class TopCommand implements Action.OnEdge {
             io.info(
                     "\nthe totals cover the last "
                             + window
-                            + "; the pages and the lists cover the last "
+                            + "; the obstacles and the lists cover the last "
                             + sampled
                             + estimated);
         }
@@ -135,11 +136,11 @@ public final class TopCommand implements Action.OnEdge {
     private static List<?> row(SiteTraffic site) {
         return List.of(
                 site.site(),
-                site.pages().share(),
-                Output.number("%.0f %%", Math.floor(100.0 * site.cached() / site.requests())),
+                CachedShare.of(List.of(site)).cell(),
                 Output.size(site.savedBytes()),
                 site.savedMs() == 0 ? "-" : Output.duration(site.savedMs()),
                 site.requests(),
+                site.cached(),
                 site.origin(),
                 site.errors(),
                 site.hosts().stream()

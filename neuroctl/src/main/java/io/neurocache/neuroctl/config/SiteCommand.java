@@ -1,8 +1,10 @@
 package io.neurocache.neuroctl.config;
 
+import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import io.neurocache.cluster.admin.AdminReply;
 import io.neurocache.neuroctl.command.Action;
+import io.neurocache.neuroctl.command.CachedShare;
 import io.neurocache.neuroctl.command.CommandException;
 import io.neurocache.neuroctl.command.EdgeClient;
 import io.neurocache.neuroctl.command.FindingText;
@@ -65,7 +67,7 @@ public sealed interface SiteCommand extends Action.OnEdge {
     }
 
     /**
-     * The {@code site list} command, which shows each site's cached pages, origins and certificate
+     * The {@code site list} command, which shows each site's page views, origins and certificate
      * status.
      */
     @Command(
@@ -76,7 +78,10 @@ public sealed interface SiteCommand extends Action.OnEdge {
         private static final int MAX_OBSTACLES = 5;
 
         /** A host, with the page views of its whole site. */
-        record Row(@JsonUnwrapped AdminReply.Site site, AdminReply.Pages pages) {}
+        record Row(
+                @JsonUnwrapped AdminReply.Site site,
+                AdminReply.Pages pages,
+                @JsonIgnore CachedShare share) {}
 
         @Override
         public void run(Io io) throws IOException {
@@ -84,17 +89,22 @@ public sealed interface SiteCommand extends Action.OnEdge {
             List<Row> rows =
                     traffic.sites().stream()
                             .flatMap(site ->
-                                    site.hosts().stream().map(host -> new Row(host, site.pages())))
+                                    site.hosts().stream()
+                                            .map(host ->
+                                                    new Row(
+                                                            host,
+                                                            site.pages(),
+                                                            CachedShare.of(List.of(site)))))
                             .sorted(Comparator.comparing(row -> row.site.host()))
                             .toList();
             io.list(
                     "sites",
                     rows,
-                    "HOST,PAGES FROM CACHE,ORIGINS,APPLICATION,CERTIFICATE",
+                    "HOST,DID NOT WAIT,ORIGINS,APPLICATION,CERTIFICATE",
                     row ->
                             List.of(
                                     row.site.host(),
-                                    row.pages.share(),
+                                    row.share.cell(),
                                     String.join(",", row.site.origins()),
                                     describe(row.site.application()),
                                     row.site.certificate()));

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import io.neurocache.cluster.admin.AdminReply;
 import io.neurocache.cluster.client.RaftClientException;
 import io.neurocache.neuroctl.command.Action;
+import io.neurocache.neuroctl.command.CachedShare;
 import io.neurocache.neuroctl.command.CommandException;
 import io.neurocache.neuroctl.command.ExitCode;
 import io.neurocache.neuroctl.command.Io;
@@ -17,8 +18,8 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /**
- * The {@code status} command, which prints a table of the nodes followed by a summary of the
- * cluster's health.
+ * The {@code status} command, which prints how many page views did not wait, a table of the nodes,
+ * and a summary of the cluster's health.
  */
 @Command(
         name = "status",
@@ -124,8 +125,8 @@ public final class StatusCommand implements Action {
             rows.forEach(row -> row.add(1, health.zones().getOrDefault(row.getFirst(), "-")));
             rows.sort(Comparator.comparing(row -> row.get(1)));
         }
-        io.out().table(header, rows, row -> row);
         io.out().text(siteLines(health, io));
+        io.out().table(header, rows, row -> row);
         io.out().line(isHealthy ? io.color().green(summary) : io.color().red(summary));
         for (EdgeMetrics.Problem problem : health.problems()) {
             io.out().line(problem.severity() + ": " + problem.message() + " " + problem.hint());
@@ -137,25 +138,28 @@ public final class StatusCommand implements Action {
             return "";
         }
         try {
-            return describe(io.edge().lastDay().sites());
+            return describe(io.edge().lastDay());
         } catch (IOException e) {
             // Do not fail the command, because the nodes' health matters more than the list of
             // sites.
-            return "Sites: unknown (" + e.getMessage() + ")\n";
+            return "Sites: unknown (" + e.getMessage() + ")\n\n";
         }
     }
 
-    private static String describe(List<AdminReply.SiteTraffic> all) {
-        var sites = all.stream().filter(site -> !site.hosts().isEmpty()).toList();
-        StringBuilder text = new StringBuilder();
+    private static String describe(AdminReply.Traffic traffic) {
+        if (traffic.sites().isEmpty()) {
+            return "";
+        }
+        var text = new StringBuilder(CachedShare.of(traffic.sites()).sentence());
+        if (!traffic.missingNodes().isEmpty()) {
+            text.append(" This excludes ").append(Output.nodes(traffic.missingNodes())).append('.');
+        }
+        text.append('\n');
+        var sites = traffic.sites().stream().filter(site -> !site.hosts().isEmpty()).toList();
         for (AdminReply.SiteTraffic site : sites.stream().limit(MAX_SITES).toList()) {
-            AdminReply.Pages pages = site.pages();
             text.append(site.site().equals("*") ? "Default site: " : "Site " + site.site() + ": ");
-            text.append(
-                    pages.views() == 0
-                            ? "no recent page views\n"
-                            : pages.share() + " of pages served from the cache\n");
-            AdminReply.Finding obstacle = pages.obstacle();
+            text.append(CachedShare.of(List.of(site)).cell()).append('\n');
+            AdminReply.Finding obstacle = site.pages().obstacle();
             if (obstacle != null) {
                 text.append(
                         "  Largest obstacle: "
@@ -164,6 +168,7 @@ public final class StatusCommand implements Action {
             }
         }
         return text
-                + (sites.size() > MAX_SITES ? "and " + (sites.size() - MAX_SITES) + " more\n" : "");
+                + (sites.size() > MAX_SITES ? "and " + (sites.size() - MAX_SITES) + " more\n" : "")
+                + "\n";
     }
 }

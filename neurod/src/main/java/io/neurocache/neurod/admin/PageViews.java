@@ -10,6 +10,8 @@ import io.neurocache.edge.model.config.Site;
 import io.neurocache.edge.model.config.Units;
 import io.neurocache.edge.model.exchange.Obstacle;
 import io.neurocache.neurod.common.config.Preset;
+import io.neurocache.neurod.monitoring.traffic.PageCounts;
+import io.neurocache.neurod.monitoring.traffic.PageView;
 import io.neurocache.neurod.monitoring.traffic.SampledRequest;
 import java.util.List;
 import java.util.Set;
@@ -17,8 +19,8 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reports how many of a site's pages were served from the cache, and what kept most of the others
- * out. There is no threshold, so a single visit is enough for a report.
+ * Reports how many of a site's page views did not wait for the application, and why most of the
+ * others did. There is no threshold, so a single visit is enough for a report.
  */
 final class PageViews {
     private static final int MAX_OBSTACLES = 3;
@@ -26,24 +28,30 @@ final class PageViews {
     private PageViews() {}
 
     /**
-     * Summarizes the requests that all nodes have sampled for one site.
+     * Summarizes what all nodes have counted and sampled for one site. Until a person has visited,
+     * the obstacle is taken from other requests for pages, so that a test with curl gets advice
+     * too.
      *
      * @param site the site, or null for the routes that belong to none
      */
-    static Pages of(@Nullable Site site, List<SampledRequest> requests) {
-        var views = requests.stream().filter(SampledRequest::isPageView).toList();
-        var cached =
-                views.stream().filter(each -> each.kind() == SampledRequest.Kind.CACHE).toList();
-        var groups = ObstacleAdvice.rank(views, SampledRequest::obstacle, SampledRequest::weight);
+    static Pages of(@Nullable Site site, PageCounts counts, List<SampledRequest> sample) {
+        boolean hasViews = counts.views() > 0;
+        var pages =
+                sample.stream()
+                        .filter(each -> each.pageView() != PageView.NONE)
+                        .filter(each -> each.pageView().isByPerson() == hasViews)
+                        .toList();
+        var groups = ObstacleAdvice.rank(pages, SampledRequest::obstacle, SampledRequest::weight);
+        String noun = hasViews ? "page views" : "requests for pages";
         return new Pages(
-                Findings.count(views),
-                Findings.count(cached),
-                views.stream().anyMatch(each -> each.weight() != 1),
-                groups.isEmpty() ? null : largest(site, groups, Findings.count(views)));
+                counts.requests(),
+                counts.views(),
+                counts.cached(),
+                groups.isEmpty() ? null : largest(site, groups, Findings.count(pages), noun));
     }
 
     private static Finding largest(
-            @Nullable Site site, List<List<SampledRequest>> groups, long views) {
+            @Nullable Site site, List<List<SampledRequest>> groups, long total, String noun) {
         Preset preset = site == null ? null : Preset.of(site.rules()).orElse(null);
         List<SampledRequest> affected = groups.getFirst();
         Obstacle obstacle = mostCommon(affected);
@@ -52,13 +60,14 @@ final class PageViews {
         ObstacleAdvice advice = ObstacleAdvice.of(obstacle, preset);
         StringBuilder text =
                 new StringBuilder(
-                        "%s affected %d of %d page views, such as %s. %s"
+                        "%s affected %d of %d %s, such as %s. %s"
                                 .formatted(
                                         named.size() == affected.size()
                                                 ? "This"
                                                 : "Obstacles of this kind",
                                         Findings.count(affected),
-                                        views,
+                                        total,
+                                        noun,
                                         Findings.path(url),
                                         advice.remedy()));
         // The largest obstacle may be a correct one, such as a login, and must not hide the others.
@@ -72,7 +81,7 @@ final class PageViews {
                                                 ObstacleAdvice.of(mostCommon(group), preset)
                                                         .title(),
                                                 Findings.count(group),
-                                                views)));
+                                                total)));
         String name = affected.getFirst().site();
         return new Finding(
                 name + " " + Units.label(obstacle.kind()),

@@ -180,7 +180,9 @@ record TrafficApi(
                     new SiteTraffic(
                             name,
                             PageViews.of(
-                                    configured.get(name), samples.getOrDefault(name, List.of())),
+                                    configured.get(name),
+                                    total.pages(),
+                                    samples.getOrDefault(name, List.of())),
                             total.requests(),
                             total.cached(),
                             total.misses(),

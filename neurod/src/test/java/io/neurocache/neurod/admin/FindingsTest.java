@@ -18,6 +18,7 @@ import io.neurocache.neurod.common.config.OriginsFile;
 import io.neurocache.neurod.common.config.Preset;
 import io.neurocache.neurod.common.config.Recognitions;
 import io.neurocache.neurod.common.http.Query;
+import io.neurocache.neurod.monitoring.traffic.PageCounts;
 import io.neurocache.neurod.monitoring.traffic.Traffic;
 import io.neurocache.neurod.monitoring.traffic.TrafficSampler;
 import java.io.IOException;
@@ -47,6 +48,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 class FindingsTest {
     private static final String FRESH = "Cache-Control: max-age=60";
     private static final String SETS_COOKIE = FRESH + "\r\nSet-Cookie: _fbp=1";
+    private static final String BROWSER = "User-Agent: Mozilla/5.0";
+    private static final String HTML = "Accept: text/html";
     private static final String VISITOR = "198.51.100.1";
     private static final String SCRAPER = "203.0.113.7";
 
@@ -61,10 +64,8 @@ class FindingsTest {
             FakeOrigin.inMemory(
                     FakeOrigin.each((request, with) -> {
                         boolean isSame = "\"same\"".equals(request.field("If-None-Match"));
-                        String body =
-                                request.target().endsWith(".css")
-                                        ? "p {}"
-                                        : "for " + request.field("Cookie");
+                        boolean isStyle = request.target().endsWith(".css");
+                        String body = isStyle ? "p {}" : "for " + request.field("Cookie");
                         if (request.target().endsWith("/live")) {
                             body = "at " + edits.incrementAndGet();
                         }
@@ -72,6 +73,7 @@ class FindingsTest {
                                 FakeOrigin.lines(
                                         isSame ? "HTTP/1.1 304 Same" : "HTTP/1.1 200 OK",
                                         fields.apply(request),
+                                        "Content-Type: text/" + (isStyle ? "css" : "html"),
                                         "Content-Length: " + body.length(),
                                         "",
                                         isSame ? "" : body));
@@ -136,9 +138,16 @@ class FindingsTest {
     }
 
     private AdminReply.Pages pages() {
+        sampler.drain((_, _) -> {});
         return PageViews.of(
                 routes.sites().find("shop.example"),
+                sampler.pages(),
                 sampler.read("", TrafficSampler.Window.HOUR, 4_096).requests());
+    }
+
+    private PageCounts counts() {
+        AdminReply.Pages pages = pages();
+        return new PageCounts(pages.requests(), pages.views(), pages.cached());
     }
 
     private Finding obstacle() {
@@ -461,16 +470,17 @@ class FindingsTest {
         fields =
                 asked ->
                         asked.target().endsWith(".css")
-                                ? "Cache-Control: max-age=9000\r\nContent-Type: text/css"
+                                ? "Cache-Control: max-age=9000"
                                 : response.replace("~", "\r\n");
         start("routes: [{ header: X-Preview, cache: off }]");
         for (int i = 0; i < 10; i++) {
-            get(VISITOR, "/shop/", request.replace("#", Integer.toString(i)));
+            get(VISITOR, "/shop/", BROWSER, HTML, request.replace("#", Integer.toString(i)));
             repeat(2, VISITOR, "/#.css");
             rig.pass(Duration.ofMinutes(5));
+            sampler.drain((_, _) -> {});
             sampler.advance(Duration.ofMinutes(5L * (i + 1)).toNanos());
         }
-        assertThat(pages().share()).isEqualTo("%d %% (%d of 10)", cached * 10, cached);
+        assertEquals(new PageCounts(10, 10, cached), counts());
         assertThat(obstacle().title()).contains(title).doesNotContain("SECRET");
         assertThat(obstacle().text()).contains("/shop/", remedy).doesNotContain("SECRET");
         assertThat(obstacle().fixes()).isEmpty();
@@ -482,7 +492,8 @@ class FindingsTest {
         repeat(3, VISITOR, "/", "Cookie: banner=1; session=alice");
         repeat(2, VISITOR, "/", "Cookie: banner=#");
         assertThat(get(VISITOR, "/", "Cookie: banner=3")).endsWith("for null");
-        assertThat(pages().share()).isEqualTo("16 % (1 of 6)");
+        assertEquals(new PageCounts(6, 0, 0), counts());
+        assertThat(obstacle().text()).contains("3 of 6 requests for pages");
         assertThat(obstacle().title()).endsWith("the cookie session");
         assertThat(obstacle().text()).endsWith("first visits (2 of 6).");
     }
@@ -492,19 +503,17 @@ class FindingsTest {
         start();
         text = text.replace(origin.address().toString(), "127.0.0.1:1");
         rig.edge().activate(parse());
-        get(VISITOR, "/");
+        get(VISITOR, "/", BROWSER, HTML);
         assertThat(obstacle().title()).isEqualTo("Visitors get error 502");
     }
 
     @Test
-    void filesScriptedRequestsAndWritesAreNotPageViews() throws Exception {
+    void crawlersDoNotHideWhyPeopleWait() throws Exception {
         start();
-        get(VISITOR, "/a.js?v=1", "Accept: text/html,*/*");
-        get(VISITOR, "/robots.txt");
-        get(VISITOR, "/api", "Accept: application/json");
-        get(VISITOR, "/poll", "Accept: */*", "Sec-Fetch-Dest: empty");
-        rig.ask("POST", "shop.example", "/", "X-Forwarded-Proto: https");
-        assertThat(pages()).isEqualTo(new AdminReply.Pages(0, 0, false, null));
+        repeat(20, SCRAPER, "/#", "User-Agent: PriceBot", HTML);
+        repeat(2, VISITOR, "/", BROWSER, HTML, "Cookie: banner=1");
+        assertThat(obstacle().title()).endsWith("the cookie banner");
+        assertThat(obstacle().text()).contains("2 of 2 page views");
     }
 
     @ParameterizedTest

@@ -29,6 +29,7 @@ public class RequestRecord {
     protected long nanos;
     protected long firstByteNanos;
     protected boolean isComplete;
+    protected boolean isHtml;
     protected String abortCause = "";
     protected Outcome source = Outcome.LOCAL;
     protected @Nullable Missed missed;
@@ -99,6 +100,11 @@ public class RequestRecord {
      */
     public final int status() {
         return status;
+    }
+
+    /** Returns whether the response has the media type {@code text/html}. */
+    public final boolean isHtml() {
+        return isHtml;
     }
 
     /** Returns the number of body bytes passed to the transport. */

@@ -1,16 +1,52 @@
 package io.neurocache.edge.server.codec;
 
 import io.netty.buffer.ByteBuf;
+import io.neurocache.edge.http.Fields;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 
 /**
- * Filters the pre-encoded header blocks that are stored with cached responses. Each line in a block
- * has the form {@code Name: value CRLF}.
+ * Reads and filters the pre-encoded header blocks that are stored with cached responses. Each line
+ * in a block has the form {@code Name: value CRLF}.
  */
 public final class FieldBlockReader {
 
+    private static final String TYPE_LINE = "content-type: ";
+    private static final String HTML = "text/html";
+
     private FieldBlockReader() {}
+
+    /**
+     * Returns whether a response has the media type {@code text/html}. This method runs for every
+     * hit, so it does not allocate.
+     *
+     * @param fields the response's headers that are not in the block
+     * @param block the remaining headers, which this method only reads
+     */
+    public static boolean isHtml(Fields fields, ByteBuf block) {
+        String type = fields.first("Content-Type");
+        if (type != null) {
+            return type.regionMatches(true, 0, HTML, 0, HTML.length());
+        }
+        int line = block.readerIndex();
+        while (!hasAt(block, line, TYPE_LINE)) {
+            line = block.indexOf(line, block.writerIndex(), (byte) '\n') + 1;
+            if (line == 0) {
+                return false;
+            }
+        }
+        return hasAt(block, line + TYPE_LINE.length(), HTML);
+    }
+
+    private static boolean hasAt(ByteBuf block, int at, String lowerCase) {
+        int same = 0;
+        while (same < lowerCase.length()
+                && at + same < block.writerIndex()
+                && (block.getByte(at + same) | 0x20) == lowerCase.charAt(same)) {
+            same++;
+        }
+        return same == lowerCase.length();
+    }
 
     /**
      * Returns a block without the headers in {@code names}, which are matched case-insensitively.

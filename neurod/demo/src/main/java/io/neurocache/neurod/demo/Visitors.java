@@ -142,6 +142,7 @@ public final class Visitors {
         private static int get(String url, String referrer, String client) throws IOException {
             HttpURLConnection connection = open(url);
             connection.setRequestProperty("User-Agent", "Mozilla/5.0");
+            connection.setRequestProperty("Accept", url.endsWith(".svg") ? "image/*" : "text/html");
             connection.setRequestProperty("Referer", referrer);
             connection.setRequestProperty("X-Forwarded-For", client);
             try (InputStream body = connection.getInputStream()) {

@@ -88,6 +88,7 @@ final class Metrics {
     private List<Metric> define() {
         node(section("node"), section("config"));
         raft(section("raft"), section("kv"), section("lease"));
+        pages(new Section(all, "pages", PREFIX + "page_"));
         requests(section("cache"), section("recent"));
         upstreams(section("cache"));
         tables();
@@ -188,6 +189,19 @@ final class Metrics {
                 "Number of nodes that may still be serving purged content, as seen by the leader."
                         + " Purges remain pending until this number drops to 0.",
                 s -> s.parts.raft().unconfirmedNodes());
+    }
+
+    private static void pages(Section pages) {
+        pages.counter(
+                "views",
+                "Pages that people have requested. Files, feeds and the requests of crawlers and"
+                        + " other programs do not count.",
+                s -> s.pages.views());
+        pages.counter(
+                "views_cached",
+                "Page views that did not wait for the application, because a node's cache had the"
+                        + " page.",
+                s -> s.pages.cached());
     }
 
     private static void requests(Section cache, Section recent) {

@@ -13,6 +13,7 @@ import io.neurocache.neurod.monitoring.health.ClusterHealth;
 import io.neurocache.neurod.monitoring.health.HealthMonitor;
 import io.neurocache.neurod.monitoring.health.InternalErrors;
 import io.neurocache.neurod.monitoring.metrics.CollectionSchedule.Demand;
+import io.neurocache.neurod.monitoring.traffic.PageCounts;
 import io.neurocache.neurod.monitoring.traffic.SiteCounts;
 import io.neurocache.neurod.monitoring.traffic.TrafficSampler;
 import io.neurocache.neurod.prediction.PredictionService;
@@ -102,6 +103,12 @@ public final class NodeMetrics implements AutoCloseable {
     public SiteHistory sites() {
         updateSites();
         return sites;
+    }
+
+    /** Returns the requests for pages that have ended since the node started. */
+    PageCounts pages() {
+        updateSites();
+        return parts.traffic.pages();
     }
 
     private synchronized void updateSites() {

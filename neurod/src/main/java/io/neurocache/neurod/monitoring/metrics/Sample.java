@@ -14,6 +14,7 @@ import io.neurocache.edge.model.insight.RouteTraffic;
 import io.neurocache.edge.server.limits.ServerCounters;
 import io.neurocache.neurod.monitoring.health.HealthMonitor;
 import io.neurocache.neurod.monitoring.health.Problem;
+import io.neurocache.neurod.monitoring.traffic.PageCounts;
 import io.neurocache.neurod.prediction.PredictionStatus;
 import io.neurocache.predict.eviction.GuardStats;
 import io.neurocache.predict.forecast.Calibration;
@@ -61,6 +62,7 @@ final class Sample {
     final NodeMetrics.Parts parts;
     final HealthMonitor health;
     final MetricsHistory.Recent lastMinutes;
+    final PageCounts pages;
     final Edge edge;
     final ServerCounters server;
     final SlabStats slab;
@@ -89,6 +91,7 @@ final class Sample {
         parts = node.parts();
         health = node.health();
         lastMinutes = node.history().recent(System.currentTimeMillis());
+        pages = node.pages();
         edge = parts.edge();
         server = edge.serverCounters();
         slab = edge.storage();

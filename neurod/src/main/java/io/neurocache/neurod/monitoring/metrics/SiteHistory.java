@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 
 /**
  * Records the last 30 days of each site's traffic on this node, and preserves this history across
- * restarts. A site takes about 15 KB of memory once all of its rows are in use. Intervals without
+ * restarts. A site takes about 16 KB of memory once all of its rows are in use. Intervals without
  * traffic are not stored, so an idle node never writes the file.
  *
  * <p>This class is thread-safe. All times are in seconds since the epoch.
@@ -28,7 +28,7 @@ public final class SiteHistory {
      */
     static final int MAX_SITES = 2_000;
 
-    private static final int VERSION = 1;
+    private static final int VERSION = 2;
     private static final int MIN_SAVE_SECONDS = 5;
     private static final int MAX_SAVE_SECONDS = 60;
     private static final List<Resolution> RESOLUTIONS =

@@ -9,7 +9,6 @@ import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.Tokens;
 import io.neurocache.edge.http.UrlText;
-import io.neurocache.edge.http.rules.StaticFiles;
 import io.neurocache.edge.model.config.Route;
 import io.neurocache.edge.model.exchange.MissReason;
 import io.neurocache.edge.model.exchange.Obstacle;
@@ -24,7 +23,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.function.Function;
 import java.util.function.ToLongFunction;
-import java.util.regex.Pattern;
 
 /**
  * A request that {@link TrafficSampler} has selected for its sample. Its strings are printable
@@ -34,7 +32,6 @@ import java.util.regex.Pattern;
  * @param url the URL without its query string
  * @param client the client's IPv4 address or IPv6 /64 network. Rate limits identify clients in the
  *     same way.
- * @param isPageView whether a visitor asked for a page, and got either that page or a server error
  * @param isPrivate whether the request missed and was signed in or on a route that bypasses the
  *     cache
  * @param reason the lowercase name of the {@link MissReason} if the request reached an origin, or
@@ -49,7 +46,7 @@ public record SampledRequest(
         String query,
         String client,
         String agent,
-        boolean isPageView,
+        PageView pageView,
         boolean isPrivate,
         Obstacle obstacle,
         int status,
@@ -59,10 +56,6 @@ public record SampledRequest(
         long originMicros,
         double weight) {
     static final int MAX_CHARS = 200;
-
-    /** Matches a last path segment that has no extension, or the extension of a page. */
-    private static final Pattern PAGE_NAME =
-            Pattern.compile("[^.]*|.*\\.([sx]?html?|php|aspx?|jsp)");
 
     /**
      * Classifies requests by how they were served. Each kind is sampled separately, so that rare
@@ -102,7 +95,7 @@ public record SampledRequest(
                 mark < 0 ? "" : shown(target.substring(mark + 1)),
                 client(record.visitor().address()),
                 shown(Objects.requireNonNullElse(request.fields().first("User-Agent"), "")),
-                kind != Kind.LOCAL && isPageView(request, record.status()),
+                PageView.of(record),
                 kind != Kind.CACHE && route != null && isPrivate(request, route),
                 record.obstacle(),
                 record.status(),
@@ -111,25 +104,6 @@ public record SampledRequest(
                 record.bodyBytes(),
                 hasWaited ? waitMicros(record) : 0,
                 1);
-    }
-
-    /**
-     * Judges by the request, because a hit does not parse its response. Redirects and client errors
-     * do not count, so that scanners do not distort the figure.
-     */
-    private static boolean isPageView(RequestHead request, int status) {
-        if (!request.method().equals("GET")
-                || (status != 200 && status != 304 && status < 500)
-                || StaticFiles.hasExtension(request.target())) {
-            return false;
-        }
-        String accept = Objects.requireNonNullElse(request.fields().first("Accept"), "*/*");
-        if (!accept.equals("*/*") || request.fields().contains("Sec-Fetch-Dest")) {
-            return accept.contains("text/html");
-        }
-        // Crawlers and tools accept anything, so only the path shows what they want.
-        String path = request.target().split("\\?", 2)[0];
-        return PAGE_NAME.matcher(path.substring(path.lastIndexOf('/') + 1)).matches();
     }
 
     private static boolean isPrivate(RequestHead request, Route route) {
@@ -182,7 +156,7 @@ public record SampledRequest(
                 query,
                 client,
                 agent,
-                isPageView,
+                pageView,
                 isPrivate,
                 obstacle,
                 status,

@@ -18,6 +18,7 @@ import java.util.Arrays;
  * @param waitMicros the total time that clients waited for response headers. A local cache hit
  *     counts as zero.
  * @param origin the requests that the site's origins received
+ * @param pages the client requests that were for pages
  */
 public record SiteCounts(
         long requests,
@@ -27,20 +28,21 @@ public record SiteCounts(
         long bytes,
         long cachedBytes,
         long waitMicros,
-        OriginWork origin) {
+        OriginWork origin,
+        PageCounts pages) {
     /** The length of the array that {@link #columns} returns. */
-    public static final int COLUMNS = 10;
+    public static final int COLUMNS = 13;
 
     /** The counts for an interval without any traffic. */
     public static final SiteCounts NONE = of(new OriginWork(0, 0, 0));
 
     /** Returns counts that consist only of origin requests. */
     public static SiteCounts of(OriginWork origin) {
-        return new SiteCounts(0, 0, 0, 0, 0, 0, 0, origin);
+        return new SiteCounts(0, 0, 0, 0, 0, 0, 0, origin, PageCounts.NONE);
     }
 
     /** Returns counts that consist only of client requests of one kind. */
-    static SiteCounts of(Kind kind, long requests, long bytes, long waitMicros) {
+    static SiteCounts of(Kind kind, long requests, long bytes, long waitMicros, PageCounts pages) {
         return new SiteCounts(
                 requests,
                 kind == Kind.CACHE ? requests : 0,
@@ -49,13 +51,16 @@ public record SiteCounts(
                 bytes,
                 kind == Kind.CACHE ? bytes : 0,
                 waitMicros,
-                NONE.origin);
+                NONE.origin,
+                pages);
     }
 
     /** Converts an array from {@link #columns} back to counts. */
     public static SiteCounts ofColumns(long[] row) {
         var origin = new OriginWork(row[7], row[8], row[9]);
-        return new SiteCounts(row[0], row[1], row[2], row[3], row[4], row[5], row[6], origin);
+        var pages = new PageCounts(row[10], row[11], row[12]);
+        return new SiteCounts(
+                row[0], row[1], row[2], row[3], row[4], row[5], row[6], origin, pages);
     }
 
     /** Returns the counts as a new array, in the order in which they are stored on disk. */
@@ -70,7 +75,10 @@ public record SiteCounts(
             waitMicros,
             origin.requests(),
             origin.errors(),
-            origin.micros()
+            origin.micros(),
+            pages.requests(),
+            pages.views(),
+            pages.cached()
         };
     }
 

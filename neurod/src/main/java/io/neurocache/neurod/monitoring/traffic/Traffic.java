@@ -123,14 +123,14 @@ public record Traffic(
 
     /**
      * Shrinks the page views and the other requests separately. This preserves the number of page
-     * views, which the many files of each page would otherwise crowd out.
+     * views, which crawlers and the many files of each page would otherwise crowd out.
      */
     private static List<SampledRequest> shrinkByType(List<SampledRequest> sample, int size) {
         if (size == 1) {
             return shrink(sample, size);
         }
-        var pages = sample.stream().filter(SampledRequest::isPageView).toList();
-        var others = sample.stream().filter(each -> !each.isPageView()).toList();
+        var pages = sample.stream().filter(each -> each.pageView().isByPerson()).toList();
+        var others = sample.stream().filter(each -> !each.pageView().isByPerson()).toList();
         var kept = new ArrayList<>(shrink(pages, Math.max(size / 2, size - others.size())));
         kept.addAll(shrink(others, size - kept.size()));
         return kept;

@@ -34,8 +34,8 @@ import org.jspecify.annotations.Nullable;
  * {@value #PERIOD_REQUESTS} requests.
  *
  * <p>This class is thread-safe, and reading the traffic never blocks an event loop. For a hit that
- * is not sampled, the only overhead is updating two striped counters and generating a random
- * number.
+ * is not sampled, the only overhead is classifying it, updating up to three striped counters and
+ * generating a random number.
  */
 public final class TrafficSampler implements ResponseListener {
     static final int PERIOD_REQUESTS = 1_024;
@@ -56,6 +56,9 @@ public final class TrafficSampler implements ResponseListener {
     private NavigableMap<Long, List<Part>> periods = new TreeMap<>();
 
     private long seconds;
+
+    /** The pages of all sites, up to the last drain. This field is guarded by {@code this}. */
+    private PageCounts pages = PageCounts.NONE;
 
     /**
      * The time spans for which traffic can be read. Only periods that lie entirely within the
@@ -115,6 +118,9 @@ public final class TrafficSampler implements ResponseListener {
         private final LongAdder requests = new LongAdder();
         private final LongAdder bytes = new LongAdder();
         private final LongAdder waitMicros = new LongAdder();
+        private final LongAdder pagesByPrograms = new LongAdder();
+        private final LongAdder viewsCached = new LongAdder();
+        private final LongAdder viewsWaited = new LongAdder();
         private final AtomicReferenceArray<@Nullable SampledRequest> slots;
 
         /**
@@ -127,6 +133,7 @@ public final class TrafficSampler implements ResponseListener {
         private long drainedRequests;
         private long drainedBytes;
         private long drainedMicros;
+        private PageCounts drainedPages = PageCounts.NONE;
 
         Reservoir(Kind kind, int size) {
             this.kind = kind;
@@ -138,7 +145,13 @@ public final class TrafficSampler implements ResponseListener {
             if (request.source() != Outcome.HIT) {
                 waitMicros.add(SampledRequest.waitMicros(request));
             }
-            // Count the request last, so that a drain that sees it also sees its bytes and time.
+            switch (PageView.of(request)) {
+                case NONE -> {}
+                case BY_PROGRAM -> pagesByPrograms.increment();
+                case CACHED -> viewsCached.increment();
+                case WAITED -> viewsWaited.increment();
+            }
+            // Count the request last, so that a drain that sees it also sees the other counts.
             requests.increment();
             long before = seen.get();
             boolean isFull = before >= slots.length();
@@ -159,11 +172,19 @@ public final class TrafficSampler implements ResponseListener {
             if (newRequests > 0) {
                 long newBytes = bytes.sum() - drainedBytes;
                 long newMicros = waitMicros.sum() - drainedMicros;
+                PageCounts newPages = pages().minus(drainedPages);
+                drainedPages = drainedPages.plus(newPages);
                 drainedRequests += newRequests;
                 drainedBytes += newBytes;
                 drainedMicros += newMicros;
-                sink.accept(site, SiteCounts.of(kind, newRequests, newBytes, newMicros));
+                sink.accept(site, SiteCounts.of(kind, newRequests, newBytes, newMicros, newPages));
             }
+        }
+
+        private PageCounts pages() {
+            long cached = viewsCached.sum();
+            long views = cached + viewsWaited.sum();
+            return new PageCounts(views + pagesByPrograms.sum(), views, cached);
         }
 
         Part read(String site) {
@@ -210,13 +231,20 @@ public final class TrafficSampler implements ResponseListener {
      * request is missed.
      */
     public synchronized void drain(BiConsumer<String, SiteCounts> sink) {
+        BiConsumer<String, SiteCounts> counting =
+                sink.andThen((_, counts) -> pages = pages.plus(counts.pages()));
         for (Minute minute : List.of(previous, current)) {
             minute.sites.forEach((site, reservoirs) -> {
                 for (Reservoir reservoir : reservoirs) {
-                    reservoir.drain(site, sink);
+                    reservoir.drain(site, counting);
                 }
             });
         }
+    }
+
+    /** Returns the pages of all sites that {@link #drain} has reported since the node started. */
+    public synchronized PageCounts pages() {
+        return pages;
     }
 
     /** Starts a new sample if the current minute has ended. Call this method once a second. */

@@ -20,7 +20,7 @@ class SiteHistoryTest {
 
     /** Every column has a different value, and the bytes do not fit in 32 bits. */
     private static final SiteCounts COUNTS =
-            SiteCounts.ofColumns(new long[] {1, 2, 3, 4, 5L << 40, 6, 7, 8, 9, 10});
+            SiteCounts.ofColumns(new long[] {1, 2, 3, 4, 5L << 40, 6, 7, 8, 9, 10, 13, 12, 11});
 
     @TempDir Path folder;
 

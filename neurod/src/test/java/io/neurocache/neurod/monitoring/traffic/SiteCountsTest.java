@@ -26,7 +26,15 @@ class SiteCountsTest {
             long saved) {
         var counts =
                 new SiteCounts(
-                        100, cached, misses, errors, 0, 0, 0, new OriginWork(sent, failed, 0));
+                        100,
+                        cached,
+                        misses,
+                        errors,
+                        0,
+                        0,
+                        0,
+                        new OriginWork(sent, failed, 0),
+                        PageCounts.NONE);
         assertThat(counts.savedRequests()).as(rule).isEqualTo(saved);
     }
 }

@@ -65,22 +65,29 @@ class TrafficSamplerTest {
             this.source = source;
         }
 
+        Request inBrowser() {
+            agent = "Mozilla/5.0 (X11; Linux x86_64; rv:140.0) Gecko/20100101 Firefox/140.0";
+            return this;
+        }
+
         EndedResponse ended() {
-            return new EndedResponse(
-                            new RequestHead(
-                                    "GET",
-                                    "https",
-                                    route.site(),
-                                    target,
-                                    Fields.of("User-Agent", agent)),
-                            new Visitor(
-                                    InetAddress.ofLiteral(client),
-                                    List.of(),
-                                    "https",
-                                    HttpVersion.HTTP_2),
-                            source)
-                    .served(status, route)
-                    .measured(1_000, waitMillis * 1_000_000, 9_000_000_000L);
+            var ended =
+                    new EndedResponse(
+                                    new RequestHead(
+                                            "GET",
+                                            "https",
+                                            route.site(),
+                                            target,
+                                            Fields.of("User-Agent", agent, "Accept", "text/html")),
+                                    new Visitor(
+                                            InetAddress.ofLiteral(client),
+                                            List.of(),
+                                            "https",
+                                            HttpVersion.HTTP_2),
+                                    source)
+                            .served(status, route)
+                            .measured(1_000, waitMillis * 1_000_000, 9_000_000_000L);
+            return target.endsWith(".png") ? ended : ended.html();
         }
     }
 
@@ -284,13 +291,28 @@ class TrafficSamplerTest {
 
     @Test
     void onlySampledHitsAllocate() {
-        Request hit = new Request("/", Outcome.HIT);
+        Request hit = new Request("/", Outcome.HIT).inBrowser();
         send(200_000, hit);
         var threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
         long before = threads.getCurrentThreadAllocatedBytes();
         send(200_000, hit);
         long bytes = threads.getCurrentThreadAllocatedBytes() - before;
         assertTrue(bytes < 200_000 * 4, bytes + " bytes");
+    }
+
+    @Test
+    void pageViewsAreCountedExactlyAndOnceOnABusySite() {
+        for (int minute = 1; minute <= 3; minute++) {
+            send(2_000, new Request("/", Outcome.HIT).inBrowser());
+            send(7, new Request("/", Outcome.PEER).inBrowser());
+            send(3, new Request("/", Outcome.REVALIDATED).inBrowser());
+            send(5_000, new Request("/", Outcome.HIT));
+            send(1, new Request("/", Outcome.TO_PEER).inBrowser());
+            send(1, new Request("/", Outcome.OPERATOR).inBrowser());
+            sampler.drain((_, _) -> {});
+            sampler.advance(MINUTES.toNanos(minute));
+        }
+        assertEquals(new PageCounts(3 * 7_010, 3 * 2_010, 3 * 2_007), sampler.pages());
     }
 
     @Test
@@ -325,16 +347,17 @@ class TrafficSamplerTest {
     }
 
     @Test
-    void filesDoNotCrowdOutTheFewPageViewsOfADay() {
+    void filesAndProgramsDoNotCrowdOutTheFewPageViewsOfADay() {
         for (int hour = 1; hour <= 20; hour++) {
-            send(3, new Request("/" + hour, Outcome.HIT));
+            send(3, new Request("/" + hour, Outcome.HIT).inBrowser());
+            send(200, new Request("/" + hour, Outcome.HIT));
             send(200, new Request("/" + hour + ".png", Outcome.HIT));
             sampler.advance(TimeUnit.HOURS.toNanos(hour));
         }
         var sample = sampler.read("", Window.DAY, 128).requests();
         assertThat(sample)
                 .hasSizeLessThanOrEqualTo(128)
-                .filteredOn(SampledRequest::isPageView)
+                .filteredOn(each -> each.pageView().isByPerson())
                 .hasSize(60)
                 .allMatch(each -> each.weight() == 1);
     }

@@ -144,8 +144,7 @@ public interface AdminReply {
             List<TopEntry> reasons) {}
 
     /**
-     * The traffic totals for one site. Unlike the top lists, these counts are never sampled, except
-     * for {@code pages}.
+     * The traffic totals for one site. Unlike the top lists, these counts are never sampled.
      *
      * @param requests the number of client requests
      * @param misses the number of client requests that waited for an origin, excluding errors
@@ -175,28 +174,16 @@ public interface AdminReply {
             List<SitePoint> history) {}
 
     /**
-     * How many of a site's page views were served from the cache. Requests for files do not count.
-     * The numbers cover the same time as the top lists.
+     * How many of a site's page views did not wait for the application.
      *
-     * @param estimated whether the numbers are based on a sample of the page views
+     * @param requests the number of requests for pages, including those of crawlers and other
+     *     programs
+     * @param views the part of {@code requests} that people sent
+     * @param cached the part of {@code views} that did not wait for the application
      * @param obstacle the most common reason why a page was not served from the cache, or null if
-     *     all were
+     *     none is known. It comes from the same sample as the top lists.
      */
-    record Pages(long views, long cached, boolean estimated, @Nullable Finding obstacle) {
-
-        /** Formats the share for a terminal. It is rounded down, so that 100 % means every page. */
-        public String share() {
-            return views == 0
-                    ? "-"
-                    : (100 * cached / views)
-                            + " % ("
-                            + (estimated ? "about " : "")
-                            + cached
-                            + " of "
-                            + views
-                            + ")";
-        }
-    }
+    record Pages(long requests, long views, long cached, @Nullable Finding obstacle) {}
 
     /**
      * A site's traffic during one interval. The counts have the same meaning as in {@link
