@@ -45,7 +45,7 @@ test("the report tells leaks, edits and nonces apart", async ({ page, cluster, n
 
     await page.goto("/ui/");
     const groups = page.locator(".audit details");
-    await expect(groups).toContainText([/leaked.*offers/, /outdated.*stock/, /every time.*form/]);
+    await expect(groups).toContainText([/leaked.*offers/, /outdated.*stock/, /on their own.*form/]);
     await expect(groups.last()).toBeInViewport();
     await page.setViewportSize({ width: 320, height: 800 });
     await expectAccessible(page, ".audit");

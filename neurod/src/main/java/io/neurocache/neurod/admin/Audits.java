@@ -75,15 +75,20 @@ record Audits(
                                 .count();
         List<String> summary = new ArrayList<>(isObserving ? savings(sum) : List.of());
         summary.add(checks(counts, isObserving));
-        if (unjudged > 0) {
+        if (isObserving && unjudged > 0) {
             summary.add(unjudged(unjudged, sum));
         }
         if (!isComplete) {
             summary.add("The report is incomplete, because some nodes did not reply.");
         }
         summary.addAll(caveats(sum, isObserving));
-        // Leaving observe mode resets the counts, but must not hide the pages that can now leak.
         Map<String, AuditLog.Counts> pages = new TreeMap<>(sum.pages());
+        if (!isObserving) {
+            // Most sites have nonces and rotating widgets, which only a trial's reviewer needs to
+            // see.
+            pages.values().removeIf(page -> page.wrong() == 0);
+        }
+        // Leaving observe mode resets the counts, but must not hide the pages that can now leak.
         nodes.stream()
                 .flatMap(node -> node.personalized.stream())
                 .filter(page -> !isObserving && page.site().equals(site))
@@ -230,9 +235,9 @@ record Audits(
                                 pages),
                         group(
                                 Result.VOLATILE,
-                                "Pages that differ every time",
-                                "These pages differ only in timestamps or tokens. They can be"
-                                    + " cached unless each visitor needs their own value. Do not"
+                                "Pages with parts that change on their own",
+                                "These pages differ only in timestamps, tokens or widgets. They can"
+                                    + " be cached unless each visitor needs their own value. Do not"
                                     + " cache a form that contains a CSRF token, such as a login"
                                     + " form, because visitors could no longer submit it.",
                                 pages))

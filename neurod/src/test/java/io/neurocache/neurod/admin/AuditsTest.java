@@ -100,15 +100,27 @@ class AuditsTest {
         var log = new AuditLog();
         log.checked("*", "https://example.com/", AuditLog.Result.VOLATILE, 5);
         log.checked("*", "https://example.com/", AuditLog.Result.INCONCLUSIVE, 1);
-        var node = new Audits(log.reports(), List.of(), Set.of());
+        var node = new Audits(log.reports(), List.of(), Set.of("*"));
         assertThat(Audits.report("*", List.of(node, node)).lines(10))
                 .containsSubsequence(
-                        "Of 12 responses checked against the origin, 0 were wrong and 2 could not"
-                                + " be judged.",
+                        "Of 12 responses checked against the origin, 0 would have been wrong and 2"
+                                + " could not be judged.",
                         "1 cacheable page could not be judged.",
                         "Pages that could not be judged:",
                         "  https://example.com/ (2 responses)")
                 .noneMatch(line -> line.contains("can be cached"));
+    }
+
+    @Test
+    void inProductionOnlyPagesThatWereWrongGetAdvice() {
+        var log = new AuditLog();
+        log.checked("*", "https://example.com/nonce", AuditLog.Result.VOLATILE, 5);
+        log.checked("*", "https://example.com/random", AuditLog.Result.INCONCLUSIVE, 5);
+        log.checked("*", "https://example.com/price", AuditLog.Result.OUTDATED, 1);
+        var node = new Audits(log.reports(), List.of(), Set.of());
+        assertThat(Audits.report("*", List.of(node)).lines(10))
+                .contains("Pages that were outdated:", "  https://example.com/price (1 response)")
+                .noneMatch(line -> line.matches(".*(/nonce|/random|cacheable page).*"));
     }
 
     @Test

@@ -11,11 +11,16 @@ import org.jspecify.annotations.Nullable;
 /**
  * Judges the checks of one variant of a page, and keeps their results in the {@link AuditLog} up to
  * date. A response that differs from the cached copy is inconclusive until the page's {@link
- * VersionHistory} shows why. This class is not thread-safe.
+ * VersionHistory} shows why.
+ *
+ * <p>Only a change outside the page's {@link Widgets} makes a copy outdated. A personalized widget
+ * is still a leak.
+ *
+ * <p>This class is not thread-safe.
  */
 public final class CheckedPage {
     /** The approximate heap usage of an instance with a full history, not counting its key. */
-    public static final int BYTES = 6 << 10;
+    public static final int BYTES = 9 << 10;
 
     /** The most requests that the node sends to explain one difference. */
     private static final int MAX_SAMPLES = 16;
@@ -33,6 +38,15 @@ public final class CheckedPage {
 
     /** The history with tokens included, which reveals a token that belongs to one visitor. */
     private final VersionHistory exact = new VersionHistory();
+
+    /** The history without widgets, which can be judged even if they are random. */
+    private final VersionHistory content = new VersionHistory();
+
+    /** Whether the latest response differed from the copy outside its widgets. */
+    private boolean hasOtherContent;
+
+    /** How many of the inconclusive responses differed from the copy outside its widgets. */
+    private long contentDifferences;
 
     private final Map<Result, Long> reported = new EnumMap<>(Result.class);
     private Load saved = Load.NONE;
@@ -74,12 +88,15 @@ public final class CheckedPage {
     public void compare(long visitor, PageVersion response, PageVersion copy, long nowMillis) {
         stable.addCopy(copy.stable());
         exact.addCopy(copy.exact());
+        content.addCopy(copy.content());
         if (response.isRefusal() && copy.status() < 300) {
             latest = Result.REFUSED;
         } else {
             add(visitor, response);
             Result ifSimilar = response.exact() == copy.exact() ? Result.SAME : Result.VOLATILE;
             latest = response.stable() == copy.stable() ? ifSimilar : Result.INCONCLUSIVE;
+            hasOtherContent = latest == Result.INCONCLUSIVE && response.content() != copy.content();
+            contentDifferences += hasOtherContent ? 1 : 0;
         }
         report(latest, 1);
         judge(nowMillis);
@@ -99,6 +116,7 @@ public final class CheckedPage {
     private void add(long requester, PageVersion version) {
         stable.add(requester, version.stable());
         exact.add(requester, version.exact());
+        content.add(requester, version.content());
     }
 
     private void judge(long nowMillis) {
@@ -108,23 +126,53 @@ public final class CheckedPage {
             }
             log.observed(site, Load.NONE, saved.negated());
             saved = Load.NONE;
+            contentDifferences = 0;
             return;
         }
         long personalized = count(Result.PERSONALIZED);
         if (stable.isPersonalized()) {
+            contentDifferences = 0;
             move(Result.INCONCLUSIVE, Result.PERSONALIZED);
+        } else if (content.isPersonalized()) {
+            explainContentDifferences(Result.PERSONALIZED);
         } else if (exact.isPersonalized()) {
             move(Result.VOLATILE, Result.PERSONALIZED);
-        } else if (stable.isEdited()) {
-            move(Result.INCONCLUSIVE, Result.OUTDATED);
-            samples = 0;
-        } else if (stable.isRandom() || stable.alternates()) {
-            move(Result.OUTDATED, Result.INCONCLUSIVE);
+        } else {
+            judgeChanges();
         }
         boolean isLeak = latest == Result.REFUSED || count(Result.PERSONALIZED) > personalized;
         if (isLeak && !isUnverified()) {
             log.raiseAlarm(site, key, nowMillis);
         }
+    }
+
+    /** Judges the differences that do not depend on the visitor. */
+    private void judgeChanges() {
+        if (content.isEdited()) {
+            explainContentDifferences(Result.OUTDATED);
+        } else if (content.isRandom() || content.alternates()) {
+            contentDifferences += count(Result.OUTDATED);
+            move(Result.OUTDATED, Result.INCONCLUSIVE);
+        }
+        if (stable.isEdited()) {
+            move(
+                    Result.INCONCLUSIVE,
+                    Result.VOLATILE,
+                    count(Result.INCONCLUSIVE) - contentDifferences);
+        }
+        if (relevant().isEdited()) {
+            samples = 0;
+        }
+    }
+
+    private void explainContentDifferences(Result result) {
+        move(Result.INCONCLUSIVE, result, contentDifferences);
+        contentDifferences = 0;
+    }
+
+    /** Returns the history that can explain the latest difference. */
+    private VersionHistory relevant() {
+        return hasOtherContent ? content : stable;
     }
 
     private boolean isUnverified() {
@@ -140,8 +188,8 @@ public final class CheckedPage {
     /** Returns whether the latest visitor got a different page, and further checks may show why. */
     public boolean isUnexplained() {
         return latest == Result.INCONCLUSIVE
-                && count(Result.INCONCLUSIVE) > 0
-                && !stable.isRandom()
+                && (hasOtherContent ? contentDifferences : count(Result.INCONCLUSIVE)) > 0
+                && !relevant().isRandom()
                 && samples < MAX_SAMPLES;
     }
 
@@ -150,9 +198,9 @@ public final class CheckedPage {
         if (sample == null) {
             return latest == Result.REFUSED
                     ? hasStandIn
-                    : latest == Result.INCONCLUSIVE && !stable.isRandom();
+                    : latest == Result.INCONCLUSIVE && !relevant().isRandom();
         }
-        return !sample.isRefusal() && isUnexplained() && !stable.isSampled();
+        return !sample.isRefusal() && isUnexplained() && !relevant().isSampled();
     }
 
     /**
@@ -160,11 +208,17 @@ public final class CheckedPage {
      * confirm.
      */
     public boolean mayBeEdited() {
-        return isUnexplained() && stable.isSampled() && !stable.alternates() && stable.isRepeated();
+        return isUnexplained()
+                && relevant().isSampled()
+                && !relevant().alternates()
+                && relevant().isRepeated();
     }
 
     private void move(Result from, Result to) {
-        long responses = count(from);
+        move(from, to, count(from));
+    }
+
+    private void move(Result from, Result to, long responses) {
         report(to, responses);
         report(from, -responses);
     }

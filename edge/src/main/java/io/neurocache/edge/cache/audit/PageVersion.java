@@ -9,14 +9,15 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Two hashes of a response's status, redirect target and decoded body, by which responses are
+ * Three hashes of a response's status, redirect target and decoded body, by which responses are
  * compared without keeping their text.
  *
  * @param exact the hash of the whole text
  * @param stable the hash of the text without the words that look like a nonce, a timestamp or a
  *     timing
+ * @param content the hash of the same text without its {@link Widgets}
  */
-public record PageVersion(int status, long exact, long stable) {
+public record PageVersion(int status, long exact, long stable, long content) {
     private static final int MAX_DECODED_BYTES = 4 << 20;
 
     /**
@@ -62,10 +63,12 @@ public record PageVersion(int status, long exact, long stable) {
                         + " "
                         + new String(
                                 response.decode(MAX_DECODED_BYTES), StandardCharsets.ISO_8859_1);
+        String plain = BASE64_ESCAPE.matcher(text).replaceAll("/");
         return new PageVersion(
                 status,
                 hash(text),
-                hash(withoutTokens(BASE64_ESCAPE.matcher(text).replaceAll("/"))));
+                hash(withoutTokens(plain)),
+                hash(withoutTokens(Widgets.remove(plain))));
     }
 
     private static String withoutTokens(String text) {

@@ -59,7 +59,9 @@ public final class AuditLog {
      */
     public enum Result {
         SAME,
-        /** The responses differ only in parts that change with every request, such as a nonce. */
+        /**
+         * The responses differ only in parts that change on their own, such as a nonce or a widget.
+         */
         VOLATILE,
         /**
          * The responses could not be compared, or differ for an unknown reason such as random

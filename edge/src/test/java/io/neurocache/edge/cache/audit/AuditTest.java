@@ -601,6 +601,60 @@ class AuditTest {
         assertThat(visit(1).body()).contains("Welcome");
     }
 
+    /**
+     * Starts a blog whose page is served for ten hours, with a tip that changes every ten minutes.
+     */
+    private void startBlog(Function<Conversation.Request, String> article) throws IOException {
+        headers = "Cache-Control: public, max-age=3600, stale-while-revalidate=32400\r\n";
+        page =
+                request -> {
+                    long tip = edge.now().getEpochSecond() / 600;
+                    return "%s<aside>Tip %d</aside> %d views, %s"
+                            .formatted(article.apply(request), tip % 4, tip % 9_999, nonce());
+                };
+        start(rule -> rule);
+        visit(1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {11, 70})
+    void rotatingWidgetsAreNeverWrong(int minutesBetweenChecks) throws IOException {
+        startBlog(_ -> "Welcome");
+        for (int check = 0; check < 6; check++) {
+            edge.pass(Duration.ofMinutes(minutesBetweenChecks));
+            visitUntilChecked();
+            assertThat(report().counts().wrong()).isZero();
+        }
+        assertThat(report().counts().checked()).isEqualTo(6);
+        assertThat(edge.edge().personalizedPages()).isEmpty();
+    }
+
+    @Test
+    void anEditIsFoundBesideARandomWidget() throws IOException {
+        var price = new AtomicInteger(10);
+        startBlog(_ -> "Price " + price + "<aside>Post " + random.nextInt(9_999) + "</aside>");
+        visitUntilChecked();
+        assertThat(report().counts().wrong()).isZero();
+        price.set(12);
+        visitUntilChecked();
+        assertThat(report().counts().outdated()).isOne();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"<aside>GREETING</aside>", "GREETING<aside>Post RANDOM</aside>"})
+    void aWidgetDoesNotHideAPersonalizedPage(String article) throws IOException {
+        startBlog(request ->
+                article.replace("GREETING", greeting(request))
+                        .replace("RANDOM", Integer.toString(random.nextInt(9_999))));
+        visitUntilChecked();
+        for (int i = 3; i < 12; i++) {
+            edge.pass(Duration.ofSeconds(1));
+            visitSignedIn(i);
+        }
+        assertThat(report().counts().personalized()).isPositive();
+        assertThat(edge.edge().personalizedPages()).hasSize(1);
+    }
+
     @Test
     void aPersonalizedPageRaisesAnAlarmAndStaysCachedUntilTheOperatorActs() throws IOException {
         startSuspicious();

@@ -61,7 +61,7 @@ class CheckedPageTest {
         Supplier<PageVersion> draw =
                 () -> {
                     long hash = -1L - random.nextInt(versions);
-                    return new PageVersion(200, hash, hash);
+                    return new PageVersion(200, hash, hash, hash);
                 };
         for (int number = 0; number < 500; number++) {
             var page = new CheckedPage(log, "*", "http://example.com/" + number, 0);
@@ -76,6 +76,30 @@ class CheckedPageTest {
         assertThat(report().pages().values())
                 .filteredOn(counts -> counts.wrong() > 0)
                 .hasSizeLessThan(4);
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+                    <ASIDE><aside>a</aside>#</ASIDE>                   | true
+                    <div class="col widget tips"><div>a</div>#</div>   | true
+                    <div id="sidebar">#</div>                          | true
+                    <section class="related products">#</section>      | true
+                    <time datetime="2026-01-0#">May #</time>           | true
+                    <p>1,20# views, posted # hours ago. Visits: #</p>  | true
+                    <aside>a</aside>#<aside>b</aside>                  | false
+                    <div class="widget">a</div><div>#</div>            | false
+                    <div class="elementor-widget has-sidebar">#</div>  | false
+                    <aside>never closed #                              | false
+                    <p># in stock, # reviews</p>                       | false
+                    """)
+    void onlyWidgetsAreLeftOutOfTheContent(String page, boolean isLeftOut) throws IOException {
+        PageVersion one = version(page.replace('#', '1'));
+        PageVersion other = version(page.replace('#', '2'));
+        assertThat(one.content() == other.content()).isEqualTo(isLeftOut);
+        assertThat(one.stable()).isNotEqualTo(other.stable());
     }
 
     @ParameterizedTest
