@@ -156,6 +156,33 @@ class Node(Program):
         return self.api("/metrics.json")
 
 
+class Clock(ExitStack):
+    """A clock that can skip ahead. Programs use it if they get the variables in `env`.
+
+    A thread that is asleep during a skip notices it only when it wakes up. This class needs libfaketime.
+    """
+
+    def __init__(self):
+        super().__init__()
+        library = next(Path("/usr/lib").glob("*/faketime/libfaketimeMT.so.1"), None)
+        if not library:
+            raise Failure("libfaketime is not installed")
+        self.file = Path(self.enter_context(tempfile.TemporaryDirectory()), "clock")
+        self.env = {"LD_PRELOAD": str(library), "FAKETIME_TIMESTAMP_FILE": str(self.file), "FAKETIME_NO_CACHE": "1",
+                    "FAKETIME_FORCE_MONOTONIC_FIX": "0", "NO_FAKE_STAT": "1"}
+        self.skipped_seconds = 0
+        self.skip(0)
+
+    def seconds(self):
+        return time.time() + self.skipped_seconds
+
+    def skip(self, seconds):
+        self.skipped_seconds += round(seconds)
+        draft = self.file.with_suffix(".new")
+        draft.write_text(f"+{self.skipped_seconds}\n")
+        draft.rename(self.file)
+
+
 def form_cluster(nodes):
     """Makes the nodes the members of a new cluster, with IDs from 1.
 

@@ -121,8 +121,8 @@ def version(*command):
 class Server:
     """A server's processes, which are pinned to a core and killed when the benchmark ends."""
 
-    def __init__(self, cleanup, work, port, core):
-        self.cleanup, self.work, self.port, self.core = cleanup, work, port, core
+    def __init__(self, cleanup, work, port, core, env=None):
+        self.cleanup, self.work, self.port, self.core, self.env = cleanup, work, port, core, env or {}
         self.home = work / str(port)
         self.home.mkdir()
         self.programs = []
@@ -139,7 +139,7 @@ class Server:
 
     def run(self, *command, port=None, **env):
         """Starts a program, and waits until it listens on the port, if one is given."""
-        program = self.add(Program(*command, log=self.home / "output", env=env))
+        program = self.add(Program(*command, log=self.home / "output", env=self.env | env))
         program.launch(lambda: port is None or is_listening(port))
 
     def node(self, *options, **settings):
@@ -232,8 +232,9 @@ def run_nginx(server, http, evicts=False):
         for kind in ("client_body", "proxy", "fastcgi", "scgi", "uwsgi")
         if f"without-http_{kind}" not in built)
     user = "user root root;" if os.geteuid() == 0 else ""
+    variables = "".join(f"env {name};" for name in server.env)  # nginx removes all others from its environment.
     config = server.file("nginx.conf", f"""
-        daemon off; master_process {"on" if evicts else "off"}; pid {home}/pid; {user}
+        daemon off; master_process {"on" if evicts else "off"}; pid {home}/pid; {user} {variables}
         events {{ worker_connections 4096; }}
         http {{
             {temporary} keepalive_requests 1000000; open_file_cache max=1000; client_max_body_size 0;

@@ -226,11 +226,11 @@ def run(options, cleanup):
 
 
 def enter_namespace():
-    """Restarts the script in its own network namespace, and makes SIGTERM run the cleanup code."""
+    """Restarts the script in its own network and mount namespaces, and makes SIGTERM run the cleanup code."""
     os.environ["PATH"] += ":/usr/sbin"
     if "NEURO_BENCH_NAMESPACE" not in os.environ:
         as_user = ["--map-current-user", "--keep-caps"] if os.geteuid() != 0 else []
-        os.execvpe("unshare", ["unshare", "--net", *as_user, sys.executable, *sys.argv],
+        os.execvpe("unshare", ["unshare", "--net", "--mount", *as_user, sys.executable, *sys.argv],
                    os.environ | {"NEURO_BENCH_NAMESPACE": "1"})
     subprocess.run(["ip", "link", "set", "lo", "up"], check=True)
     signal.signal(signal.SIGTERM, lambda *_: sys.exit(143))

@@ -1,0 +1,451 @@
+#!/usr/bin/env python3
+"""Replays a week of a WordPress site's access log through NeuroCache, nginx and Varnish, on a moving clock.
+
+All caches run at the same time and receive the same requests, each in front of its own stand-in
+for WordPress. They share a clock, which libfaketime moves ahead whenever they
+have nothing to do. A week of a small blog takes about ten minutes.
+
+The results are printed as a Markdown table. They exclude the first quarter of the replay, during
+which the caches fill.
+
+The log must be in the combined format, and may be compressed with gzip or zip. We report the days
+from --first-day 14 of access3.log.zip in the GitHub repository airisdata/SparkTransformations
+(Apache-2.0). Everything runs in a dedicated network namespace. Build the project first.
+
+On Debian: apt install nginx varnish libfaketime iproute2
+"""
+
+import argparse
+import contextlib
+import http.client
+import http.server
+import itertools
+import os
+import re
+import socket
+import subprocess
+import sys
+import tempfile
+import threading
+import time
+from collections import Counter, defaultdict
+from pathlib import Path
+
+sys.dont_write_bytecode = True
+import access_log  # noqa: E402
+import sites  # noqa: E402
+from access_log import EDIT, FILE, PAGE  # noqa: E402
+from launcher import NEUROD, Clock, Failure, Node, Program, is_listening  # noqa: E402
+from stale import enter_namespace  # noqa: E402
+
+MINUTE, HOUR, DAY = 60, 3600, 86400
+HOST, PROBE_HOST = "blog.example", "probe.example"
+PORTS = itertools.count(9000)
+# A timer of a cache may fire this much too late, because the clock skips over it.
+MAX_STEP_SECONDS = 2 * MINUTE
+# A robot's request or a request for a file may be sent this much too early, which saves a step of the clock.
+MAX_EARLY_SECONDS = {PAGE: 30, EDIT: 1, FILE: MAX_STEP_SECONDS}
+# libfaketime ends the timed waits of a node's threads after this long, so that they notice each step of the clock.
+# This includes the pause between two batches of the prediction thread.
+WAKE_UP_MILLIS = 10
+# After this long without a request, the prediction thread has had its turn.
+QUIET_SECONDS = 1.5 * WAKE_UP_MILLIS / 1000
+MAX_WAIT_SECONDS = 60
+FILLER = "<p>This paragraph gives the page a realistic length.</p>" * 200
+CAMPAIGN_QUERY = r"\?((utm_\w+|gclid|fbclid)=[^&]*&?)+$"
+
+
+class Content:
+    """The site's content, which all stand-ins share. An edit changes every page, as a new post does in a sidebar."""
+
+    def __init__(self):
+        self.edition = 0
+        self.sizes = defaultdict(set)
+
+    def apply(self, request):
+        if request.kind == EDIT:
+            self.edition += 1
+        elif request.kind == PAGE:
+            self.sizes[access_log.without_campaign(request.target)].add(request.size)
+
+    def version(self, target):
+        """Returns a number that grows whenever the log shows a size that the page has never had before."""
+        return len(self.sizes.get(access_log.without_campaign(target), ()))
+
+
+class WordPress(http.server.ThreadingHTTPServer):
+    """A stand-in for WordPress that numbers its renders. It responds at once."""
+
+    request_queue_size = 128
+
+    def __init__(self, content):
+        super().__init__(("127.0.0.1", next(PORTS)), WordPressHandler)
+        self.content = content
+        self.lock = threading.Lock()
+        self.counts = Counter()
+        self.last_active = 0
+        threading.Thread(target=self.serve_forever, daemon=True).start()
+
+    def count(self, name):
+        with self.lock:
+            self.counts[name] += 1
+            return self.counts[name]
+
+
+class WordPressHandler(http.server.BaseHTTPRequestHandler):
+    protocol_version = "HTTP/1.1"
+    wbufsize = 1 << 16
+
+    def do_GET(self):
+        content, path = self.server.content, self.path.partition("?")[0]
+        if access_log.PAGE_FILE.search(path):
+            self.respond(200, {"Content-Type": "image/png", "Last-Modified": "Fri, 01 Jan 2016 00:00:00 GMT"}, "file")
+        elif access_log.is_page(self.path):
+            # The number is in a header, because it would otherwise make every render of a page look like a change.
+            headers = {"Content-Type": "text/html; charset=UTF-8", "Render": self.server.count("renders"),
+                       "Link": f'<http://{HOST}/wp-json/>; rel="https://api.w.org/"'}
+            text = f"Edition {content.edition}, version {content.version(self.path)}"
+            self.respond(200, headers, f"<html><head></head><body><p>{text}</p>{FILLER}</body></html>")
+        else:
+            self.poll(path)
+
+    def do_POST(self):
+        self.rfile.read(int(self.headers.get("Content-Length", 0)))
+        if self.path != "/wp-admin/post.php":
+            return self.poll(self.path.partition("?")[0])
+        self.respond(302, {"Location": f"http://{HOST}/wp-admin/post.php?post=1&action=edit&message=1",
+                           "Cache-Control": "no-cache, must-revalidate, max-age=0"})
+
+    do_HEAD = do_GET
+
+    def poll(self, path):
+        """Responds to a request that no visitor has sent, because only pages, files and edits are replayed."""
+        self.server.count("polls")
+        tag = f'"{self.server.content.edition}"'
+        if path == "/wp-cron.php":
+            self.respond(200, {"Cache-Control": "no-cache, must-revalidate, max-age=0"})
+        elif "feed" not in self.path:
+            self.respond(404, {})
+        elif self.headers["If-None-Match"] == tag:
+            self.respond(304, {"ETag": tag})
+        else:
+            self.respond(200, {"ETag": tag, "Content-Type": "application/rss+xml; charset=UTF-8"}, f"<rss>{tag}</rss>")
+
+    def respond(self, status, headers, body=""):
+        # There is no Date header, because this process has the real clock.
+        self.send_response_only(status)
+        for name, value in (headers | {"Content-Length": len(body), "Connection": "close"}).items():
+            self.send_header(name, value)
+        self.end_headers()
+        if self.command != "HEAD":
+            self.wfile.write(body.encode())
+        self.server.last_active = time.monotonic()
+
+
+class Cache:
+    """A cache in front of its own WordPress, with the counts for its row of the table."""
+
+    def __init__(self, name, content):
+        self.name, self.port, self.origin = name, next(PORTS), WordPress(content)
+        self.counts, self.errors = Counter(), Counter()
+        # The origin's counts at the start of the measurement.
+        self.earlier = Counter()
+
+    def send(self, method, target, headers, address="127.0.0.1", body=None):
+        """Sends a request, and returns the connection without waiting for the response."""
+        connection = http.client.HTTPConnection("127.0.0.1", self.port, MAX_WAIT_SECONDS, (address, 0))
+        connection.request(method, target, body, {"Host": HOST} | headers)
+        return connection
+
+    def receive(self, connection, status=200):
+        """Returns the headers and the body of a response, and counts it as an error if it has another status."""
+        with contextlib.closing(connection):
+            response = connection.getresponse()
+            if response.status != status:
+                self.errors[response.status] += 1
+            return response.headers, response.read().decode()
+
+    def after_edit(self):
+        """Does what a purge plugin would do, if the cache has one."""
+
+
+class Nginx(Cache):
+    def start(self, cleanup, clock, lifetime, purges):
+        server = sites.Server(cleanup, Path(cleanup.enter_context(tempfile.TemporaryDirectory())), self.port,
+                              sites.ALL_CORES, clock.env)
+        self.purged_directory = server.home / "cache" if purges else None
+        sites.run_nginx(server, f"""
+            access_log off; proxy_cache_path {server.home}/cache keys_zone=all:64m inactive=1d use_temp_path=off;
+            map $request_uri $page {{ "~^([^?]*){CAMPAIGN_QUERY}" $1; default $request_uri; }}
+            server {{
+                listen {self.port}; open_file_cache off;
+                location / {{
+                    proxy_pass http://127.0.0.1:{self.origin.server_port}; proxy_set_header Host $host;
+                    proxy_cache all; proxy_cache_key $page; proxy_cache_valid 200 {lifetime}s;
+                    proxy_cache_lock on; proxy_cache_use_stale updating;
+                }}
+            }}""")
+
+    def after_edit(self):
+        # The free version of nginx has no purge command, so plugins delete its files.
+        for file in self.purged_directory.iterdir() if self.purged_directory else ():
+            file.unlink()
+
+
+class Varnish(Cache):
+    def start(self, cleanup, clock, lifetime, purges):
+        self.purges = purges
+        home = Path(cleanup.enter_context(tempfile.TemporaryDirectory()))
+        (home / "site.vcl").write_text(f"""vcl 4.1;
+            backend default {{ .host = "127.0.0.1:{self.origin.server_port}"; }}
+            sub vcl_recv {{
+                if (req.method == "BAN") {{ ban("obj.status != 0"); return (synth(200)); }}
+                set req.url = regsub(req.url, "{CAMPAIGN_QUERY}", "");
+            }}""")
+        # Varnish's allocator, jemalloc, deadlocks with libfaketime, so the one in the C library has to come first.
+        env = clock.env | {"LD_PRELOAD": f"{clock.env['LD_PRELOAD']} libc.so.6"}
+        # The manager would take a step of the clock for a child process that no longer responds.
+        program = cleanup.enter_context(Program(
+            "varnishd", "-F", "-j", "none", "-n", home / "state", "-a", f"127.0.0.1:{self.port}", "-t", lifetime,
+            "-f", home / "site.vcl", "-s", "malloc,1g", "-p", "ping_interval=0", "-p", "timeout_idle=600",
+            "-p", "thread_pools=1", "-p", "thread_pool_min=10", log=home / "output", env=env))
+        cleanup.callback(program.kill)
+        program.launch(lambda: "Child starts" in program.output() and is_listening(self.port))
+
+    def after_edit(self):
+        if self.purges:
+            self.receive(self.send("BAN", "/", {}))
+
+
+class NeuroCache(Cache):
+    def start(self, cleanup, clock, neurod, options=(), model="shipped"):
+        site = {"origin": f"http://127.0.0.1:{self.origin.server_port}", "http": "serve", "preset": "wordpress"}
+        probe = {"origin": f"http://127.0.0.1:{WordPress(Content()).server_port}", "http": "serve", "preset": "none",
+                 "default-ttl": "365d", "max-ttl": "365d", "prefetch": "off"}
+        # The optimizing compiler and the trimming of memory after each wake-up would only use up CPU time.
+        java_options = "-XX:TieredStopAtLevel=1 -XX:Tier0InvokeNotifyFreqLog=7 -XX:TrimNativeHeapInterval=0"
+        if model == "rate":
+            # A node that cannot load ONNX Runtime falls back to counting.
+            java_options += " -Donnxruntime.native.onnxruntime4j_jni.skip=true"
+        self.model = model
+        self.node = cleanup.enter_context(Node(
+            "--slab-size", "256m", "--limit", "io-threads=1", *options, ports=(next(PORTS), next(PORTS)), neurod=neurod,
+            origins={"listen": [{"http": f"127.0.0.1:{self.port}"}], "sites": {HOST: site, PROBE_HOST: probe}},
+            env=clock.env | {"NEURO_JAVA_OPTS": java_options, "FAKETIME_WAIT_MS": str(WAKE_UP_MILLIS)}))
+        cleanup.callback(self.node.kill)
+        self.node.launch(lambda: is_listening(self.port) and self.node.is_ready())
+
+    def wake_raft(self):
+        """Wakes the thread that renews the node's lease. It waits for the network, so libfaketime does not wake it."""
+        request = b'{"id":1,"op":"status"}'
+        with socket.create_connection(("127.0.0.1", self.node.raft_port), MAX_WAIT_SECONDS) as connection:
+            connection.sendall(len(request).to_bytes(4, "big") + request)
+            connection.recv(1 << 16)
+
+    def has_lease(self):
+        """Returns whether the node has renewed its lease, which a step of the clock ends.
+
+        The request goes to a site of its own. It also wakes the node's event loop, which then notices the new time.
+        """
+        headers, _ = self.receive(self.send("GET", "/probe.png", {"Host": PROBE_HOST}))
+        return "; hit" in headers["Cache-Status"] and "lease-lost" not in headers["Cache-Status"]
+
+    def is_idle(self):
+        """Returns whether no thread is running or waiting for a core, apart from the JIT compiler's."""
+        threads = f"/proc/{self.node.process.pid}/task"
+        for thread in os.listdir(threads):
+            with contextlib.suppress(FileNotFoundError, ProcessLookupError), open(f"{threads}/{thread}/stat", "rb") as file:
+                stat = file.read()
+                if b") R " in stat and b"Compiler" not in stat:
+                    return False
+        return True
+
+    def check_model(self):
+        if (model := self.node.metrics()["predict"]["model"]) != self.model:
+            raise Failure(f"{self.name} used the model {model} instead of {self.model}:\n{self.node.output()}")
+
+
+class Replay:
+    """Sends the requests to all caches, and moves their clock."""
+
+    def __init__(self, caches, content, clock):
+        self.caches, self.content, self.clock = caches, content, clock
+        self.nodes = [cache for cache in caches if isinstance(cache, NeuroCache)]
+        self.addresses = {}
+        self.last_active = 0
+
+    def run(self, requests):
+        """Replays the requests, and leaves the counts of the last three quarters in the caches."""
+        first, length = requests[0].time, requests[-1].time - requests[0].time
+        lead, is_measuring, days = self.clock.seconds() - first, False, 0
+        for request in requests:
+            tolerance = 1 if request.is_person and request.kind == PAGE else MAX_EARLY_SECONDS[request.kind]
+            while (gap := request.time + lead - self.clock.seconds()) > tolerance:
+                self.step(min(gap, MAX_STEP_SECONDS))
+            if not is_measuring and request.time >= first + length / 4:
+                is_measuring = True
+                for cache in self.caches:
+                    cache.counts.clear()
+                    cache.earlier = cache.origin.counts.copy()
+            if request.time >= first + (days + 1) * DAY:
+                days += 1
+                print(f"Replayed {days} of {length / DAY:.0f} days.", file=sys.stderr)
+            self.content.apply(request)
+            {PAGE: self.view, FILE: self.load_file, EDIT: self.edit}[request.kind](request)
+            self.last_active = time.monotonic()
+        self.settle()
+
+    def step(self, seconds):
+        # A request that is in progress during a step would time out.
+        self.settle()
+        self.clock.skip(seconds)
+        for node in self.nodes:
+            node.wake_raft()
+        for node in self.nodes:
+            wait_until(node.has_lease, f"{node.name} has not renewed its lease")
+        self.last_active = time.monotonic()
+        self.settle()
+
+    def settle(self):
+        """Waits until the nodes have sent the requests that they want to send in the background."""
+        def is_quiet():
+            last_active = max([self.last_active, *(node.origin.last_active for node in self.nodes)])
+            return time.monotonic() - last_active > QUIET_SECONDS
+
+        if self.nodes:
+            wait_until(lambda: is_quiet() and all(node.is_idle() for node in self.nodes) and is_quiet(),
+                       "the nodes are still busy")
+
+    def view(self, request):
+        renders = [cache.origin.counts["renders"] for cache in self.caches]
+        responses = self.get(self.caches, request, "document")
+        if request.is_person:
+            for cache, earlier_renders, (headers, body) in zip(self.caches, renders, responses):
+                if "Render" not in headers:
+                    cache.counts.update(views=1, waits=1)
+                    continue
+                edition, version = map(int, re.search(r"Edition (\d+), version (\d+)", body).groups())
+                is_outdated = edition < self.content.edition
+                # A visitor has waited if the page was rendered after they had asked for it.
+                cache.counts.update(views=1, waits=int(headers["Render"]) > earlier_renders, outdated=is_outdated,
+                                    different=is_outdated or version < self.content.version(request.target))
+
+    def load_file(self, request):
+        """Files do not affect which pages nginx and Varnish keep, but a node may learn from them."""
+        self.get(self.nodes, request, "image")
+
+    def get(self, caches, request, destination):
+        headers = {"User-Agent": request.user_agent, "Accept": "*/*"}
+        if request.referrer != "-":
+            headers["Referer"] = f"http://{HOST}" * request.referrer.startswith("/") + request.referrer
+        # The log lacks these headers. Robots that pose as browsers get them too, so they do not give people away.
+        if not access_log.ROBOT.search(request.user_agent):
+            headers["Sec-Fetch-Dest"] = destination
+            if request.kind == PAGE:
+                headers |= {"Accept": "text/html,*/*;q=0.8", "Sec-Fetch-Mode": "navigate"}
+        connections = [cache.send("GET", request.target, headers, self.address(request)) for cache in caches]
+        return [cache.receive(connection) for cache, connection in zip(caches, connections)]
+
+    def edit(self, request):
+        headers = {"Cookie": "wordpress_logged_in_0=editor", "Content-Type": "application/x-www-form-urlencoded"}
+        for cache in self.caches:
+            cache.receive(cache.send("POST", "/wp-admin/post.php", headers, self.address(request), "action=editpost"), 302)
+            cache.after_edit()
+
+    def address(self, request):
+        """Returns the loopback address that stands for the client's address."""
+        number = self.addresses.setdefault(request.address, len(self.addresses))
+        return f"127.{number // 250 % 250 + 1}.{number % 250}.{number // 62_500 + 1}"
+
+
+def wait_until(condition, problem):
+    deadline = time.monotonic() + MAX_WAIT_SECONDS
+    while not condition():
+        if time.monotonic() > deadline:
+            raise Failure(f"{problem} after {MAX_WAIT_SECONDS} s")
+        time.sleep(0.003)
+
+
+def rows(options):
+    """Returns the class and the settings of the cache in each row. The first row is the baseline for the renders."""
+    short, long = {"lifetime": 10 * MINUTE, "purges": False}, {"lifetime": 10 * HOUR, "purges": True}
+    node = {"neurod": options.bin / "neurod"}
+    return {
+        "nginx, ten minutes": (Nginx, short),
+        "Varnish, ten minutes": (Varnish, short),
+        "nginx, ten hours and purges": (Nginx, long),
+        "Varnish, ten hours and purges": (Varnish, long),
+        "NeuroCache without prefetching": (NeuroCache, node | {"options": ["--prefetch-budget", "0"]}),
+        "NeuroCache with counting in place of GPT-2": (NeuroCache, node | {"model": "rate"}),
+        "NeuroCache by default": (NeuroCache, node),
+    }
+
+
+def print_table(caches):
+    sent = [cache.origin.counts - cache.earlier for cache in caches]
+    views = caches[0].counts["views"]
+    sites.print_head("cache", ["views that wait", "renders", f"÷ {caches[0].name}", "polls", "views that miss an edit",
+                               "views that differ at all"])
+    for cache, origin in zip(caches, sent):
+        waits, outdated, different = (f"{cache.counts[name] / max(1, views):.1%}"
+                                      for name in ("waits", "outdated", "different"))
+        sites.print_row(cache.name, waits, f"{origin['renders']:,}", f"{origin['renders'] / max(1, sent[0]['renders']):.2f}",
+                        f"{origin['polls']:,}", outdated, different)
+    print(f"\nEach row covers {views:,} page views by people.")
+    for cache in caches:
+        for status, count in cache.errors.items():
+            print(f"{cache.name} answered {count:,} requests with status {status}. For a person, that counts as a wait.")
+
+
+def select_requests(options):
+    requests = access_log.read(options.log)
+    start = requests[0].time + options.first_day * DAY if requests else 0
+    requests = [each for each in requests
+                if 0 <= each.time - start < options.days * DAY and (options.files or each.kind != FILE)]
+    if not requests:
+        raise Failure(f"{options.log} has no requests in the combined format on those days")
+    counts = Counter(each.kind for each in requests)
+    print(f"Replaying {counts[PAGE]:,} page requests, {counts[FILE]:,} file requests and {counts[EDIT]:,} edits.")
+    return requests
+
+
+def run(options, cleanup):
+    requests = select_requests(options)
+    clock, content, caches = cleanup.enter_context(Clock()), Content(), []
+    for name, (kind, settings) in rows(options).items():
+        if not caches or re.search(options.rows, name):
+            caches.append(kind(name, content))
+            caches[-1].start(cleanup, clock, **settings)
+    replay = Replay(caches, content, clock)
+    replay.run(requests)
+    print_table(caches)
+    for node in replay.nodes:
+        node.check_model()
+
+
+def main():
+    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawTextHelpFormatter)
+    parser.add_argument("log", type=Path, help="an access log in the combined format")
+    parser.add_argument("--first-day", type=float, default=0, metavar="DAY",
+                        help="the number of days to skip at the start of the log (default: 0)")
+    parser.add_argument("--days", type=float, default=7, help="the number of days to replay (default: 7)")
+    parser.add_argument("--rows", default="", metavar="REGEX",
+                        help="run only the matching rows, beside nginx with ten minutes (default: all)")
+    parser.add_argument("--no-files", dest="files", action="store_false",
+                        help="leave out the requests for images, style sheets and scripts")
+    parser.add_argument("--bin", type=Path, default=NEUROD.parent,
+                        help="the directory that contains neurod (default: this clone's bin)")
+    options = parser.parse_args()
+    enter_namespace()
+    # libfaketime leaves files in /dev/shm. The caches keep theirs there too, so that they never wait for a disk.
+    subprocess.run(["mount", "-t", "tmpfs", "tmpfs", "/dev/shm"], check=True)
+    tempfile.tempdir = "/dev/shm"
+    try:
+        with contextlib.ExitStack() as cleanup:
+            run(options, cleanup)
+    except Failure as failure:
+        sys.exit(f"error: {failure}")
+
+
+if __name__ == "__main__":
+    main()
