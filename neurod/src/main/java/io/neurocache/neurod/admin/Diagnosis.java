@@ -15,6 +15,7 @@ import io.neurocache.edge.model.config.Site;
 import io.neurocache.edge.model.config.Units;
 import io.neurocache.edge.model.exchange.Obstacle;
 import io.neurocache.edge.model.exchange.Outcome;
+import io.neurocache.edge.model.insight.CopyChanges;
 import io.neurocache.edge.model.insight.OriginError;
 import io.neurocache.edge.model.insight.OriginResponse;
 import io.neurocache.edge.model.insight.PersonalizedPage;
@@ -381,10 +382,11 @@ public record Diagnosis(
             return error(copy.status(), lifetime);
         }
         if (freshness.correctedInitialAgeMillis() >= freshness.freshnessLifetimeMillis()
+                && !freshness.isPresetPage()
                 && error == null) {
             return expiredOnArrival(freshness);
         }
-        Diagnosis diagnosis = ofLifetime(report, freshness, now);
+        Diagnosis diagnosis = ofLifetime(report, copy, now);
         return error == null
                 ? diagnosis.followedBy(StaleAdvice.explain(copy.changes()))
                 : diagnosis.with(Change.of("Check that the origin is running, and read its log."));
@@ -398,8 +400,22 @@ public record Diagnosis(
         return new Diagnosis(verdict, code, decider, field, title, text + more, change);
     }
 
+    private static String describeExpired(StoredCopy copy, long now) {
+        Freshness freshness = copy.freshness();
+        long seconds = freshness.ttlSeconds(now) + freshness.staleWhileRevalidateSeconds();
+        boolean isServed =
+                freshness.isPresetPage()
+                        && seconds > 0
+                        && copy.changes().decision() != CopyChanges.Decision.UNCONFIRMED;
+        return isServed
+                ? "The cached copy has expired, but for another %s, visitors get it while it is refreshed."
+                        .formatted(duration(seconds * 1_000))
+                : "The cached copy has expired; the next request revalidates it with the origin.";
+    }
+
     /** Describes how long a usable copy stays fresh and what determined its lifetime. */
-    private static Diagnosis ofLifetime(UrlReport report, Freshness freshness, long now) {
+    private static Diagnosis ofLifetime(UrlReport report, StoredCopy copy, long now) {
+        Freshness freshness = copy.freshness();
         OriginError error = report.history().error();
         String lifetime = duration(freshness.freshnessLifetimeMillis());
         long left = freshness.ttlSeconds(now);
@@ -407,8 +423,7 @@ public record Diagnosis(
                 left >= 0
                         ? "It is fresh for another " + duration(left * 1_000) + "."
                         : error == null
-                                ? "The cached copy has expired; the next request revalidates it"
-                                        + " with the origin."
+                                ? describeExpired(copy, now)
                                 : "The cached copy has expired but is still being served because"
                                         + " the origin is failing: "
                                         + error.detail()

@@ -2,6 +2,8 @@ package io.neurocache.neurod.staleness;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.neurocache.edge.http.Fields;
+import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.model.coherence.Purge;
 import io.neurocache.edge.model.config.Route;
 import io.neurocache.edge.model.config.Routes;
@@ -12,6 +14,7 @@ import io.neurocache.edge.testing.EdgeRig;
 import io.neurocache.edge.testing.FakeCluster;
 import io.neurocache.edge.testing.FakeOrigin;
 import io.neurocache.edge.testing.VirtualEdge;
+import io.neurocache.neurod.admin.Diagnosis;
 import io.neurocache.neurod.common.config.OriginsFile;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -199,6 +202,23 @@ class PresetPagesTest {
         rig.cluster().loseLease(Duration.ofMinutes(5).toNanos());
 
         assertThat(visit() + " " + visit()).isEqualTo("old new");
+    }
+
+    @Test
+    void explainSaysWhetherVisitorsGetTheStalePage() throws Exception {
+        headers = LINKED + "\r\nAge: 7200";
+        start(WORDPRESS);
+        assertThat(explanation()).contains("visitors get it while it is refreshed");
+
+        toNode = refusal("503");
+        visit();
+
+        assertThat(explanation()).doesNotContain("visitors get it");
+    }
+
+    private String explanation() {
+        var request = new RequestHead("GET", "http", "", "/", Fields.EMPTY);
+        return Diagnosis.of(rig.edge().explain(KEY, request), rig.now().toEpochMilli()).text();
     }
 
     @Test

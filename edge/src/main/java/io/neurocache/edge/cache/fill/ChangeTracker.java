@@ -146,7 +146,9 @@ public final class ChangeTracker {
     private Decision decide(
             Route route, String key, ObjectRef object, long ageMillis, long client) {
         if (!route.usesAutoStale(object.head().freshness().source())) {
-            return Decision.OFF;
+            return object.head().freshness().isPresetPage() && unchecked.isClosed(object)
+                    ? Decision.UNCONFIRMED
+                    : Decision.OFF;
         }
         if (!isEligible(key, object.head())) {
             return Decision.FORBIDDEN;
