@@ -17,6 +17,7 @@ test("the rows of the account add up to what the origins received", () => {
     const predict = {
         received: 100,
         received_for_visitors: 70,
+        received_for_polls: 2,
         spent: { refresh: 20, auto: 4 },
         waits_avoided: { refresh: 11, auto: 5 },
         waits_caused: { refresh: 1 },
@@ -31,7 +32,8 @@ test("the rows of the account add up to what the origins received", () => {
         ["Refresh", 20, 40],
         ["Stale (auto)", 10, 8],
         ["Visitors", null, 140],
-        ["Other", null, 12],
+        ["Polls", null, 4],
+        ["Other", null, 8],
     ]);
     expect(gainsPerMinute(counters({ predict }, CHARTED))).toEqual([15 * 60, 24 * 60]);
     expect(accountOf([null])).toBeNull();

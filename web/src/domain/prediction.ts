@@ -105,6 +105,7 @@ export function accountOf(all: readonly (Metrics | null)[]): Account | null {
     }));
     const spent = rows.reduce((before, row) => before + row.requests, 0);
     const visitors = sum("received_for_visitors");
+    const polls = sum("received_for_polls");
     return {
         rows: [
             ...rows,
@@ -115,10 +116,16 @@ export function accountOf(all: readonly (Metrics | null)[]): Account | null {
                 requests: visitors,
             },
             {
+                name: "Polls",
+                meaning: "Requests that look for scheduled posts, deployments and other changes.",
+                waits: null,
+                requests: polls,
+            },
+            {
                 name: "Other",
                 meaning: "Health checks, other checks and manual prefetches.",
                 waits: null,
-                requests: received - visitors - spent,
+                requests: received - visitors - polls - spent,
             },
         ],
         waits: rows.reduce((before, row) => before + row.waits, 0),

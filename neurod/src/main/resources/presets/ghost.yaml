@@ -19,6 +19,9 @@ routes:
   # Anyone can replace a page's logo and description with this header, which Ghost omits from Vary.
   - { header: X-Ghost-Preview, cache: off }
 
+# Ghost keeps the sitemap in memory, and dates it anew after every change to the site.
+purge-on-build: { path: /sitemap.xml, response-header: ETag, then: expire }
+
 # Ghost announces every edit as a change to the whole site, but only a theme or a setting affects the
 # files. A private site protects them, for example.
 purge-after:

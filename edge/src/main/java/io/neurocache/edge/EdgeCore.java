@@ -17,6 +17,7 @@ import io.neurocache.edge.cache.fill.StaleRules;
 import io.neurocache.edge.cache.prefetch.ReadAhead;
 import io.neurocache.edge.cache.prefetch.Refresher;
 import io.neurocache.edge.cache.purging.BuildWatcher;
+import io.neurocache.edge.cache.purging.ContentWatcher;
 import io.neurocache.edge.cache.purging.Invalidator;
 import io.neurocache.edge.cache.purging.WritePurges;
 import io.neurocache.edge.cache.request.CacheRequest;
@@ -129,6 +130,7 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
     private final ReadAhead readAhead;
     private final Auditor auditor;
     private final BuildWatcher builds;
+    private final ContentWatcher contents;
     private final ObjectApi objectApi;
     private final RefusedPurges refusedPurges;
     private final OriginRefusals originRefusals;
@@ -301,7 +303,18 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
         builds =
                 new BuildWatcher(
                         cluster, invalidator, upstreams, outside.loops(), inspections, buildFile);
-        upstreams.observeFetches(builds::observe);
+        Path pollFile = Path.of(storage.slab().home() + ".polls");
+        contents =
+                new ContentWatcher(
+                        context,
+                        routes::get,
+                        invalidator,
+                        upstreams,
+                        outside.loops(),
+                        inspections,
+                        pollFile);
+        upstreams.observeFetches(
+                (fetch, next) -> builds.observe(fetch, contents.observe(fetch, next)));
         refusedPurges = new RefusedPurges(objects.clock()::nanoTime);
         objectApi =
                 new ObjectApi(
@@ -374,8 +387,9 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
      */
     @Override
     public int apply(long index, Purge purge) {
-
-        return objects.apply(index, keyRules.asStored(purge));
+        int found = objects.apply(index, keyRules.asStored(purge));
+        contents.applied(purge);
+        return found;
     }
 
     /** Replaces the routes for new requests. */
@@ -399,6 +413,7 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
         originRefusals.clear();
         upstreams.origins().configure(next.originGroups());
         builds.watch(next);
+        contents.routesReplaced();
     }
 
     /**

@@ -571,6 +571,7 @@ class NodeCommandsIT {
                 "model":"rate","model_problem":"no library","policy":"ppo",
                 "waits_avoided":{"refresh":11,"auto":5},"waits_caused":{"refresh":1},
                 "spent":{"refresh":20,"auto":4},"received":100,"received_for_visitors":70,
+                "received_for_polls":2,
                 "forecasts_checked":{"0-20":0,"20-40":10},"forecasts_expected":{"20-40":2.5},
                 "forecasts_visited":{"20-40":3},"policy_updates":7,
                 "policy_hit_ratio":0.861,"policy_hit_ratio_lru":0.8}}
@@ -584,7 +585,8 @@ class NodeCommandsIT {
                 refresh     10             20
                 auto        5              4
                 (visitors)  -              70
-                (other)     -              6
+                (polls)     -              2
+                (other)     -              4
                 total       15             100
 
                 Forecasts of a visit, compared with what happened:

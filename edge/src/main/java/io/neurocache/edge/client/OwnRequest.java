@@ -64,7 +64,7 @@ public record OwnRequest(Purpose purpose, List<String> varied, boolean isForApi)
             // Origins and peers recognize prefetches by this header (Fetch Standard, §2.2).
             fields.add("Sec-Purpose", "prefetch");
         }
-        if (purpose == Purpose.BUILD_CHECK || purpose == Purpose.RECOGNITION) {
+        if (purpose.isPoll() || purpose == Purpose.RECOGNITION) {
             fields.add(AcceptEncoding.NAME, AcceptEncoding.UNENCODED);
         }
         return fields.build();
@@ -72,7 +72,8 @@ public record OwnRequest(Purpose purpose, List<String> varied, boolean isForApi)
 
     private static String userAgent(Purpose purpose) {
         return switch (purpose) {
-            case REPLACEMENT, REVALIDATION, AUTO_REVALIDATION, SLICE, RECOGNITION -> USER_AGENT;
+            case REPLACEMENT, REVALIDATION, AUTO_REVALIDATION, SLICE, POLL, RECOGNITION ->
+                    USER_AGENT;
             case PREFETCH, REFRESH, PAGE_FILES, REFILL, READ_AHEAD -> USER_AGENT;
             case CHECK -> BROWSER_USER_AGENT;
             case BUILD_CHECK -> "NeuroCache build check";

@@ -33,6 +33,8 @@ public enum Purpose {
     CHECK,
     /** The node looks for a new build of the application. */
     BUILD_CHECK,
+    /** The node looks for changes to the content that did not pass through it. */
+    POLL,
     /** The node finds out which application a site runs. */
     RECOGNITION,
     /** The node finds out whether a server is healthy. */
@@ -69,6 +71,11 @@ public enum Purpose {
         };
     }
 
+    /** Returns whether the request is sent at intervals to find out whether a site has changed. */
+    public boolean isPoll() {
+        return this == BUILD_CHECK || this == POLL;
+    }
+
     /** Returns the name that metrics and the documentation use. */
     public String label() {
         return Tokens.lower(name()).replace('_', '-');
@@ -77,7 +84,7 @@ public enum Purpose {
     /** Returns how {@code max-requests} applies to requests with this purpose. */
     public Limit limit() {
         return switch (this) {
-            case VISITOR, REPLACEMENT, REVALIDATION, AUTO_REVALIDATION, SLICE, BUILD_CHECK ->
+            case VISITOR, REPLACEMENT, REVALIDATION, AUTO_REVALIDATION, SLICE, BUILD_CHECK, POLL ->
                     Limit.COUNTS;
             case PREFETCH, REFRESH, PAGE_FILES, REFILL, READ_AHEAD -> Limit.COUNTS;
             case CHECK, RECOGNITION -> Limit.YIELDS;
@@ -91,6 +98,6 @@ public enum Purpose {
      * visitors.
      */
     public boolean isOptional() {
-        return isPrefetch() || this == CHECK || this == BUILD_CHECK || this == RECOGNITION;
+        return isPrefetch() || this == CHECK || isPoll() || this == RECOGNITION;
     }
 }

@@ -69,11 +69,13 @@ public final class PredictStatusCommand implements Action {
         @JsonProperty final Map<String, Checked> forecasts = new LinkedHashMap<>();
         @JsonProperty long received;
         @JsonProperty long receivedForVisitors;
+        @JsonProperty long receivedForPolls;
         @JsonProperty long copiedBytes;
 
         void add(JsonNode predict) {
             received += predict.path("received").asLong();
             receivedForVisitors += predict.path("received_for_visitors").asLong();
+            receivedForPolls += predict.path("received_for_polls").asLong();
             copiedBytes += predict.path("copied_bytes").asLong();
             for (var each : predict.path("waits_avoided").properties()) {
                 String name = each.getKey();
@@ -101,7 +103,9 @@ public final class PredictStatusCommand implements Action {
             mechanisms.forEach((name, gain) ->
                     rows.add(List.of(name, gain.waitsAvoided, gain.originRequests)));
             rows.add(List.of("(visitors)", "-", receivedForVisitors));
-            rows.add(List.of("(other)", "-", received - receivedForVisitors - all.originRequests));
+            rows.add(List.of("(polls)", "-", receivedForPolls));
+            long other = received - receivedForVisitors - receivedForPolls - all.originRequests;
+            rows.add(List.of("(other)", "-", other));
             rows.add(List.of("total", all.waitsAvoided, received));
             return rows;
         }

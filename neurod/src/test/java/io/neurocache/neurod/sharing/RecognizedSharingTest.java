@@ -61,7 +61,10 @@ class RecognizedSharingTest {
     /** Admits the office and, like many real allow lists, any address that is not public. */
     private void respond(Conversation.Request request, Conversation with) throws IOException {
         String chain = String.valueOf(request.field("X-Forwarded-For"));
-        addresses.add(chain.split(",", 2)[0]);
+        // The preset's polls are not requests for a page.
+        if (!request.target().matches(".*(feed|rest_route).*")) {
+            addresses.add(chain.split(",", 2)[0]);
+        }
         boolean isAdmitted =
                 refusal == 0
                         || chain.startsWith(OFFICE)

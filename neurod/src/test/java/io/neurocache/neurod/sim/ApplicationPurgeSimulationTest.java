@@ -21,6 +21,7 @@ class ApplicationPurgeSimulationTest {
     private static final List<Integer> IDS = List.of(1, 2, 3);
     private static final String BLOG = "blog.example.com";
     private static final String APP = "app.example.com";
+    private static final String NEWS = "news.example.com";
     private static final String SITES =
             """
             sites:
@@ -32,6 +33,9 @@ class ApplicationPurgeSimulationTest {
               app.example.com:
                 origin: http://localhost:1
                 purge-on-build: { path: /0, response-header: X-Build }
+              news.example.com:
+                origin: http://localhost:1
+                purge-on-build: { path: /0, response-header: X-Build, every: 10s, then: expire }
             """;
 
     @TempDir Path folder;
@@ -135,6 +139,29 @@ class ApplicationPurgeSimulationTest {
                 });
     }
 
+    @SeededTest
+    @Tag("long")
+    void theNodesShareOneExpirationForAChangeThatAPollFinds(Seeds seeds) {
+        simulate(
+                seeds,
+                () -> {
+                    assertThat(pages(NEWS, IDS)).containsOnly("version 0");
+                    cluster.runFor(2);
+                    build++;
+                    version++;
+                    for (int i = 0; i < 12 && pages(NEWS, IDS).contains("version 0"); i++) {
+                        cluster.runFor(1);
+                    }
+                    cluster.runFor(1);
+                    assertThat(pages(NEWS, IDS)).containsOnly("version 1");
+
+                    // A second expiration would reveal this version.
+                    version++;
+                    cluster.runFor(15);
+                    assertThat(pages(NEWS, IDS)).containsOnly("version 1");
+                });
+    }
+
     private void simulate(Seeds seeds, Runnable script) {
         seeds.forEach(
                 1,
@@ -166,6 +193,9 @@ class ApplicationPurgeSimulationTest {
             return new Origin.Response(new ResponseHead(500, Fields.EMPTY), "down");
         }
         Fields.Builder fields = Fields.builder().add("X-Build", "b" + build);
+        if (request.authority().equals(NEWS) && request.target().startsWith("/page/")) {
+            fields.add("Content-Type", "text/html");
+        }
         switch (request.target()) {
             case "/group/0" -> fields.add("Cache-Group-Invalidation", "\"posts\"");
             case "/ghost/0" -> fields.add("X-Cache-Invalidate", "/*");

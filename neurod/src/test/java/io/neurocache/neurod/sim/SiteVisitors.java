@@ -147,6 +147,10 @@ final class SiteVisitors {
             // The presets poll the application for changes, and buyers place orders.
             return new Origin.Response(new ResponseHead(200, Fields.EMPTY), "home");
         }
+        if (request.target().equals("/feed/")) {
+            // The preset for WordPress polls the feed to check for new content.
+            return new Origin.Response(new ResponseHead(200, Fields.of("ETag", "\"1\"")), "feed");
+        }
         Page page = application.page(Traffic.number(request.target()));
         rules.arrived(page, request);
         OptionalInt refusal = simulation.isCalm() ? OptionalInt.empty() : firewall.inspect(request);

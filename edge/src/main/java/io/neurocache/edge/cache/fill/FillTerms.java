@@ -95,6 +95,7 @@ public record FillTerms(
                     SLICE,
                     CHECK,
                     BUILD_CHECK,
+                    POLL,
                     RECOGNITION,
                     HEALTH ->
                     Joining.SHARES;

@@ -2,21 +2,15 @@ package io.neurocache.edge.cache.purging;
 
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
-import io.neurocache.base.AtomicFiles;
-import io.neurocache.edge.cache.upstream.OriginProbe;
+import io.neurocache.edge.cache.upstream.FetchRequest;
 import io.neurocache.edge.cache.upstream.SamplingListener;
 import io.neurocache.edge.cache.upstream.UpstreamSelector;
 import io.neurocache.edge.client.OriginListener;
-import io.neurocache.edge.client.OwnRequest;
 import io.neurocache.edge.client.Purpose;
-import io.neurocache.edge.http.Fields;
-import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.ResponseHead;
 import io.neurocache.edge.http.Tokens;
 import io.neurocache.edge.http.UrlText;
 import io.neurocache.edge.http.address.OriginAddress;
-import io.neurocache.edge.http.rules.AbsoluteUrl;
-import io.neurocache.edge.http.rules.CacheKey;
 import io.neurocache.edge.model.coherence.ActivePurges;
 import io.neurocache.edge.model.coherence.Cluster;
 import io.neurocache.edge.model.coherence.NameHashes;
@@ -28,18 +22,14 @@ import io.neurocache.edge.model.config.Routes;
 import io.neurocache.edge.model.config.Site;
 import io.neurocache.edge.model.environment.Worker;
 import io.neurocache.edge.model.insight.OriginSample;
-import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -48,8 +38,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Purges an application's pages when a new build is deployed, as configured by {@code
- * purge-on-build}. The watcher polls the origin, because a fully cached site sends no other
- * requests there. {@link BuildHistory} decides when to purge.
+ * purge-on-build} with {@code then: purge}. The watcher polls the origin, because a fully cached
+ * site sends no other requests there. {@link BuildHistory} decides when to purge.
  *
  * <p>Every node polls, so that no node depends on another, but a node skips its purge if a peer has
  * just made the same purge. The current builds are saved in a file, because the cache survives a
@@ -64,19 +54,6 @@ import org.slf4j.LoggerFactory;
 public final class BuildWatcher {
     private static final Logger LOG = LoggerFactory.getLogger(BuildWatcher.class);
 
-    /**
-     * The delay before an unknown build is checked again. It exceeds one second, so that a
-     * timestamp in the response is not mistaken for a build ID.
-     */
-    private static final Duration CONFIRMATION_DELAY = Duration.ofMillis(1100);
-
-    /**
-     * Controls how polling slows down in large clusters: the time between checks grows by one
-     * configured interval for every {@value} peers. This keeps the load on the origin roughly
-     * constant as the cluster grows.
-     */
-    private static final int NODES_PER_INTERVAL = 10;
-
     /** The longest time between the first response from an application and the first check. */
     private static final Duration FIRST_CHECK_DELAY = Duration.ofSeconds(5);
 
@@ -84,18 +61,14 @@ public final class BuildWatcher {
     private static final String UNKNOWN_BUILD = "unknown";
 
     private static final int FAILURES_BEFORE_WARNING = 12;
-    private static final int MAX_BODY_BYTES = 4 << 20;
-    private static final int MAX_REDIRECTS = 3;
-    private static final Fields HEADERS = OwnRequest.fields(Purpose.BUILD_CHECK, "/");
 
     private final Cluster cluster;
     private final Invalidator invalidator;
     private final UpstreamSelector upstreams;
     private final EventLoopGroup loops;
     private final Worker worker;
-    private final Path file;
     private final Map<String, Watch> watches = new HashMap<>();
-    private final Map<String, String> savedBuilds = new TreeMap<>();
+    private final SavedVersions savedBuilds;
     private volatile boolean isUsed;
 
     /** The build tags of the applications from which this node has fetched a response. */
@@ -121,17 +94,7 @@ public final class BuildWatcher {
         this.upstreams = upstreams;
         this.loops = loops;
         this.worker = worker;
-        this.file = file;
-        try {
-            if (Files.exists(file)) {
-                Files.readAllLines(file).stream()
-                        .map(line -> line.split(" ", 2))
-                        .filter(words -> words.length == 2)
-                        .forEach(words -> savedBuilds.put(words[1], words[0]));
-            }
-        } catch (IOException e) {
-            warnAboutFile("read", e);
-        }
+        this.savedBuilds = new SavedVersions(file);
     }
 
     /** Watches the applications of the given routes, and stops watching all others. */
@@ -142,7 +105,7 @@ public final class BuildWatcher {
             BuildMarker marker = route.find(RouteKey.PURGE_ON_BUILD);
             String tag = route.buildTag();
             if (marker != null && tag != null && listed.rule().has(RouteKey.PURGE_ON_BUILD)) {
-                String url = baseUrl(routes, listed) + marker.path();
+                String url = baseUrl(routes, listed) + marker.paths().getFirst();
                 applications.putIfAbsent(
                         tag + " " + route.origins() + " " + UrlText.of(url),
                         new Application(route, marker, tag, url));
@@ -157,19 +120,20 @@ public final class BuildWatcher {
     }
 
     /**
-     * Returns the listener for a fetch through the given route, which passes the response on to
-     * {@code next}. If it is the application's first response, it also starts the checks.
+     * Returns the listener for a fetch, which passes the response on to {@code next}. If it is the
+     * application's first response, it also starts the checks.
      */
-    public OriginListener observe(Route route, OriginListener next) {
-        String tag = route.buildTag();
-        if (tag == null || fetchedTags.contains(tag)) {
+    public OriginListener observe(FetchRequest fetch, OriginListener next) {
+        Route route = fetch.route();
+        String tag = route == null ? null : route.buildTag();
+        if (route == null || tag == null || fetchedTags.contains(tag)) {
             return next;
         }
         return new SamplingListener(
                 route.originGroup(),
                 (_, head) -> fetchedTags.add(tag) ? firstResponse(tag, head) : null,
                 next,
-                MAX_BODY_BYTES);
+                Poller.MAX_BODY_BYTES);
     }
 
     private @Nullable Consumer<OriginSample> firstResponse(String tag, ResponseHead head) {
@@ -228,33 +192,20 @@ public final class BuildWatcher {
      * likely to identify the build.
      */
     private boolean canWaitForFirstResponse(Application application) {
-        return application.marker.path().equals("/")
+        return application.marker.paths().equals(List.of("/"))
                 && upstreams.peerCount() == 0
                 && !fetchedTags.contains(application.tag)
-                && savedBuilds.keySet().stream()
+                && savedBuilds.names().stream()
                         .noneMatch(name -> name.startsWith(application.tag + " "));
     }
 
     private void save(String name, String build) {
         savedBuilds.put(name, build);
-        if (savedBuilds.size() > Routes.MAX_ROUTES) {
-            savedBuilds.keySet().retainAll(watches.keySet());
+        if (savedBuilds.names().size() > Routes.MAX_ROUTES) {
+            savedBuilds.names().stream()
+                    .filter(each -> !watches.containsKey(each))
+                    .forEach(savedBuilds::remove);
         }
-        StringBuilder text = new StringBuilder();
-        savedBuilds.forEach((key, value) -> text.append(value + " " + key + "\n"));
-        try {
-            AtomicFiles.writePublic(file, text.toString().getBytes(StandardCharsets.UTF_8));
-        } catch (IOException e) {
-            warnAboutFile("write", e);
-        }
-    }
-
-    private void warnAboutFile(String action, IOException e) {
-        LOG.warn(
-                "cannot {} {}: {}; if you deploy a site while this node is down, purge it manually",
-                action,
-                file,
-                e.getMessage());
     }
 
     /** The periodic check of one application. */
@@ -262,6 +213,10 @@ public final class BuildWatcher {
         private final String name;
         private final BuildHistory history;
         private final EventLoop loop = loops.next();
+
+        /** Follows all redirects, because a home page often redirects to a localized version. */
+        private final Poller poller =
+                new Poller(upstreams, loop, worker, Purpose.BUILD_CHECK, _ -> false);
 
         /**
          * Slows the checks down if new builds keep appearing, because visitors may be able to
@@ -331,57 +286,22 @@ public final class BuildWatcher {
             if (!equals(watches.get(name))) {
                 return;
             }
-            String url = application.url;
-            send(
-                    new RequestHead(
-                            "GET",
-                            CacheKey.scheme(url),
-                            CacheKey.authority(url),
-                            CacheKey.target(url),
-                            HEADERS),
-                    MAX_REDIRECTS);
-        }
-
-        private void send(RequestHead request, int redirectsLeft) {
-            Consumer<Optional<OriginSample>> done =
-                    result ->
-                            result.ifPresentOrElse(
-                                    sample -> received(request, sample, redirectsLeft),
-                                    () -> checked(null));
-            try {
-                var _ =
-                        OriginProbe.send(
-                                        upstreams,
-                                        loop,
-                                        application.route,
-                                        request,
-                                        Purpose.BUILD_CHECK,
-                                        MAX_BODY_BYTES)
-                                .thenAccept(result -> worker.execute(() -> done.accept(result)));
-            } catch (RejectedExecutionException closed) {
-                LOG.debug("skipped a build check because the edge has been closed");
-            }
+            poller.send(
+                    application.route,
+                    application.url,
+                    response -> response.ifPresentOrElse(this::received, () -> checked(null)));
         }
 
         /**
-         * Examines a response. Redirects are followed because a home page often redirects to a
-         * localized version, and status 404 is accepted because an application without a home page
+         * Examines a response. Status 404 is accepted because an application without a home page
          * reveals its build on its error page.
          */
-        private void received(RequestHead request, OriginSample sample, int redirectsLeft) {
+        private void received(OriginSample sample) {
             // On a fully cached site, nothing else would reveal that the application was replaced.
             upstreams.offerSample(application.route.originGroup(), sample);
             int status = sample.head().status();
-            Fields fields = sample.head().fields();
-            AbsoluteUrl url = AbsoluteUrl.of(request);
-            AbsoluteUrl next = url.redirectedBy(sample.head());
-            if (next != null && next.host().equals(url.host()) && redirectsLeft > 0) {
-                send(
-                        new RequestHead(
-                                "GET", next.scheme(), next.authority(), next.target(), HEADERS),
-                        redirectsLeft - 1);
-            } else if (status == 200 || status == 404) {
-                checked(application.marker.buildOf(fields, sample.body()));
+            if (status == 200 || status == 404) {
+                checked(application.marker.buildOf(sample.head().fields(), sample.body()));
             } else {
                 checked(null);
             }
@@ -406,9 +326,8 @@ public final class BuildWatcher {
             }
             followPurge();
             isConfirming = isUnconfirmed && !isConfirming;
-            int factor = 1 + upstreams.peerCount() / NODES_PER_INTERVAL;
-            Duration interval = application.marker.interval().multipliedBy(factor);
-            Duration delay = isConfirming ? CONFIRMATION_DELAY : interval;
+            Duration interval = poller.inCluster(application.marker.interval());
+            Duration delay = isConfirming ? Poller.CONFIRMATION_DELAY : interval;
             var _ = worker.schedule(this::check, Math.max(delay.toNanos(), backoffNanos));
         }
 

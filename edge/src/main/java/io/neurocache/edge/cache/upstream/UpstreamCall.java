@@ -54,7 +54,7 @@ public final class UpstreamCall extends ForwardingCall {
                 new DigestVerifier(
                         request.toOrigin().method(),
                         request.key(),
-                        selector.observed(request.route(), whole));
+                        selector.observed(request, whole));
     }
 
     /** Returns how much of the object the response contains, once its headers have arrived. */

@@ -95,7 +95,8 @@ public final class UpstreamSelector {
 
     volatile OriginSample.Selector samples = (_, _) -> null;
 
-    private volatile BiFunction<Route, OriginListener, OriginListener> observer = (_, next) -> next;
+    private volatile BiFunction<FetchRequest, OriginListener, OriginListener> observer =
+            (_, next) -> next;
 
     private volatile ToIntFunction<String> sitePortOf = _ -> 0;
     private volatile IntConsumer onSitePort = _ -> {};
@@ -135,13 +136,13 @@ public final class UpstreamSelector {
     }
 
     /** Sets the function that can wrap the listener of each fetch in order to see the response. */
-    public void observeFetches(BiFunction<Route, OriginListener, OriginListener> wrapper) {
+    public void observeFetches(BiFunction<FetchRequest, OriginListener, OriginListener> wrapper) {
         observer = wrapper;
     }
 
-    /** Wraps the listener of a fetch. The route is null if none matches the key. */
-    OriginListener observed(@Nullable Route route, OriginListener listener) {
-        return route == null ? listener : observer.apply(route, listener);
+    /** Wraps the listener of a fetch. */
+    OriginListener observed(FetchRequest fetch, OriginListener listener) {
+        return observer.apply(fetch, listener);
     }
 
     /** Returns a listener that submits a forwarded response for sampling and passes it on. */

@@ -15,33 +15,54 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The value of {@code purge-on-build}, which specifies how to find out which build of an
- * application is running.
+ * application is running, or which version its content has.
  *
- * @param path the path and query of the page to request
+ * @param paths the path and query to request, followed by any alternatives
  * @param headers the names of the response headers that identify the build
  * @param body the regular expressions whose matches in the response body identify the build
  * @param interval the time between two checks
+ * @param effect what happens to the cached responses after a change
  */
 public record BuildMarker(
-        String path, List<String> headers, List<Pattern> body, Duration interval) {
+        List<String> paths,
+        List<String> headers,
+        List<Pattern> body,
+        Duration interval,
+        Effect effect) {
     private static final String HEADER = "response-header";
     private static final String BODY = "body";
     private static final int MAX_ENTRIES = 8;
-    private static final Duration DEFAULT_INTERVAL = Duration.ofSeconds(5);
+
+    /** What a change does to the cached responses. */
+    public enum Effect {
+        /** Removes the pages and files, as a new build requires. */
+        PURGE,
+        /** Expires the pages as an edit does, and leaves the files alone. */
+        EXPIRE
+    }
 
     static @Nullable BuildMarker read(Mapping from, String key) {
-        Mapping nested = from.mapping(key, List.of("path", HEADER, BODY, "every"));
+        Mapping nested = from.mapping(key, List.of("path", HEADER, BODY, "every", "then"));
         if (nested == null) {
             return null;
         }
         if (!nested.names().contains(HEADER) && !nested.names().contains(BODY)) {
             from.addAtValue(key, "\"" + key + "\" requires \"response-header\" or \"body\"");
         }
+        Effect effect = nested.string("then", Units.choices(Effect.class), Effect.PURGE);
+        List<String> paths = nested.list("path", MAX_ENTRIES, RouteKey::healthPath);
+        if (effect == Effect.PURGE && paths.size() > 1) {
+            nested.addAtValue("path", "a list of paths requires \"then: expire\"");
+        } else if (effect == Effect.EXPIRE && !nested.names().contains("path")) {
+            from.addAtValue(key, "\"then: expire\" requires a \"path\", such as that of a feed");
+        }
+        Duration usual = effect == Effect.PURGE ? Duration.ofSeconds(5) : Duration.ofMinutes(5);
         return new BuildMarker(
-                nested.string("path", RouteKey::healthPath, "/"),
+                paths.isEmpty() ? List.of("/") : paths,
                 nested.list(HEADER, MAX_ENTRIES, BuildMarker::headerName),
                 nested.list(BODY, MAX_ENTRIES, BuildMarker::expression),
-                nested.string("every", Units.durations("2s", "1d"), DEFAULT_INTERVAL));
+                nested.string("every", Units.durations("2s", "1d"), usual),
+                effect);
     }
 
     private static String headerName(String text) {
@@ -73,6 +94,6 @@ public record BuildMarker(
 
     @Override
     public String toString() {
-        return UrlText.of(path) + " every " + Units.formatDuration(interval);
+        return UrlText.of(paths.getFirst()) + " every " + Units.formatDuration(interval);
     }
 }

@@ -431,15 +431,25 @@ public final class Route {
 
     /**
      * Returns the implicit tag that is purged when the application's build changes, or null if this
-     * route does not use {@code purge-on-build}. The tag is part of the {@link #identity}, so
+     * route is not purged after a deployment. The tag is part of the {@link #identity}, so
      * responses that were stored without it are not served.
      */
     public @Nullable String buildTag() {
-        if (find(RouteKey.PURGE_ON_BUILD) == null || origins.isEmpty()) {
+        if (markerFor(BuildMarker.Effect.PURGE) == null) {
             return null;
         }
         String tag = "neurocache-build:" + site;
         return tag.substring(0, Math.min(tag.length(), CacheTag.MAX_TAG_CHARS));
+    }
+
+    /** Returns what to poll for changes that expire the pages, or null if nothing is polled. */
+    public @Nullable BuildMarker contentMarker() {
+        return markerFor(BuildMarker.Effect.EXPIRE);
+    }
+
+    private @Nullable BuildMarker markerFor(BuildMarker.Effect effect) {
+        BuildMarker marker = find(RouteKey.PURGE_ON_BUILD);
+        return marker == null || marker.effect() != effect || origins.isEmpty() ? null : marker;
     }
 
     /** Returns the implicit tags of the site's wildcard hosts, which cannot be purged by prefix. */

@@ -364,6 +364,10 @@ final class Metrics {
                 "Requests that reached an origin with the purpose visitor, replacement or slice.",
                 s -> s.received(FOR_VISITORS::contains));
         predict.json(
+                "received_for_polls",
+                "Requests that reached an origin with the purpose poll or build-check.",
+                s -> s.received(Purpose::isPoll));
+        predict.json(
                 "spent{mechanism}",
                 "Requests that reached an origin because of each mechanism.",
                 s -> Sample.byName(Mechanism.values(), s::spentBy));
