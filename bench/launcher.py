@@ -168,8 +168,9 @@ class Clock(ExitStack):
         if not library:
             raise Failure("libfaketime is not installed")
         self.file = Path(self.enter_context(tempfile.TemporaryDirectory()), "clock")
+        # Without the monotonic fix, the timed waits of a JVM's threads would never time out.
         self.env = {"LD_PRELOAD": str(library), "FAKETIME_TIMESTAMP_FILE": str(self.file), "FAKETIME_NO_CACHE": "1",
-                    "FAKETIME_FORCE_MONOTONIC_FIX": "0", "NO_FAKE_STAT": "1"}
+                    "FAKETIME_FORCE_MONOTONIC_FIX": "1", "NO_FAKE_STAT": "1"}
         self.skipped_seconds = 0
         self.skip(0)
 
