@@ -11,6 +11,7 @@ import {
     mostPrefetched,
     savedShares,
     warmingByOrigin,
+    warmPagesOf,
 } from "./prediction";
 
 test("the rows of the account add up to what the origins received", () => {
@@ -68,6 +69,19 @@ test("the budget of an origin is used by all nodes together", () => {
         ["b.example", 0.25],
         ["a.example", null],
     ]);
+});
+
+test("nodes add up their renders, but not the pages that they have in common", () => {
+    const node = (pages: number, warm: number) => ({
+        predict: { pages, pages_warm: warm, page_prefetches: 10, page_renders_plain: 30 },
+    });
+    expect(warmPagesOf([node(40, 39), null, node(50, 30)])).toMatchObject({
+        known: 50,
+        warm: 30,
+        prefetches: 20,
+        plainRenders: 60,
+    });
+    expect(warmPagesOf([node(0, 0), null])).toBeNull();
 });
 
 test("prefetched objects are weighted by sampling", () => {

@@ -44,6 +44,37 @@ export function warmingByOrigin(all: readonly (Metrics | null)[]): [string, Warm
         .sort(([, a], [, b]) => b.originRequestsWithout - a.originRequestsWithout);
 }
 
+/** The pages that are kept warm, and the renders that this has cost since the nodes started. */
+export interface WarmPages {
+    known: number;
+    warm: number;
+    waitsAvoided: number;
+    prefetches: number;
+    renders: number;
+    /** The renders that a plain ten-minute cache would have caused. */
+    plainRenders: number;
+}
+
+/**
+ * Adds up the nodes' figures on warm pages, or returns null if no node knows such a page. The nodes
+ * mostly hold the same pages, so the numbers of pages are those of the node that knows the most.
+ */
+export function warmPagesOf(all: readonly (Metrics | null)[]): WarmPages | null {
+    const knownTo = (node: Metrics | null) => total([node], "predict.pages") ?? 0;
+    const known = Math.max(0, ...all.map(knownTo));
+    if (known === 0) return null;
+    const sum = (name: string) => total(all, `predict.page_${name}`) ?? 0;
+    return {
+        known,
+        warm:
+            total([all.find((node) => knownTo(node) === known) ?? null], "predict.pages_warm") ?? 0,
+        waitsAvoided: sum("waits_avoided"),
+        prefetches: sum("prefetches"),
+        renders: sum("renders"),
+        plainRenders: sum("renders_plain"),
+    };
+}
+
 export interface Prefetched {
     key: string;
     times: number;

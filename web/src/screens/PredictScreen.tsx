@@ -17,7 +17,9 @@ import {
     rateOf,
     savedShares,
     type Warming,
+    type WarmPages,
     warmingByOrigin,
+    warmPagesOf,
 } from "../domain/prediction";
 import { shortOrigin } from "../domain/routes";
 import { useEvents, useView } from "../store/hooks";
@@ -46,6 +48,7 @@ export function PredictScreen() {
     const budgets = metrics.map((each) => metric(each, "predict.budget")).filter((b) => b !== null);
     const budget = budgets.length === 0 ? null : Math.max(...budgets);
     const account = accountOf(metrics);
+    const warmPages = warmPagesOf(metrics);
     if (historyStepMs !== null) {
         return (
             <h1 className="panel state">
@@ -57,6 +60,7 @@ export function PredictScreen() {
     return (
         <>
             <h1 className="visually-hidden">Prediction</h1>
+            {warmPages === null ? null : <Warm pages={warmPages} />}
             <div className="saved">
                 <p className="figure" data-testid="saved">
                     {count(account?.waits ?? null)}{" "}
@@ -127,6 +131,27 @@ export function PredictScreen() {
                 </div>
             </div>
         </>
+    );
+}
+
+function Warm({ pages }: { pages: WarmPages }) {
+    return (
+        <div className="saved" data-testid="warm-pages">
+            <p className="figure">
+                {count(pages.warm)} <span>of {counted(pages.known, "page")} warm</span>
+            </p>
+            <div>
+                <p>
+                    Visitors get a warm page without waiting for the application. Since the nodes
+                    started, keeping pages warm has cost {counted(pages.prefetches, "render")} and
+                    avoided {counted(pages.waitsAvoided, "wait")}.
+                </p>
+                <p>
+                    In all, these pages took {counted(pages.renders, "render")}. Behind a plain
+                    ten-minute cache, they would have taken {count(pages.plainRenders)}.
+                </p>
+            </div>
+        </div>
     );
 }
 

@@ -612,6 +612,24 @@ class NodeCommandsIT {
     }
 
     @Test
+    void predictionStatusBeginsWithTheWarmPages() {
+        pages.put(
+                "/metrics.json",
+                """
+                {"predict":{"budget":0.25,"pages":480,"pages_warm":390,"page_waits_avoided":120,
+                "page_prefetches":2100,"page_renders":4000,"page_renders_plain":4050}}
+                """);
+        assertEquals(0, run("predict", "status"), err::toString);
+        assertThat(out.toString(UTF_8))
+                .startsWith(
+                        """
+                        Warm pages, and their renders beside those of a ten-minute cache:
+                        WARM  KNOWN  WAITS_AVOIDED  PREFETCHES  RENDERS  TEN_MINUTES
+                        390   480    120            2100        4000     4050
+                        """);
+    }
+
+    @Test
     void prefetchingIsSwitchedForTheWholeCluster() {
         assertEquals(0, run("predict", "off"), err::toString);
         KvRequest.Put put = (KvRequest.Put) raft.requests().getLast();

@@ -39,6 +39,7 @@ import io.neurocache.neurod.monitoring.health.InternalErrors;
 import io.neurocache.neurod.monitoring.metrics.NodeMetrics;
 import io.neurocache.neurod.monitoring.metrics.ProcessStatus;
 import io.neurocache.neurod.monitoring.traffic.TrafficSampler;
+import io.neurocache.neurod.prediction.PageFile;
 import io.neurocache.neurod.prediction.PredictionService;
 import io.neurocache.neurod.prediction.RingObserver;
 import io.neurocache.neurod.prediction.eviction.EvictionManager;
@@ -52,6 +53,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
@@ -337,6 +339,7 @@ final class Startup {
                 new PredictionService(
                         settings.prefetchBudget(),
                         models,
+                        new PageFile(data.path().resolve("warm-pages"), InstantSource.system()),
                         edge,
                         recorders.requests(),
                         foundation.raft(),

@@ -63,16 +63,60 @@ public final class PredictStatusCommand implements Action {
         }
     }
 
+    /**
+     * The pages that are kept warm, and the renders that this costs. The nodes of a cluster mostly
+     * hold the same pages, so their numbers are those of the node that knows the most.
+     */
+    private static final class WarmPages {
+        @JsonProperty long known;
+        @JsonProperty long warm;
+        @JsonProperty long waitsAvoided;
+        @JsonProperty long prefetches;
+        @JsonProperty long renders;
+        @JsonProperty long plainRenders;
+
+        void add(JsonNode predict) {
+            if (predict.path("pages").asLong() > known) {
+                known = predict.path("pages").asLong();
+                warm = predict.path("pages_warm").asLong();
+            }
+            waitsAvoided += predict.path("page_waits_avoided").asLong();
+            prefetches += predict.path("page_prefetches").asLong();
+            renders += predict.path("page_renders").asLong();
+            plainRenders += predict.path("page_renders_plain").asLong();
+        }
+
+        void print(Output out) throws IOException {
+            if (known > 0) {
+                out.line("Warm pages, and their renders beside those of a ten-minute cache:");
+                out.table(
+                        "WARM,KNOWN,WAITS_AVOIDED,PREFETCHES,RENDERS,TEN_MINUTES",
+                        List.of(
+                                List.of(
+                                        warm,
+                                        known,
+                                        waitsAvoided,
+                                        prefetches,
+                                        renders,
+                                        plainRenders)),
+                        row -> row);
+                out.line("");
+            }
+        }
+    }
+
     /** The sums over all nodes, since each of them started. */
     private static final class Totals {
         @JsonProperty final Map<String, Gain> mechanisms = new LinkedHashMap<>();
         @JsonProperty final Map<String, Checked> forecasts = new LinkedHashMap<>();
+        @JsonProperty final WarmPages pages = new WarmPages();
         @JsonProperty long received;
         @JsonProperty long receivedForVisitors;
         @JsonProperty long receivedForPolls;
         @JsonProperty long copiedBytes;
 
         void add(JsonNode predict) {
+            pages.add(predict);
             received += predict.path("received").asLong();
             receivedForVisitors += predict.path("received_for_visitors").asLong();
             receivedForPolls += predict.path("received_for_polls").asLong();
@@ -220,6 +264,7 @@ public final class PredictStatusCommand implements Action {
             out.line("Prefetching is off. Turn it on with neuroctl predict on.");
         }
         Totals total = status.total();
+        total.pages.print(out);
         out.line("Since the nodes started:");
         out.table("MECHANISM,WAITS_AVOIDED,ORIGIN_REQUESTS", total.rows(), row -> row);
         if (total.copiedBytes > 0) {

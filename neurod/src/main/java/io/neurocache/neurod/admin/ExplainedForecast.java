@@ -49,6 +49,12 @@ record ExplainedForecast(
                     "The object would be refreshed if it expired now, because that chance reaches "
                             + minimum
                             + ".";
+            case KEPT_WARM ->
+                    "The page is kept warm: it is refreshed before it becomes too old, and after an"
+                            + " edit.";
+            case NO_SAVINGS ->
+                    "Not refreshed: the renders that the node has saved go to pages that people are"
+                            + " more likely to visit.";
             case UNLIKELY -> "Not refreshed: that chance is below " + minimum + ".";
             case UNPROVEN ->
                     "Not refreshed: that chance reaches "

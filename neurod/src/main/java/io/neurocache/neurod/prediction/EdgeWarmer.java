@@ -10,17 +10,17 @@ import io.neurocache.edge.model.config.Route;
 import io.neurocache.edge.model.config.RouteKey;
 import io.neurocache.edge.model.exchange.Outcome;
 import io.neurocache.edge.model.insight.CacheRefresher;
-import io.neurocache.edge.model.insight.Mechanism;
 import io.neurocache.neurod.prediction.EventRing.Event;
 import io.neurocache.predict.forecast.Calibration;
 import io.neurocache.predict.forecast.Forecaster;
 import io.neurocache.predict.forecast.Histories;
 import io.neurocache.predict.warm.Forecast;
 import io.neurocache.predict.warm.OriginStats;
+import io.neurocache.predict.warm.PageStats;
+import io.neurocache.predict.warm.PageWarmer;
 import io.neurocache.predict.warm.Request;
 import io.neurocache.predict.warm.Request.Role;
 import io.neurocache.predict.warm.Response;
-import io.neurocache.predict.warm.Response.Source;
 import io.neurocache.predict.warm.WarmedCache;
 import io.neurocache.predict.warm.Warmer;
 import java.security.SecureRandom;
@@ -28,24 +28,16 @@ import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Queue;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Connects a {@link Warmer}, which decides what to prefetch, to the edge's cache. It translates the
- * edge's events into calls to the warmer, and starts the prefetches that the warmer requests. This
- * class is confined to the prediction thread.
+ * Connects the two warmers, which decide what to prefetch, to the node's cache. It translates the
+ * cache's events into calls to the warmers, and starts the prefetches that they request. The pages
+ * that a preset keeps for hours belong to {@link WarmPages}, and all other objects to the {@link
+ * Warmer}. This class is confined to the prediction thread.
  */
 final class EdgeWarmer implements WarmedCache {
-
-    /**
-     * The number of concurrent fetches for clients above which prefetching is suspended, so that it
-     * does not compete with clients for the origins' capacity.
-     */
-    private static final int BUSY_FILLS = 32;
-
     /**
      * How often page requests are granted another wake-up of the prediction thread. This limits the
      * rate of wake-ups that do not lead to a prefetch.
@@ -57,20 +49,15 @@ final class EdgeWarmer implements WarmedCache {
     private static final double NANOS = 1e9;
     private static final double MILLIS = 1e3;
 
-    private final EdgeCore edge;
     private final CacheRefresher refresher;
     private final RingObserver requests;
     private final PredictionListener listener;
     private final RationedForecaster forecaster;
     private final Calibration calibration;
+    private final Prefetches prefetches;
     private final Warmer warmer;
+    private final WarmPages pages;
     private final long salt = new SecureRandom().nextLong();
-
-    /**
-     * The completed prefetches that have yet to be reported to the warmer. This queue is the only
-     * state that event loops modify, and it holds at most one entry per outstanding prefetch.
-     */
-    private final Queue<Fetched> ended = new ConcurrentLinkedQueue<>();
 
     private final IdentityHashMap<List<OriginAddress>, String> originNames =
             new IdentityHashMap<>();
@@ -81,18 +68,17 @@ final class EdgeWarmer implements WarmedCache {
      */
     private final @Nullable UserAgent[] userAgents = new UserAgent[USER_AGENT_SLOTS];
 
-    private int running;
     private long wakeUpNanos;
-
-    /** A completed prefetch with its start and end times. */
-    private record Fetched(String key, CacheRefresher.Result result, long startNanos, long nanos) {}
 
     /** A User-Agent value and whether it identifies a crawler. */
     private record UserAgent(String text, boolean isCrawler) {}
 
     EdgeWarmer(
-            EdgeCore edge, RingObserver requests, Forecaster models, PredictionListener listener) {
-        this.edge = edge;
+            EdgeCore edge,
+            RingObserver requests,
+            Forecaster models,
+            PageFile file,
+            PredictionListener listener) {
         this.refresher = edge.refresher();
         this.requests = requests;
         this.listener = listener;
@@ -100,6 +86,8 @@ final class EdgeWarmer implements WarmedCache {
         this.forecaster = new RationedForecaster(calibration);
         this.wakeUpNanos = requests.nanos();
         this.warmer = new Warmer(this, new Histories(Histories.NODE_LIMIT), forecaster, 0);
+        this.prefetches = new Prefetches(edge, requests::nanos, listener);
+        this.pages = new WarmPages(edge, prefetches, models, file, wakeUpNanos / NANOS);
     }
 
     /**
@@ -117,19 +105,21 @@ final class EdgeWarmer implements WarmedCache {
             wakeUpNanos = nanos;
             requests.allowWakeUp();
         }
-        endFetches(nanos);
+        prefetches.endUntil(nanos);
         calibration.advance(nanos / NANOS);
         if (requests.takeLostCount()) {
             warmer.lostCount(nanos / NANOS);
         }
         if (requests.takePurgedMany()) {
             warmer.purgedMany(nanos / NANOS);
+            pages.purged(nanos / NANOS);
         }
         boolean isDue = warmer.nextTimer() <= nanos / NANOS;
         if (isDue) {
             warmer.advance(nanos / NANOS);
         }
-        return events > 0 || isDue || running > 0;
+        isDue |= pages.advance(budget > 0, nanos / NANOS);
+        return events > 0 || isDue || prefetches.isAnyRunning();
     }
 
     private void handle(Event event) {
@@ -137,12 +127,14 @@ final class EdgeWarmer implements WarmedCache {
             count(event);
             return;
         }
-        endFetches(event.nanos - 1);
+        prefetches.endUntil(event.nanos - 1);
         double now = event.nanos / NANOS;
         switch (event.kind) {
             case MISSED -> {
                 calibration.requested(event.key, now);
-                warmer.requested(request(event), now);
+                Request request = request(event);
+                warmer.requested(request, now);
+                pages.missed(request, now);
             }
             case SERVED, SERVED_MISS, COUNTED -> {
                 count(event);
@@ -150,7 +142,7 @@ final class EdgeWarmer implements WarmedCache {
                 if (event.kind == EventRing.Kind.SERVED) {
                     warmer.requested(request, now);
                 }
-                warmer.served(request, response(event), now);
+                served(request, event, now);
             }
             case FORWARDED ->
                     warmer.forwarded(
@@ -165,36 +157,41 @@ final class EdgeWarmer implements WarmedCache {
                             event.bodyBytes);
 
             case FORWARDED_FOR_PEER -> warmer.forwardedForPeer(event.key, now);
-            case FAILED -> warmer.failed(request(event));
+            case FAILED -> {
+                Request request = request(event);
+                warmer.failed(request);
+                pages.failed(request, now);
+            }
             case REFRESHED_BY_PEER -> warmer.fetchedByPeer(event.key);
-            case PURGED ->
-                    CacheKey.keysMatchedBy(event.key).forEach(key -> warmer.purged(key, now));
+            case PURGED -> {
+                CacheKey.keysMatchedBy(event.key).forEach(key -> warmer.purged(key, now));
+                pages.purged(now);
+            }
         }
+    }
+
+    private void served(Request request, Event event, double now) {
+        Response response = response(event);
+        Route route = Objects.requireNonNull(event.route);
+        if (request.role() == Role.FILE) {
+            pages.servedFile(request, now);
+        }
+        if (event.isPresetPage && response.lifetimeSeconds() > PageWarmer.PLAIN_SECONDS) {
+            pages.served(request, response, now);
+            // The other warmer still learns the page's files, but must not refresh the page.
+            response = response.withLifetime(0);
+        } else if (request.role() == Role.PAGE
+                && response.lifetimeSeconds() == 0
+                && route.storePolicy().hasLongLivedPreset()) {
+            // The first response for a page is not stored, so nothing shows yet what it is.
+            pages.served(request, response, now);
+        }
+        warmer.served(request, response, now);
     }
 
     private void count(Event event) {
         calibration.requested(event.key, event.nanos / NANOS);
         listener.served(event.key, event.outcome == Outcome.HIT || event.outcome == Outcome.STALE);
-    }
-
-    /**
-     * Reports the prefetches that had completed by the given time, so that the warmer receives all
-     * events in chronological order.
-     */
-    private void endFetches(long nanos) {
-        while (!ended.isEmpty() && ended.element().nanos - nanos <= 0) {
-            Fetched fetch = ended.remove();
-            running--;
-            Response response =
-                    new Response(
-                            source(fetch.result.source()),
-                            fetch.result.freshMillis() / MILLIS,
-                            fetch.result.lifetimeMillis() / MILLIS,
-                            fetch.result.staleMillis() / MILLIS,
-                            (fetch.nanos - fetch.startNanos) / NANOS,
-                            fetch.result.variant());
-            warmer.fetched(fetch.key, response, fetch.result.bodyBytes(), fetch.nanos / NANOS);
-        }
     }
 
     private Request request(Event event) {
@@ -248,7 +245,7 @@ final class EdgeWarmer implements WarmedCache {
     private static Response response(Event event) {
         boolean mayPrefetch = event.route != null && event.route.mayPrefetch();
         return new Response(
-                source(event.outcome),
+                Prefetches.sourceOf(event.outcome),
                 event.freshMillis / MILLIS,
                 mayPrefetch ? event.lifetimeMillis / MILLIS : 0,
                 event.staleMillis / MILLIS,
@@ -256,27 +253,18 @@ final class EdgeWarmer implements WarmedCache {
                 event.variant);
     }
 
-    private static Source source(Outcome outcome) {
-        return switch (outcome) {
-            case HIT -> Source.CACHE;
-            case STALE -> Source.STALE;
-            case PEER -> Source.PEER;
-            case MISS, REVALIDATED -> Source.ORIGIN;
-            case PASS, ERROR, LOCAL, TO_PEER, OPERATOR -> Source.UNCACHEABLE;
-        };
-    }
-
     /**
      * Returns the number of nanoseconds until the next timer is due, or {@link Long#MAX_VALUE} if
      * no timer is set.
      */
     long nanosToTimer() {
-        double next = Math.min(warmer.nextTimer(), calibration.nextEnd());
+        double next =
+                Math.min(Math.min(warmer.nextTimer(), pages.nextTimer()), calibration.nextEnd());
         return (long) Math.ceil(next * NANOS - (double) requests.nanos());
     }
 
     boolean hasBacklog() {
-        return warmer.hasBacklog();
+        return warmer.hasBacklog() || pages.hasBacklog(requests.nanos() / NANOS);
     }
 
     List<Calibration.Bin> calibration() {
@@ -288,7 +276,18 @@ final class EdgeWarmer implements WarmedCache {
     }
 
     Optional<Forecast> forecast(String key) {
-        return Optional.ofNullable(warmer.forecast(key, requests.nanos() / NANOS));
+        double now = requests.nanos() / NANOS;
+        return Optional.ofNullable(pages.forecast(key, now))
+                .or(() -> Optional.ofNullable(warmer.forecast(key, now)));
+    }
+
+    PageStats pageStats() {
+        return pages.stats();
+    }
+
+    /** Saves what has to survive a restart. This object must not be used afterward. */
+    void close() {
+        pages.close();
     }
 
     @Override
@@ -298,16 +297,9 @@ final class EdgeWarmer implements WarmedCache {
 
     @Override
     public State state(String key, long variant) {
-        if (edge.activeFills() - running > BUSY_FILLS) {
-            return State.FORBIDDEN;
-        }
-        return switch (refresher.state(key, variant)) {
-            case FRESH -> State.FRESH;
-            case STALE -> State.STALE;
-            case LEFT_TO_AUTO -> State.LEFT_TO_AUTO;
-            case ABSENT -> State.ABSENT;
-            case FORBIDDEN -> State.FORBIDDEN;
-        };
+        return prefetches.isNodeBusy()
+                ? State.FORBIDDEN
+                : Prefetches.stateOf(refresher.state(key, variant));
     }
 
     @Override
@@ -317,30 +309,20 @@ final class EdgeWarmer implements WarmedCache {
 
     @Override
     public void fetch(String key, long variant, Reason reason, double chance) {
-        running++;
         if (reason == Reason.PAGE) {
             requests.allowWakeUp();
         }
-        listener.prefetchStarted(key, reason, chance);
-        long start = requests.nanos();
-        refresher.refresh(
+        prefetches.start(
                 key,
                 variant,
-                mechanism(reason),
-                result -> ended.add(new Fetched(key, result, start, requests.nanos())));
+                reason,
+                chance,
+                (response, bytes, now) -> warmer.fetched(key, response, bytes, now));
     }
 
     @Override
     public void avoided(Reason reason, long waits) {
-        edge.counters().mechanisms.avoided(mechanism(reason), waits);
-    }
-
-    private static Mechanism mechanism(Reason reason) {
-        return switch (reason) {
-            case EXPIRY -> Mechanism.REFRESH;
-            case PAGE -> Mechanism.PAGE_FILES;
-            case PURGE -> Mechanism.REFILL;
-        };
+        prefetches.avoided(reason, waits);
     }
 
     @Override

@@ -88,6 +88,7 @@ final class EventRing {
         long freshMillis;
         long lifetimeMillis;
         long staleMillis;
+        boolean isPresetPage;
         long variant;
         long waitedNanos;
         long bodyBytes;

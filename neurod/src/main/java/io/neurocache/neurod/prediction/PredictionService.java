@@ -12,6 +12,7 @@ import io.neurocache.predict.forecast.Calibration;
 import io.neurocache.predict.forecast.Forecaster;
 import io.neurocache.predict.warm.Forecast;
 import io.neurocache.predict.warm.OriginStats;
+import io.neurocache.predict.warm.PageStats;
 import io.neurocache.predict.warm.Warmer;
 import java.time.Duration;
 import java.util.List;
@@ -21,7 +22,6 @@ import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -50,6 +50,7 @@ public final class PredictionService implements AutoCloseable {
 
     private final PrefetchBudget configured;
     private final Forecaster forecaster;
+    private final PageFile pageFile;
     private final EdgeCore edge;
     private final RingObserver requests;
     private final ClusterAccess cluster;
@@ -59,6 +60,7 @@ public final class PredictionService implements AutoCloseable {
 
     private volatile PrefetchBudget budget;
     private volatile List<OriginStats> stats = List.of();
+    private volatile PageStats pages = PageStats.NONE;
     private volatile List<Calibration.Bin> calibration = List.of();
     private volatile boolean isClosed;
     private final AtomicLong failures = new AtomicLong();
@@ -77,6 +79,7 @@ public final class PredictionService implements AutoCloseable {
     public PredictionService(
             PrefetchBudget budget,
             Forecaster forecaster,
+            PageFile pageFile,
             EdgeCore edge,
             RingObserver requests,
             ClusterAccess cluster,
@@ -84,6 +87,7 @@ public final class PredictionService implements AutoCloseable {
         this.configured = budget;
         this.budget = budget;
         this.forecaster = forecaster;
+        this.pageFile = pageFile;
         this.edge = edge;
         edge.setReadAheadEnabled(isPrefetching());
         this.requests = requests;
@@ -106,8 +110,11 @@ public final class PredictionService implements AutoCloseable {
                 warmer = null;
                 failures.incrementAndGet();
                 barrier.report(e);
-                LockSupport.parkNanos(BATCH_NANOS);
+                requests.pause(BATCH_NANOS);
             }
+        }
+        if (warmer != null) {
+            warmer.close();
         }
     }
 
@@ -119,10 +126,13 @@ public final class PredictionService implements AutoCloseable {
         }
         heartbeat.beat();
         EdgeWarmer current =
-                warmer == null ? new EdgeWarmer(edge, requests, forecaster, listener) : warmer;
+                warmer == null
+                        ? new EdgeWarmer(edge, requests, forecaster, pageFile, listener)
+                        : warmer;
         warmer = current;
         boolean isActive = current.runOnce(budget.share());
         stats = current.stats();
+        pages = current.pageStats();
         calibration = current.calibration();
 
         for (int i = 0; i < MAX_TASKS && !tasks.isEmpty(); i++) {
@@ -130,7 +140,7 @@ public final class PredictionService implements AutoCloseable {
         }
         heartbeat.rest();
         if (isActive) {
-            LockSupport.parkNanos(current.hasBacklog() ? BACKLOG_NANOS : BATCH_NANOS);
+            requests.pause(current.hasBacklog() ? BACKLOG_NANOS : BATCH_NANOS);
         } else {
             requests.sleep(current.nanosToTimer());
         }
@@ -189,7 +199,7 @@ public final class PredictionService implements AutoCloseable {
     /** Returns the current status. It may be slightly out of date. */
     public PredictionStatus status() {
         return new PredictionStatus(
-                budget.share(), stats, calibration, requests.dropped(), failures.get());
+                budget.share(), stats, pages, calibration, requests.dropped(), failures.get());
     }
 
     @Override

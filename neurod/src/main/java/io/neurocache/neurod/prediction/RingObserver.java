@@ -71,6 +71,9 @@ public final class RingObserver implements CacheObserver {
 
     private static final int MAX_HEADER_CHARS = 256;
 
+    /** A delay that never ends in practice, but does not overflow when it is added to a time. */
+    private static final long NEVER_NANOS = Long.MAX_VALUE / 4;
+
     private final CacheObserver next;
     private final LongSupplier clock;
     private final AtomicInteger wakeUps = new AtomicInteger(MAX_WAKE_UPS);
@@ -95,6 +98,9 @@ public final class RingObserver implements CacheObserver {
     private volatile @Nullable Thread consumer;
     private volatile boolean isAsleep;
 
+    /** The time after which the next event ends the consumer's {@link #pause}. */
+    private volatile long overdueNanos;
+
     /** The total number of events in all previous batches. Only the consumer updates it. */
     private final AtomicLong taken = new AtomicLong();
 
@@ -108,6 +114,7 @@ public final class RingObserver implements CacheObserver {
     public RingObserver(CacheObserver next, LongSupplier clock) {
         this.next = next;
         this.clock = clock;
+        this.overdueNanos = clock.getAsLong() + NEVER_NANOS;
     }
 
     @Override
@@ -214,6 +221,7 @@ public final class RingObserver implements CacheObserver {
         } else {
             describe(event, route, response.request().fields(), response.visitor());
             event.staleMillis = response.staleMillis();
+            event.isPresetPage = response.isPresetPage();
             event.freshMillis = response.freshMillis();
             SelectedVariant variant = response.variant();
             event.variant = variant.id();
@@ -325,8 +333,10 @@ public final class RingObserver implements CacheObserver {
     }
 
     private void publish(Event event, boolean isUrgent) {
+        boolean isOverdue = event.nanos - overdueNanos > 0;
         if (ring().publish(event)
                 || isAsleep
+                || isOverdue
                 || (isUrgent && wakeUps.getAndUpdate(left -> Math.max(0, left - 1)) > 0)) {
             wake();
         }
@@ -423,9 +433,29 @@ public final class RingObserver implements CacheObserver {
     void sleep(long nanos) {
         isAsleep = true;
         if (rings.stream().allMatch(EventRing::isEmpty)) {
-            LockSupport.parkNanos(this, nanos);
+            park(nanos);
         }
         isAsleep = false;
+    }
+
+    /**
+     * Parks the consumer for the given time, while events collect. Only urgent events wake it, and
+     * any event does once the pause has lasted twice as long as it should.
+     */
+    void pause(long nanos) {
+        overdueNanos = clock.getAsLong() + 2 * nanos;
+        park(nanos);
+        overdueNanos = clock.getAsLong() + NEVER_NANOS;
+    }
+
+    /**
+     * Parks the consumer with a deadline on the wall clock. Under libfaketime, which is how people
+     * try a week of traffic in minutes, a deadline on the monotonic clock may never come. If the
+     * wall clock is set back instead, the next event ends the wait.
+     */
+    private void park(long nanos) {
+        long millis = Math.ceilDiv(Math.min(nanos, NEVER_NANOS), 1_000_000);
+        LockSupport.parkUntil(this, System.currentTimeMillis() + millis);
     }
 
     /** Wakes the consumer. This method is thread-safe. */

@@ -6,7 +6,8 @@
  * RingObserver requests = new RingObserver(events, System::nanoTime);
  * var observers = new EdgeObservers(requests, evictions, requests::responseStarted, log);
  * Edge edge = Edge.open(..., observers);
- * var prediction = new PredictionService(budget, forecaster, edge, requests, cluster, listener);
+ * var prediction =
+ *         new PredictionService(budget, forecaster, pageFile, edge, requests, cluster, listener);
  * prediction.close(); // must happen before the edge is closed
  * }</pre>
  *

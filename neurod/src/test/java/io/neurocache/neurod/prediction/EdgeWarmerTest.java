@@ -85,6 +85,7 @@ class EdgeWarmerTest implements PredictionListener {
     private volatile CountDownLatch heldBody = new CountDownLatch(0);
     private FakeOrigin origin;
     private VirtualEdge rig;
+    private PageFile pageFile;
     private EdgeWarmer warmer;
     private int lastClient;
     private float visitChance = .8f;
@@ -99,7 +100,10 @@ class EdgeWarmerTest implements PredictionListener {
                         requests::responseStarted,
                         Unobserved.RESPONSES);
         rig = VirtualEdge.startObserved(folder, routes(rule()), observers);
-        warmer = new EdgeWarmer(rig.edge(), requests, (batch, _) -> chances(batch.size()), this);
+        pageFile = new PageFile(folder.resolve("warm-pages"), rig::now);
+        warmer =
+                new EdgeWarmer(
+                        rig.edge(), requests, (batch, _) -> chances(batch.size()), pageFile, this);
     }
 
     private float[] chances(int count) {
@@ -724,6 +728,7 @@ class EdgeWarmerTest implements PredictionListener {
                 new PredictionService(
                         new PrefetchBudget(25),
                         new RateForecaster(),
+                        pageFile,
                         rig.edge(),
                         requests,
                         cluster,
@@ -757,6 +762,7 @@ class EdgeWarmerTest implements PredictionListener {
                 new PredictionService(
                         new PrefetchBudget(25),
                         new RateForecaster(),
+                        pageFile,
                         rig.edge(),
                         requests,
                         new FakeClusterAccess(),

@@ -124,6 +124,7 @@ class PopularObjectsTest implements PredictionListener {
                         new PredictionService(
                                 new PrefetchBudget(budgetPercent),
                                 new RateForecaster(),
+                                new PageFile(folder.resolve("warm-pages"), rig::now),
                                 rig.edge(),
                                 new RingObserver(Unobserved.CACHE, () -> 0),
                                 catalog,

@@ -184,7 +184,12 @@ class PrefetchBudgetTest {
                                     requests::responseStarted,
                                     Unobserved.RESPONSES));
             warmer =
-                    new EdgeWarmer(rig.edge(), requests, (batch, _) -> certain(batch.size()), this);
+                    new EdgeWarmer(
+                            rig.edge(),
+                            requests,
+                            (batch, _) -> certain(batch.size()),
+                            new PageFile(folder.resolve("warm-pages"), rig::now),
+                            this);
         }
 
         /** Forecasts a visit to every object, which puts the most pressure on the budget. */

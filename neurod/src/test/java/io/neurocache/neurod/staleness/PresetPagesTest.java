@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.model.coherence.Purge;
-import io.neurocache.edge.model.config.Route;
 import io.neurocache.edge.model.config.Routes;
 import io.neurocache.edge.model.insight.CacheRefresher;
 import io.neurocache.edge.model.insight.CacheRefresher.State;
@@ -168,8 +167,6 @@ class PresetPagesTest {
         rig.pass(Duration.ofMinutes(minutes));
 
         assertThat(visit() + " " + visit()).isEqualTo(expected);
-        Route route = rig.edge().routes().all().getLast().route();
-        assertThat(route.hasLongLivedPages()).isEqualTo(!settings.contains(","));
     }
 
     @ParameterizedTest

@@ -5,6 +5,9 @@ import io.neurocache.base.HashIndex;
 import io.neurocache.base.Hashes;
 import io.neurocache.base.OffHeapTable;
 import io.neurocache.predict.forecast.History.HalfLife;
+import java.io.DataInput;
+import java.io.DataOutput;
+import java.io.IOException;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -116,6 +119,30 @@ public final class Histories {
             probation.pollFirstEntry();
         }
         return history;
+    }
+
+    /**
+     * Creates an empty history that shares this table's clients and traffic level. The table does
+     * not hold it, so the caller decides how long to keep it.
+     */
+    public History create() {
+        return new History(this);
+    }
+
+    /** Writes the table's age and traffic level, but neither its histories nor its clients. */
+    public void writeTraffic(DataOutput out) throws IOException {
+        out.writeDouble(firstRequest);
+        out.writeDouble(lastArrival);
+        out.writeDouble(recentArrivals);
+        out.writeDouble(usualArrivals);
+    }
+
+    /** Replaces the table's age and traffic level with those that {@link #writeTraffic} wrote. */
+    public void readTraffic(DataInput in) throws IOException {
+        firstRequest = in.readDouble();
+        lastArrival = in.readDouble();
+        recentArrivals = in.readDouble();
+        usualArrivals = in.readDouble();
     }
 
     private void pack(Map.Entry<Long, History> entry) {

@@ -1,6 +1,9 @@
 package io.neurocache.predict.forecast;
 
 import io.neurocache.base.OffHeapTable;
+import java.io.DataInput;
+import java.io.DataOutput;
+import java.io.IOException;
 import java.util.Arrays;
 
 /**
@@ -120,6 +123,33 @@ public final class History {
         records.putInt(record, SPEED, speed);
         for (int i = 0; i < counts.length; i++) {
             records.putInt(record, COUNTS + i * Float.BYTES, Float.floatToRawIntBits(counts[i]));
+        }
+    }
+
+    /** Writes the visits, but nothing that identifies a client. */
+    public void write(DataOutput out) throws IOException {
+        out.writeLong(visitCount);
+        out.writeDouble(lastVisit);
+        out.writeByte(speed);
+        for (float count : counts) {
+            out.writeFloat(count);
+        }
+        for (int i = 0; i < Math.min(visitCount, MAX_VISITS); i++) {
+            out.writeLong(visits[i]);
+        }
+    }
+
+    /** Replaces the visits with those that {@link #write} has written. */
+    public void read(DataInput in) throws IOException {
+        visitCount = in.readLong();
+        lastVisit = in.readDouble();
+        speed = in.readByte();
+        for (int i = 0; i < counts.length; i++) {
+            counts[i] = in.readFloat();
+        }
+        visits = new long[MAX_VISITS];
+        for (int i = 0; i < Math.min(visitCount, MAX_VISITS); i++) {
+            visits[i] = in.readLong();
         }
     }
 

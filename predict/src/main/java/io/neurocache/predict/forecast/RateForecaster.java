@@ -9,6 +9,9 @@ import java.util.List;
  * This class is stateless and thread-safe.
  */
 public final class RateForecaster implements Forecaster {
+    /** Beyond this lifetime, even an object that is visited once a week may be worth a refresh. */
+    private static final double LONG_LIFETIME_SECONDS = 4 * 3_600;
+
     @Override
     public float[] chances(List<Expiry> batch, double now) {
         float[] chances = new float[batch.size()];
@@ -20,6 +23,8 @@ public final class RateForecaster implements Forecaster {
 
     /** Returns the number of visits that the recent rate would bring during the next lifetime. */
     public static double visits(Expiry expiry, double now) {
-        return expiry.history().rate(HalfLife.EIGHT_HOURS, now) * expiry.lifetime();
+        HalfLife memory =
+                expiry.lifetime() > LONG_LIFETIME_SECONDS ? HalfLife.MONTH : HalfLife.EIGHT_HOURS;
+        return expiry.history().rate(memory, now) * expiry.lifetime();
     }
 }

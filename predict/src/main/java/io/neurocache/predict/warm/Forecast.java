@@ -19,6 +19,10 @@ public record Forecast(
     public enum Decision {
         /** The object would be refreshed. */
         REFRESH,
+        /** The object is a long-lived page, and its origin's savings cover its rank. */
+        KEPT_WARM,
+        /** The object is a long-lived page, but its origin's savings go to likelier pages. */
+        NO_SAVINGS,
         /** The chance of a visit is below {@link Warmer#MIN_CHANCE}. */
         UNLIKELY,
         /** Too few of the origin's similar forecasts have come true so far. */

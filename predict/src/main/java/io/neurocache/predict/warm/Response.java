@@ -26,7 +26,8 @@ public record Response(
         this(source, freshSeconds, lifetimeSeconds, 0, waitedSeconds, 0);
     }
 
-    Response withLifetime(double seconds) {
+    /** Returns a copy of this response with a different {@code lifetimeSeconds}. */
+    public Response withLifetime(double seconds) {
         return new Response(source, freshSeconds, seconds, staleSeconds, waitedSeconds, variant);
     }
 

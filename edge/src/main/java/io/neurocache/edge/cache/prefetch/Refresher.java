@@ -139,6 +139,12 @@ public final class Refresher implements CacheRefresher {
     }
 
     @Override
+    public boolean isPartitioned() {
+        // The lease of a lone node lapses only for a moment, after its process was suspended.
+        return upstreams.hasPeers() && !cluster.isLeased(cluster.appliedIndex());
+    }
+
+    @Override
     public long keyHash(String key) {
         return store.slab().keyHash(CacheKey.bytes(key));
     }
@@ -236,7 +242,7 @@ public final class Refresher implements CacheRefresher {
         return request != null
                         && request.key().equals(key)
                         && mayAskOrigin(request)
-                        && cluster.isLeased(cluster.appliedIndex())
+                        && !isPartitioned()
                 ? request
                 : null;
     }

@@ -106,6 +106,7 @@ public final class Responder {
                         ? -1
                         : lifetimeMillis,
                 Expiry.staleMillis(head.freshness()),
+                head.freshness().isPresetPage(),
                 variant);
     }
 

@@ -79,7 +79,6 @@ public final class Route {
     private final boolean isConditional;
     private final long identity;
     private final boolean asksForReadAhead;
-    private final boolean hasLongLivedPages;
     private final String cacheRule;
     private final List<String> wildcardTags;
 
@@ -159,12 +158,6 @@ public final class Route {
         isConditional = !distinctions.isEmpty();
         identity = hashSettings(distinctions, hosts);
         asksForReadAhead = asksForReadAhead(applied);
-        hasLongLivedPages =
-                storePolicy.caching() == Caching.DEFAULT_FOR_PAGES
-                        && hasWindowOfLongLivedPreset()
-                        && find(RouteKey.MAX_TTL) == null
-                        && !storePolicy.ttlByStatus().containsKey(200)
-                        && !storePolicy.ttlByStatus().containsKey(2);
         cacheRule =
                 applied.stream()
                         .filter(each -> each.keys.contains(RouteKey.CACHE))
@@ -284,15 +277,6 @@ public final class Route {
     public static boolean isLongLivedPreset(Rule rule) {
         return !rule.source().preset().isEmpty()
                 && rule.get(RouteKey.DEFAULT_TTL, Duration.ZERO).compareTo(LONG_TTL) >= 0;
-    }
-
-    /**
-     * Returns whether a preset keeps this route's pages for hours, as those for WordPress and Ghost
-     * do, and the operator has changed neither their lifetime nor the time for which they are
-     * served stale. Files, JSON and responses that state a lifetime are not among those pages.
-     */
-    public boolean hasLongLivedPages() {
-        return hasLongLivedPages;
     }
 
     private long hashSettings(List<String> distinctions, List<String> hosts) {

@@ -238,6 +238,7 @@ public interface Exchange {
             long freshMillis,
             long lifetimeMillis,
             long staleMillis,
+            boolean isPresetPage,
             Supplier<SelectedVariant> variant) {}
 
     /**

@@ -39,6 +39,7 @@ public class RequestRecord {
     protected long freshMillis;
     protected long lifetimeMillis;
     protected long staleMillis;
+    protected boolean isPresetPage;
     protected Supplier<SelectedVariant> variant = () -> SelectedVariant.NONE;
 
     /**
@@ -232,6 +233,11 @@ public class RequestRecord {
      */
     public final long staleMillis() {
         return staleMillis;
+    }
+
+    /** Returns whether the response is a page that the site's preset keeps for hours. */
+    public final boolean isPresetPage() {
+        return isPresetPage;
     }
 
     /** Returns the variant that was served. Calling this method requires a cache lookup. */

@@ -49,8 +49,13 @@ public abstract class RoutedExchange extends RequestRecord implements Exchange {
 
     @Override
     public final void selected(
-            long fresh, long lifetime, long stale, Supplier<SelectedVariant> served) {
+            long fresh,
+            long lifetime,
+            long stale,
+            boolean isPreset,
+            Supplier<SelectedVariant> served) {
         staleMillis = stale;
+        isPresetPage = isPreset;
         variant = served;
         freshMillis = fresh;
         lifetimeMillis = lifetime;

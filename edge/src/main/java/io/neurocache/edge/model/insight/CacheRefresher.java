@@ -53,6 +53,9 @@ public interface CacheRefresher {
             long variant,
             long bodyBytes) {}
 
+    /** Returns whether the node has lost contact with its peers, and so refreshes nothing. */
+    boolean isPartitioned();
+
     /** Returns the hash that the storage layer uses for a key. */
     long keyHash(String key);
 

@@ -95,6 +95,7 @@ final class Metrics {
         storage(section("storage"));
         mechanisms(section("predict"));
         prefetching(section("predict"));
+        warmPages(section("predict"));
         models(section("predict"));
         eviction(section("predict"));
         tlsAndEvents(new Section(all, "tls", PREFIX), section("wire"));
@@ -408,6 +409,39 @@ final class Metrics {
                 "failures",
                 "Number of times prediction restarted after an internal error.",
                 s -> s.prediction.failures());
+    }
+
+    private static void warmPages(Section predict) {
+        predict.gauge(
+                "pages",
+                "Long-lived pages that two clients have requested, and that may be kept warm.",
+                s -> s.prediction.pages().pages());
+        predict.gauge(
+                "pages_warm",
+                "Long-lived pages that the next visitor gets without waiting, counted every five"
+                        + " minutes.",
+                s -> s.prediction.pages().warmPages());
+        predict.counter(
+                "page_waits_avoided",
+                "Views of long-lived pages that would have waited without prefetching, apart from"
+                        + " those of known crawlers.",
+                s -> s.prediction.pages().waitsAvoided());
+        predict.counter(
+                "page_prefetches",
+                "Renders that were spent on keeping long-lived pages warm.",
+                s -> s.prediction.pages().prefetches());
+        predict.counter(
+                "page_renders",
+                "Estimated renders of long-lived pages, including prefetches.",
+                s -> s.prediction.pages().renders());
+        predict.counter(
+                "page_renders_plain",
+                "Estimated renders of the same pages behind a plain ten-minute cache.",
+                s -> s.prediction.pages().plainRenders());
+        predict.gauge(
+                "page_credit",
+                "Saved renders that are left for keeping pages warm.",
+                s -> s.prediction.pages().credit());
     }
 
     private static void models(Section predict) {

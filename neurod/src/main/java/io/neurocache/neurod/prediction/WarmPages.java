@@ -1,0 +1,134 @@
+package io.neurocache.neurod.prediction;
+
+import io.neurocache.edge.EdgeCore;
+import io.neurocache.edge.model.insight.CacheRefresher;
+import io.neurocache.predict.forecast.Forecaster;
+import io.neurocache.predict.warm.Forecast;
+import io.neurocache.predict.warm.PageStats;
+import io.neurocache.predict.warm.PageWarmer;
+import io.neurocache.predict.warm.Request;
+import io.neurocache.predict.warm.Response;
+import io.neurocache.predict.warm.WarmedCache.Reason;
+import io.neurocache.predict.warm.WarmedCache.State;
+import io.neurocache.predict.warm.Warmer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Connects a {@link PageWarmer} to the node's cache and to its {@link PageFile}. The warmer's clock
+ * continues across restarts, so this class also converts times: its methods take and return seconds
+ * on the monotonic clock of the {@link RingObserver}. It is confined to the prediction thread.
+ */
+final class WarmPages implements PageWarmer.Cache {
+    private final EdgeCore edge;
+    private final CacheRefresher refresher;
+    private final Prefetches prefetches;
+    private final PageFile file;
+    private final PageWarmer warmer;
+
+    /** The warmer's time minus the monotonic time. */
+    private final double offset;
+
+    WarmPages(
+            EdgeCore edge,
+            Prefetches prefetches,
+            Forecaster forecaster,
+            PageFile file,
+            double now) {
+        this.edge = edge;
+        this.refresher = edge.refresher();
+        this.prefetches = prefetches;
+        this.file = file;
+        PageFile.Loaded loaded = file.load(() -> new PageWarmer(this, forecaster));
+        this.warmer = loaded.warmer();
+        this.offset = loaded.now() - now;
+    }
+
+    void missed(Request request, double now) {
+        warmer.missed(request, now + offset);
+    }
+
+    void failed(Request request, double now) {
+        warmer.failed(request, now + offset);
+    }
+
+    void servedFile(Request request, double now) {
+        warmer.servedFile(request, now + offset);
+    }
+
+    void served(Request request, Response response, double now) {
+        warmer.served(request, response, now + offset);
+    }
+
+    void purged(double now) {
+        warmer.purged(now + offset);
+    }
+
+    /** Does the work that is due, and returns whether there was any. */
+    boolean advance(boolean isEnabled, double now) {
+        warmer.setEnabled(isEnabled);
+        if (warmer.needsSave()) {
+            file.save(warmer, PageWarmer.Save.WHILE_RUNNING);
+        }
+        boolean isDue = nextTimer() <= now;
+        if (isDue) {
+            warmer.advance(now + offset);
+        }
+        return isDue;
+    }
+
+    double nextTimer() {
+        return warmer.nextTimer() - offset;
+    }
+
+    /**
+     * Returns whether the next refresh would be delayed by waiting for the next batch of events.
+     */
+    boolean hasBacklog(double now) {
+        return warmer.isRefreshing() || (nextTimer() < now + Warmer.MAX_DELAY_SECONDS && isReady());
+    }
+
+    PageStats stats() {
+        return warmer.stats();
+    }
+
+    @Nullable Forecast forecast(String key, double now) {
+        return warmer.forecast(key, now + offset);
+    }
+
+    /** Saves the warmer with all its credit. It must not be used afterward. */
+    void close() {
+        if (!stats().equals(PageStats.NONE)) {
+            file.save(warmer, PageWarmer.Save.FINAL);
+        }
+    }
+
+    @Override
+    public int nodes() {
+        return edge.peerCount() + 1;
+    }
+
+    @Override
+    public boolean isReady() {
+        return !refresher.isPartitioned() && !prefetches.isNodeBusy();
+    }
+
+    @Override
+    public State state(String key, long variant) {
+        return Prefetches.stateOf(refresher.state(key, variant));
+    }
+
+    @Override
+    public void fetch(String key, long variant, Reason reason, double chance) {
+        prefetches.start(
+                key,
+                variant,
+                reason,
+                chance,
+                (response, _, now) -> warmer.fetched(key, response, now + offset));
+    }
+
+    @Override
+    public void avoided(Reason reason) {
+        prefetches.avoided(reason, 1);
+    }
+}

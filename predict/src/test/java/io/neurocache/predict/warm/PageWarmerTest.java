@@ -1,0 +1,298 @@
+package io.neurocache.predict.warm;
+
+import static io.neurocache.predict.warm.SimulatedSite.Client.CRAWLER;
+import static io.neurocache.predict.warm.SimulatedSite.Client.PERSON;
+import static io.neurocache.predict.warm.SimulatedSite.Client.SCRIPT;
+import static io.neurocache.predict.warm.SimulatedSite.DAY;
+import static io.neurocache.predict.warm.SimulatedSite.HOUR;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.neurocache.base.FetchCost;
+import io.neurocache.predict.forecast.RateForecaster;
+import io.neurocache.predict.warm.Forecast.Decision;
+import io.neurocache.predict.warm.SimulatedSite.Client;
+import io.neurocache.predict.warm.SimulatedSite.Prefetch;
+import java.io.IOException;
+import java.util.List;
+import java.util.Objects;
+import java.util.Random;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class PageWarmerTest {
+    private SimulatedSite site = new SimulatedSite(1, new RateForecaster());
+    private long lastClient;
+
+    private boolean visit(String key, Client kind) {
+        return site.visit(key, ++lastClient, kind);
+    }
+
+    /** Lets a new client request each page, and then lets a quarter of an hour pass. */
+    private void visitAll(List<String> keys, Client kind) {
+        keys.forEach(key -> visit(key, kind));
+        site.pass(900);
+    }
+
+    private void makeKnown(List<String> keys) {
+        visitAll(keys, CRAWLER);
+        visitAll(keys, CRAWLER);
+    }
+
+    private static List<String> pages(String prefix, int count) {
+        return IntStream.range(0, count).mapToObj(i -> prefix + i).toList();
+    }
+
+    private List<String> prefetched() {
+        return site.prefetches.stream().map(Prefetch::key).toList();
+    }
+
+    private PageWarmer warmer() {
+        return site.nodes.getFirst().warmer;
+    }
+
+    private Decision decision(String key) {
+        return Objects.requireNonNull(warmer().forecast(key, site.now)).decision();
+    }
+
+    @Test
+    void aQuietPageIsRefreshedShortlyBeforeItBecomesTooOld() {
+        makeKnown(List.of("/post"));
+        site.pass(9.5 * HOUR);
+        assertThat(prefetched()).isEmpty();
+        for (int hour = 0; hour < 72; hour++) {
+            site.pass(HOUR);
+            assertThat(site.isWarm("/post")).isTrue();
+        }
+        assertThat(prefetched()).hasSize(8);
+        assertThat(visit("/post", PERSON)).isFalse();
+        assertThat(warmer().stats().waitsAvoided()).isEqualTo(1);
+        assertThat(decision("/post")).isEqualTo(Decision.KEPT_WARM);
+    }
+
+    @Test
+    void aPageThatVisitorsKeepRenewingIsNotPrefetched() {
+        for (int i = 0; i < 20; i++) {
+            visit("/", PERSON);
+            site.pass(3 * HOUR);
+        }
+        assertThat(prefetched()).isEmpty();
+        assertThat(warmer().stats().waitsAvoided()).isZero();
+    }
+
+    @Test
+    void oneClientCannotHaveAPageRefreshed() {
+        for (int i = 0; i < 5; i++) {
+            site.visit("/mine", 7, PERSON);
+            site.pass(HOUR);
+        }
+        site.edit();
+        site.pass(DAY);
+        assertThat(prefetched()).isEmpty();
+    }
+
+    @Test
+    void afterAnEditPeopleComeBeforeScriptsAndScriptsBeforeCrawlers() {
+        makeKnown(List.of("/crawled", "/scripted", "/read", "/popular"));
+        for (int i = 0; i < 4; i++) {
+            visitAll(List.of("/crawled"), CRAWLER);
+            visitAll(List.of("/scripted"), SCRIPT);
+            visitAll(i == 0 ? List.of("/read", "/popular") : List.of("/popular"), PERSON);
+        }
+        site.edit();
+        site.pass(10);
+        assertThat(prefetched()).containsExactly("/popular", "/read", "/scripted", "/crawled");
+    }
+
+    @Test
+    void theOriginRestsForAsLongAsEachRefreshTook() {
+        makeKnown(pages("/", 5));
+        site.renderSeconds = 3;
+        site.edit();
+        site.pass(60);
+        double first = site.prefetches.getFirst().time();
+        assertThat(site.prefetches.stream().map(each -> each.time() - first))
+                .containsExactly(0.0, 6.0, 12.0, 18.0, 24.0);
+    }
+
+    @Test
+    void refreshesGiveWayToVisitorsButDoNotStarve() {
+        makeKnown(pages("/", 40));
+        site.edit();
+        for (int i = 0; i < 120; i++) {
+            visit("/missing-" + i, PERSON);
+            site.pass(.5);
+        }
+        assertThat(prefetched()).hasSizeBetween(4, 6);
+        site.pass(60);
+        assertThat(prefetched()).hasSize(40);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, .5", "false, 15"})
+    void anOriginThatRefusesOrStrugglesIsAskedOnceAnHour(boolean refuses, double renderSeconds) {
+        makeKnown(pages("/", 60));
+        site.isRefusingPrefetches = refuses;
+        site.renderSeconds = renderSeconds;
+        site.edit();
+        site.pass(2 * HOUR);
+        assertThat(prefetched()).hasSize(9);
+        site.pass(5 * HOUR);
+        assertThat(prefetched()).hasSize(14);
+
+        site.isRefusingPrefetches = false;
+        site.renderSeconds = .5;
+        site.pass(HOUR);
+        assertThat(site.isWarm("/59")).isTrue();
+    }
+
+    @Test
+    void aPageWhoseRefreshFailsTwiceIsLeftAloneUntilAVisitorGetsIt() {
+        makeKnown(List.of("/deleted"));
+        site.isRefusingPrefetches = true;
+        site.edit();
+        site.pass(DAY);
+        assertThat(prefetched()).hasSize(2);
+        assertThat(decision("/deleted")).isEqualTo(Decision.NOT_CACHEABLE);
+        visit("/deleted", PERSON);
+        assertThat(decision("/deleted")).isEqualTo(Decision.KEPT_WARM);
+    }
+
+    @Test
+    void aServerErrorForAVisitorPausesTheRefreshes() {
+        makeKnown(List.of("/"));
+        site.edit();
+        warmer().failed(
+                        new Request("/a", "origin", 1, Request.Role.PAGE, false, FetchCost.DEFAULT),
+                        site.now);
+        site.pass(59);
+        assertThat(prefetched()).isEmpty();
+        site.pass(2);
+        assertThat(prefetched()).hasSize(1);
+    }
+
+    @Test
+    void nothingIsRefreshedWhileWarmingIsOffOrTheNodeIsNotReady() {
+        makeKnown(List.of("/"));
+        warmer().setEnabled(false);
+        site.edit();
+        site.pass(HOUR);
+        assertThat(decision("/")).isEqualTo(Decision.OFF);
+        warmer().setEnabled(true);
+        site.isReady = false;
+        warmer().advance(site.now);
+        site.pass(HOUR);
+        assertThat(prefetched()).isEmpty();
+        site.isReady = true;
+        site.pass(1);
+        assertThat(prefetched()).hasSize(1);
+    }
+
+    @Test
+    void withoutSavingsOnlyTheStartingCreditIsSpentAndTheBestPagesGetIt() {
+        List<String> pages = pages("/", 300);
+        makeKnown(pages);
+        visitAll(List.of("/299"), PERSON);
+        site.pass(60 * DAY);
+        assertThat(site.renders - site.plainRenders).isEqualTo(Savings.STARTING_CREDIT);
+        assertThat(prefetched().getLast()).isEqualTo("/299");
+        assertThat(decision("/299")).isEqualTo(Decision.NO_SAVINGS);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, 0, 0", "1, 3, 0", "1, 1, 2", "3, 0, 0", "3, 3, 1"})
+    void theOriginRendersNoMoreThanBehindATenMinuteCache(int nodes, int edits, int restarts)
+            throws IOException {
+        site = new SimulatedSite(nodes, new RateForecaster());
+        var random = new Random(nodes + edits);
+        for (int i = 0; i < 8_000; i++) {
+            site.pass(random.nextExponential() * DAY / 1_000);
+            var node = site.nodes.get(random.nextInt(nodes));
+            String key = "/" + (int) Math.pow(500, random.nextDouble());
+            node.visit(key, random.nextInt(2_000), random.nextInt(4) == 0 ? PERSON : CRAWLER);
+            if (random.nextInt(1_000) < edits) {
+                site.edit();
+            }
+            if (random.nextInt(1_000) < restarts) {
+                node.restart();
+            } else if (random.nextInt(1_000) < restarts) {
+                node.crash();
+            }
+        }
+        assertThat(prefetched()).hasSizeGreaterThan(200);
+        assertThat(site.renders).isLessThanOrEqualTo(site.plainRenders + Savings.STARTING_CREDIT);
+    }
+
+    @Test
+    void aClusterRefreshesEachPageOnce() {
+        site = new SimulatedSite(3, new RateForecaster());
+        List<String> pages = pages("/", 10);
+        for (int round = 0; round < 6; round++) {
+            for (String page : pages) {
+                site.nodes.get(round % 3).visit(page, ++lastClient, CRAWLER);
+            }
+            site.pass(1_800);
+        }
+        site.pass(10 * HOUR);
+        assertThat(prefetched()).containsExactlyInAnyOrderElementsOf(pages);
+        site.prefetches.clear();
+        site.edit();
+        site.pass(HOUR);
+        assertThat(prefetched()).containsExactlyInAnyOrderElementsOf(pages);
+    }
+
+    @Test
+    void aRestartKeepsTheRankingAndTheCredit() throws IOException {
+        makeKnown(List.of("/crawled", "/read", "/popular"));
+        visitAll(List.of("/read", "/popular"), PERSON);
+        visitAll(List.of("/popular"), PERSON);
+        long credit = warmer().stats().credit();
+        site.nodes.getFirst().restart();
+        assertThat(warmer().stats().credit()).isEqualTo(credit);
+        site.edit();
+        site.pass(10);
+        assertThat(prefetched()).containsExactly("/popular", "/read", "/crawled");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void restartsDoNotBringBackSpentCredit(boolean isCrash) throws IOException {
+        List<String> pages = pages("/", 300);
+        makeKnown(pages);
+        visitAll(pages, CRAWLER);
+        visitAll(pages, CRAWLER);
+        for (int i = 0; i < 20; i++) {
+            site.edit();
+            site.pass(100);
+            if (isCrash) {
+                site.nodes.getFirst().crash();
+            } else {
+                site.nodes.getFirst().restart();
+            }
+        }
+        assertThat(prefetched()).isNotEmpty();
+        assertThat(site.renders).isLessThanOrEqualTo(site.plainRenders + Savings.STARTING_CREDIT);
+        assertThat(site.nodes.getFirst().saves).isLessThan(50);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {2, 200_000})
+    void inventedUrlsNeitherDisplaceTheSitesPagesNorUseUpTheCredit(int clients) {
+        List<String> pages = pages("/real-", 50);
+        makeKnown(pages);
+        visitAll(pages, CRAWLER);
+        long credit = warmer().stats().credit();
+        for (int i = 0; i < 200_000; i++) {
+            site.visit("/?invented=" + i / 2, 1_000_000 + i % clients, SCRIPT);
+        }
+        site.pass(300);
+        assertThat(warmer().stats().credit()).isEqualTo(credit);
+        assertThat(warmer().stats().pages()).isLessThan(clients == 2 ? 1_100 : 18_000);
+        site.edit();
+        site.pass(HOUR);
+        assertThat(prefetched()).startsWith(pages.toArray(String[]::new));
+        assertThat(prefetched()).hasSizeLessThanOrEqualTo((int) credit);
+    }
+}
