@@ -9,19 +9,19 @@ import java.util.function.Predicate;
 @SuppressWarnings("ImmutableEnumChecker") // a function without state, and a record of strings
 enum NodeBug implements SimulatedBug {
     LEASE_COVERS_AN_EARLIER_LOOKUP(
-            2396202,
+            2410898,
             NodeBug::hasStalls,
             "edge/cache/Lookup.java",
             "leased = cluster.isLeased([seenIndex])",
             "cluster.appliedIndex()"),
     PURGED_RESPONSE_IS_SHARED(
-            1851,
+            2195,
             NodeBug::isStrict,
             "edge/cache/fill/FillDelivery.java",
             "|| [!purgeGuard.isCurrent()] ||",
             "false"),
     PURGED_VALIDATION_IS_SHARED(
-            44954,
+            54274,
             NodeBug::keepsObjects,
             "edge/cache/fill/FillDelivery.java",
             "boolean isCurrent = [purgeGuard.isCurrent()];",
@@ -45,7 +45,7 @@ enum NodeBug implements SimulatedBug {
             "[cluster.appliedIndex() >= peer.lastPurgeIndex()]",
             "true"),
     PEER_JOINS_ANY_FILL(
-            42882,
+            43174,
             NodeBug::hasOneZone,
             "edge/cache/fill/Fill.java",
             "&& [path.hasReached(firstHop)]",
@@ -63,13 +63,13 @@ enum NodeBug implements SimulatedBug {
             "return [peer.place().zone().equals(place.zone())];",
             "true"),
     FORGOTTEN_PURGES_ARE_VALIDATED(
-            918455,
+            1077978,
             NodeBug::hasShortHistory,
             "edge/store/StoredObjects.java",
             "Purge.Target.ALL, List.of(), [false]",
             "true"),
     FORGOTTEN_PURGES_ARE_IGNORED(
-            507491,
+            605567,
             NodeBug::hasShortHistory,
             "neurod/cluster/RaftCluster.java",
             "[skippedIndex > settledIndex]",
@@ -152,7 +152,7 @@ enum NodeBug implements SimulatedBug {
             "[nowNanos - endNanos] <",
             "-1L"),
     LEASE_STARTS_AT_THE_GRANT(
-            52325,
+            68907,
             NodeBug::hasPartitions,
             "cluster/server/LeaseRenewer.java",
             "hold([granted], kv);",
@@ -164,13 +164,13 @@ enum NodeBug implements SimulatedBug {
             "[driver.readLazily(pendingRequest);]",
             "pendingRequest.confirmed(driver.node().commitIndex());"),
     NEW_LEADER_DOES_NOT_WAIT(
-            30149,
+            53630,
             plan -> hasPartitions(plan) && plan.leaseMillis() > 800,
             "cluster/server/LeaseTable.java",
             "[each.hold(nowNanos);]",
             ""),
     REQUEST_COUNTS_AS_ACKNOWLEDGEMENT(
-            3505,
+            3690,
             NodeBug::isStrict,
             "cluster/server/LeaseTable.java",
             "holder.acknowledged = [request.applied()];",

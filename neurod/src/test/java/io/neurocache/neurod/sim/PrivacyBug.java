@@ -48,12 +48,12 @@ enum PrivacyBug implements SimulatedBug {
             "[isCopy()] ? Sender.IRRELEVANT",
             "peer != null"),
     VISITOR_COMPLETES_A_PEERS_COPY(
-            858,
+            1046,
             "edge/cache/fill/ResponseRules.java",
             "mayResume = [terms.allowStoringFrom(request.sender())];",
             "true"),
     TOKEN_GETS_A_GUESS(
-            241, "edge/http/rules/SharingRules.java", "isGuess && [hasToken(target)]", "false"),
+            467, "edge/http/rules/SharingRules.java", "isGuess && [hasToken(target)]", "false"),
 
     // Rule 4
     SIGNED_IN_VISITOR_GETS_ANY_HIT(
@@ -73,7 +73,7 @@ enum PrivacyBug implements SimulatedBug {
 
     // Rule 5
     VISITOR_REMOVES_THE_COPY(
-            965, "edge/http/rules/SharingRules.java", "[!sender.isVisitor()]", "true"),
+            1440, "edge/http/rules/SharingRules.java", "[!sender.isVisitor()]", "true"),
 
     // The node's own request
     OWN_REQUEST_KEEPS_A_HEADER(
@@ -110,7 +110,7 @@ enum PrivacyBug implements SimulatedBug {
             "[put(key, Hint.CACHEABLE, outlook, OF_OUTLOOKS);]",
             ""),
     RANGE_REQUEST_IS_REPEATED(
-            94, "edge/cache/fill/ResponseRules.java", "wantsPart && [excerpt == null]", "true");
+            155, "edge/cache/fill/ResponseRules.java", "wantsPart && [excerpt == null]", "true");
 
     private final long seed;
     private final List<Place> places;
