@@ -100,10 +100,10 @@ purge-after:
 
   # A batch has status 207 even if it was refused. Orders change the stock, and anyone can place one.
   - { path: "{,*/}wp-json/{batch/v1{,/},wc/v3/{settings,taxes,shipping}**,wc-admin/options,wp/v2/comments/?*}",
-      status: [200, 201, 207], response-header: "Expires=*1984*", then: expire-throttled }
-  - { query: "rest_route=/{batch/v1,wc/v3/settings}*", status: [200, 201, 207], then: expire-throttled }
+      status: [200, 201, 207], response-header: "Expires=*1984*", then: expire-soon }
+  - { query: "rest_route=/{batch/v1,wc/v3/settings}*", status: [200, 201, 207], then: expire-soon }
   - { path: "{,*/}wp-json/wc/{store{,/v1}/checkout,v3/orders}{,/**}", status: [200, 201],
-      unless: { query: __experimental_calc_totals }, then: expire-soon }
+      unless: { query: __experimental_calc_totals }, then: refresh-soon }
   - { query: [wc-ajax=checkout, "rest_route=/wc/{store{,/v1}/checkout,v3/orders}*"],
-      status: [200, 201], unless: { query: __experimental_calc_totals }, then: expire-soon }
-  - { status: 302, response-header: "Location=*{key=wc_order_,page=wc-orders}*", then: expire-soon }
+      status: [200, 201], unless: { query: __experimental_calc_totals }, then: refresh-soon }
+  - { status: 302, response-header: "Location=*{key=wc_order_,page=wc-orders}*", then: refresh-soon }

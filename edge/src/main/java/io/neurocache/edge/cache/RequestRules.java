@@ -65,11 +65,11 @@ final class RequestRules {
     /** What a requester gets of a response that may be served while it is revalidated. */
     enum StaleUse {
         /** The requester gets the response, which is revalidated in the background. */
-        REFRESHES,
+        SERVE_AND_REFRESH,
         /** The requester gets the response, and causes no request to the origin. */
-        LEAVES,
+        SERVE_ONLY,
         /** The requester waits for the revalidation. */
-        WAITS
+        WAIT
     }
 
     /** The properties of a request's sender that affect the decision. */
@@ -162,7 +162,7 @@ final class RequestRules {
     }
 
     private static Action forClient(Action base, Client client, OriginState origin) {
-        if (base == SERVE_AND_REVALIDATE && client.staleUse() == StaleUse.LEAVES) {
+        if (base == SERVE_AND_REVALIDATE && client.staleUse() == StaleUse.SERVE_ONLY) {
             return SERVE_STALE;
         }
         if (base != VALIDATE) {
@@ -212,9 +212,9 @@ final class RequestRules {
 
     private static Action staleFor(Peer peer) {
         return switch (peer.staleUse()) {
-            case REFRESHES -> peer.onlyIfCached() ? SERVE_STALE : SERVE_AND_REVALIDATE;
-            case LEAVES -> SERVE_STALE;
-            case WAITS -> renewFor(peer);
+            case SERVE_AND_REFRESH -> peer.onlyIfCached() ? SERVE_STALE : SERVE_AND_REVALIDATE;
+            case SERVE_ONLY -> SERVE_STALE;
+            case WAIT -> renewFor(peer);
         };
     }
 

@@ -71,22 +71,22 @@ final class StalePolicy {
             long nowMillis) {
         if (request.peer() != null
                 && (!freshness.isPresetPage() || mayBeSoftPurged(request, object))) {
-            return StaleUse.WAITS;
+            return StaleUse.WAIT;
         }
         if (!freshness.isPresetPage()) {
-            return StaleUse.REFRESHES;
+            return StaleUse.SERVE_AND_REFRESH;
         }
         if (!request.isForVisitor()) {
             Purpose purpose = request.purpose();
             return purpose.isPrefetch() && Expiry.isYoung(freshness, purpose, nowMillis)
-                    ? StaleUse.LEAVES
-                    : StaleUse.WAITS;
+                    ? StaleUse.SERVE_ONLY
+                    : StaleUse.WAIT;
         }
         // Crawlers request most of a site's pages, and rarely return before they are stale again.
         return OwnRequest.isForCrawler(request.head().fields())
                         || hasTooManyFills(exchange, object.head())
-                ? StaleUse.LEAVES
-                : StaleUse.REFRESHES;
+                ? StaleUse.SERVE_ONLY
+                : StaleUse.SERVE_AND_REFRESH;
     }
 
     /**

@@ -101,7 +101,9 @@ class RequestRulesTest {
         var client =
                 new RequestRules.Client(
                         facts.contains("stale-ok"),
-                        facts.contains("leaves") ? StaleUse.LEAVES : StaleUse.REFRESHES);
+                        facts.contains("leaves")
+                                ? StaleUse.SERVE_ONLY
+                                : StaleUse.SERVE_AND_REFRESH);
 
         assertThat(byOriginState(base, client)).containsExactly(up, down, probe);
     }
@@ -136,7 +138,7 @@ class RequestRulesTest {
     @ParameterizedTest
     @EnumSource(names = {"REFETCH", "REMOVE", "REJECT", "GATEWAY_TIMEOUT"})
     void neverServesAPossiblyPurgedResponse(Action base) {
-        assertThat(byOriginState(base, new RequestRules.Client(true, StaleUse.REFRESHES)))
+        assertThat(byOriginState(base, new RequestRules.Client(true, StaleUse.SERVE_AND_REFRESH)))
                 .containsOnly(base);
         assertThat(byOriginState(base, peer("refresh stale-ok"))).containsOnly(base);
     }
@@ -147,7 +149,7 @@ class RequestRulesTest {
                 facts.contains("only-if-cached"),
                 facts.contains("refresh"),
                 facts.contains("stale-ok"),
-                facts.contains("leaves") ? StaleUse.LEAVES : StaleUse.WAITS);
+                facts.contains("leaves") ? StaleUse.SERVE_ONLY : StaleUse.WAIT);
     }
 
     private static List<Action> byOriginState(Action base, Requester requester) {

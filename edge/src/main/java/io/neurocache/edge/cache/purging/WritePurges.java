@@ -156,7 +156,7 @@ public final class WritePurges implements ChangeDetector {
                 switch (effect) {
                     case null -> Invalidation.announcedPaths(head, response);
                     case EXPIRE_SITE -> List.of("/*");
-                    case EXPIRE, EXPIRE_THROTTLED, EXPIRE_SOON -> List.of();
+                    case EXPIRE, EXPIRE_SOON, REFRESH_SOON -> List.of();
                 };
         List<String> groups = new ArrayList<>(Invalidation.announcedGroups(head, response));
         if (effect != null && effect != Effect.EXPIRE_SITE) {
@@ -251,8 +251,8 @@ public final class WritePurges implements ChangeDetector {
         Purge.Mode mode = isSignedIn && removes ? Purge.Mode.HARD : Purge.Mode.INVALIDATE;
         boolean isEditor =
                 isSignedIn
-                        && effect != Effect.EXPIRE_THROTTLED
                         && effect != Effect.EXPIRE_SOON
+                        && effect != Effect.REFRESH_SOON
                         && admitEditor(exchange.visitor().client());
         var cause = isEditor ? Invalidator.Cause.EDITOR : Invalidator.Cause.ANONYMOUS;
         Set<Change> changes = new LinkedHashSet<>();
@@ -273,7 +273,7 @@ public final class WritePurges implements ChangeDetector {
 
     /** A group that the origin has named is not served stale, whatever else the write matches. */
     private static Purge.Mode modeFor(String group, @Nullable Effect effect, Purge.Mode usual) {
-        return effect == Effect.EXPIRE_SOON && group.equals(CacheGroups.PAGES)
+        return effect == Effect.REFRESH_SOON && group.equals(CacheGroups.PAGES)
                 ? Purge.Mode.OUTDATE
                 : usual;
     }

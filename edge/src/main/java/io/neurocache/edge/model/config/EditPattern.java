@@ -64,12 +64,12 @@ public final class EditPattern {
         /** Expires the pages, and leaves the static files alone. */
         EXPIRE,
         /** Works like {@link #EXPIRE}, at the slower pace for changes that any visitor can make. */
-        EXPIRE_THROTTLED,
+        EXPIRE_SOON,
         /**
-         * Works like {@link #EXPIRE_THROTTLED}, but lets a preset's pages be served while they are
+         * Works like {@link #EXPIRE_SOON}, but lets a preset's pages be served while they are
          * refreshed.
          */
-        EXPIRE_SOON,
+        REFRESH_SOON,
         /** Expires the pages and the static files. */
         EXPIRE_SITE
     }
