@@ -4,6 +4,8 @@ summary: >-
   refreshed. Previews and admin pages bypass the cache. Edits expire the pages.
 recognize:
   - tag: '^<meta name="generator" content="Ghost \d'
+# A page that lacks this tag probably comes from a firewall.
+marks-pages: on
 
 # By default, Ghost sends "public, max-age=0" with its public pages.
 default-ttl: 1h

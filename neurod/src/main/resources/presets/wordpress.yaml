@@ -7,6 +7,8 @@ recognize:
   - headers: { X-Redirect-By: '^WordPress' }
   - tag: '^<meta name="generator" content="WordPress'
   - tag: '^<link rel="https://api\.w\.org/"'
+# A page that matches none of these signatures probably comes from a firewall.
+marks-pages: on
 
 # WordPress does not specify a lifetime. Edits expire the pages, so these only limit the delay of other
 # changes. Their sum must stay below 12 hours, after which the nonces in forms start to expire.

@@ -14,6 +14,7 @@ import io.neurocache.edge.cache.fill.HintLearner;
 import io.neurocache.edge.cache.fill.KeyHints;
 import io.neurocache.edge.cache.fill.OriginAllowance;
 import io.neurocache.edge.cache.fill.StaleRules;
+import io.neurocache.edge.cache.marks.MarkChecker;
 import io.neurocache.edge.cache.prefetch.ReadAhead;
 import io.neurocache.edge.cache.prefetch.Refresher;
 import io.neurocache.edge.cache.purging.BuildWatcher;
@@ -214,6 +215,7 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
         keyRules = new KeyRuleFile(Path.of(storage.slab().home() + ".keys"));
         responses = new SyntheticResponses(clock::millis);
         upstreams = new UpstreamSelector(context, outside.origins(), outside.peers());
+        upstreams.wrapOriginCalls(new MarkChecker(context.clock()));
         store.limitCopies(upstreams::isOwnedByPeer);
 
         compressor = new Compressor(context, objects);

@@ -2,6 +2,7 @@ package io.neurocache.edge.client;
 
 import io.neurocache.base.Budget;
 import io.neurocache.edge.http.RequestHead;
+import io.neurocache.edge.model.config.ApplicationMarks;
 import io.neurocache.edge.model.config.RedirectHost;
 import io.neurocache.edge.model.config.Route;
 import io.neurocache.edge.model.config.RouteKey;
@@ -26,8 +27,8 @@ import org.jspecify.annotations.Nullable;
  * @param redirectHosts the servers to which redirects are followed
  * @param redirectTtlSeconds the maximum lifetime of a response that was reached through a temporary
  *     redirect without caching headers
- * @param expectsMarks whether the route caches the pages of an application that marks them as its
- *     own, which a firewall's page then cannot replace
+ * @param marks what distinguishes the pages that the route caches from a firewall's pages, or null
+ *     if that is not known
  */
 public record Caller(
         Object client,
@@ -37,21 +38,13 @@ public record Caller(
         Duration restartTimeout,
         List<RedirectHost> redirectHosts,
         long redirectTtlSeconds,
-        boolean expectsMarks) {
+        @Nullable ApplicationMarks marks) {
     /** The client key for requests that no visitor has caused. */
     public static final Object EDGE = "edge";
 
     /** Creates a caller for a request of a visitor that does not belong to a route. */
     public Caller(Object client, @Nullable Object login) {
-        this(
-                client,
-                login,
-                Purpose.VISITOR,
-                null,
-                Duration.ZERO,
-                List.of(),
-                0,
-                /* expectsMarks= */ false);
+        this(client, login, Purpose.VISITOR, null, Duration.ZERO, List.of(), 0, null);
     }
 
     /**
@@ -70,10 +63,8 @@ public record Caller(
                         : route.get(RouteKey.RESTART_TIMEOUT);
         List<RedirectHost> hosts = route == null ? List.of() : route.get(RouteKey.FOLLOW_REDIRECTS);
         long ttlSeconds = route == null ? 0 : route.storePolicy().configuredTtlSeconds();
-        boolean expectsMarks =
-                route != null && route.isCached() && route.storePolicy().hasLongLivedPreset();
-        return new Caller(
-                client, login, purpose, urls, restartTimeout, hosts, ttlSeconds, expectsMarks);
+        ApplicationMarks marks = route != null && route.isCached() ? route.marks() : null;
+        return new Caller(client, login, purpose, urls, restartTimeout, hosts, ttlSeconds, marks);
     }
 
     /** Creates a caller for a request that no visitor has caused, without a route's settings. */
@@ -91,7 +82,7 @@ public record Caller(
                 Duration.ZERO,
                 redirectHosts,
                 redirectTtlSeconds,
-                expectsMarks);
+                marks);
     }
 
     /**

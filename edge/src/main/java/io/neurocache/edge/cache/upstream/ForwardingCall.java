@@ -8,15 +8,18 @@ import org.jspecify.annotations.Nullable;
  * A call that delegates to another call, which may be started later or replaced. It remembers
  * flow-control and timeout settings and applies them to each new delegate.
  */
-abstract class ForwardingCall implements OriginCall {
+public abstract class ForwardingCall implements OriginCall {
     private @Nullable OriginCall target;
     private String lastUpstream = "";
     private boolean isPaused;
     private boolean waitsForClient;
     private @Nullable Priority priority;
 
+    /** Creates a call that has no delegate yet. */
+    protected ForwardingCall() {}
+
     /** Sets the call to delegate to, or clears it if {@code next} is null. */
-    final void forwardTo(@Nullable OriginCall next) {
+    public final void forwardTo(@Nullable OriginCall next) {
         lastUpstream = upstream();
         target = next;
         if (next != null && isPaused) {

@@ -82,7 +82,6 @@ public final class UpstreamSelector {
     final EdgeCounters counters;
     final SteadyClock clock;
     final Handover handover = new Handover();
-    private final PageMarks marks;
     private volatile PeerSet peerSet = PeerSet.ALONE;
 
     /**
@@ -97,6 +96,8 @@ public final class UpstreamSelector {
 
     private volatile BiFunction<FetchRequest, OriginListener, OriginListener> observer =
             (_, next) -> next;
+
+    private volatile CallWrapper callWrapper = (_, _, _, _, listener, send) -> send.apply(listener);
 
     private volatile ToIntFunction<String> sitePortOf = _ -> 0;
     private volatile IntConsumer onSitePort = _ -> {};
@@ -114,7 +115,6 @@ public final class UpstreamSelector {
         this.cluster = context.cluster();
         this.counters = context.counters();
         this.clock = context.clock();
-        this.marks = new PageMarks(clock);
     }
 
     /**
@@ -138,6 +138,11 @@ public final class UpstreamSelector {
     /** Sets the function that can wrap the listener of each fetch in order to see the response. */
     public void observeFetches(BiFunction<FetchRequest, OriginListener, OriginListener> wrapper) {
         observer = wrapper;
+    }
+
+    /** Sets the wrapper of the calls to origins. It does not see the files of a static site. */
+    public void wrapOriginCalls(CallWrapper wrapper) {
+        callWrapper = wrapper;
     }
 
     /** Wraps the listener of a fetch. */
@@ -450,7 +455,7 @@ public final class UpstreamSelector {
 
     /**
      * Sends a request like {@link OriginClient#send}. It also finds the files of a static site,
-     * follows any redirects that the caller's route allows, and labels a firewall's pages.
+     * follows any redirects that the caller's route allows, and applies the {@link CallWrapper}.
      */
     public OriginCall askOrigin(
             EventLoop loop,
@@ -467,12 +472,13 @@ public final class UpstreamSelector {
         if (isStatic || group.rules().s3() != null) {
             return new StaticSiteCall(this, loop, group, head, caller, listener).start();
         }
-        if (MarkCheckingCall.appliesTo(head, bodyLength, caller)) {
-            var call = new MarkCheckingCall(marks, group, head, caller.purpose(), listener);
-            call.forwardTo(send(loop, group, head, bodyLength, caller, call));
-            return call;
-        }
-        return send(loop, group, head, bodyLength, caller, listener);
+        return callWrapper.start(
+                group,
+                head,
+                bodyLength,
+                caller,
+                listener,
+                next -> send(loop, group, head, bodyLength, caller, next));
     }
 
     /** Works like {@link #askOrigin}, but requests exactly the given target. */

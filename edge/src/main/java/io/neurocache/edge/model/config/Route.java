@@ -45,12 +45,6 @@ public final class Route {
     /** A missing file costs several requests, and a bucket's provider charges for each. */
     private static final Duration BUCKET_ERROR_TTL = Duration.ofSeconds(10);
 
-    /**
-     * The shortest default lifetime that a preset can afford only because it detects the edits of
-     * its application.
-     */
-    private static final Duration LONG_TTL = Duration.ofHours(1);
-
     private static final int IDENTITY_BITS = 48;
 
     private static final Glob EVERYTHING = Glob.of("**");
@@ -58,6 +52,7 @@ public final class Route {
     private final @Nullable Object[] values;
     private final List<Applied> applied;
     private final List<Rule> restrictions;
+    private final @Nullable ApplicationMarks marks;
     private final List<String> hosts;
     private final Glob pattern;
     private final int line;
@@ -118,6 +113,12 @@ public final class Route {
         site = hosts.isEmpty() ? HostMap.ANY : hosts.getFirst();
         applied = rules.applied();
         restrictions = applied.stream().filter(Applied::restricts).map(Applied::rule).toList();
+        marks =
+                applied.stream()
+                        .map(each -> each.rule.source().marks())
+                        .filter(Objects::nonNull)
+                        .findFirst()
+                        .orElse(null);
         origins = Objects.requireNonNullElse(rules.find(RouteKey.ORIGIN), List.of());
         // Recognizing an application must not change the route names in the metrics.
         List<Rule> literal =
@@ -273,10 +274,17 @@ public final class Route {
         return applied.stream().map(Applied::rule).anyMatch(Route::isLongLivedPreset);
     }
 
-    /** Returns whether a rule belongs to a preset, and lets it keep pages for hours. */
+    /**
+     * Returns whether a rule belongs to a preset that keeps pages for hours. Such a preset serves
+     * stale pages, and provides the marks that keep a firewall's pages from replacing them.
+     */
     public static boolean isLongLivedPreset(Rule rule) {
-        return !rule.source().preset().isEmpty()
-                && rule.get(RouteKey.DEFAULT_TTL, Duration.ZERO).compareTo(LONG_TTL) >= 0;
+        return rule.source().marks() != null && rule.has(RouteKey.STALE_WHILE_REVALIDATE);
+    }
+
+    /** Returns the marks of the route's application, or null if no preset provides any. */
+    public @Nullable ApplicationMarks marks() {
+        return marks;
     }
 
     private long hashSettings(List<String> distinctions, List<String> hosts) {

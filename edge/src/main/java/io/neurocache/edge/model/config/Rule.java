@@ -47,19 +47,30 @@ public final class Rule {
      * @param isSite whether the rule holds the top-level settings of a site
      * @param isRecognized whether the node added the rule because it recognized the application.
      *     Such a rule applies only to the site's own origin.
+     * @param marks the marks of the preset's application, or null if the preset provides none
      */
-    public record Source(int line, String preset, boolean isSite, boolean isRecognized) {
+    public record Source(
+            int line,
+            String preset,
+            boolean isSite,
+            boolean isRecognized,
+            @Nullable ApplicationMarks marks) {
         /** The source of a rule that was not read from a file. */
         public static final Source NONE = new Source(0, "", false);
 
         /** Creates the source of a rule that the operator has configured. */
         public Source(int line, String preset, boolean isSite) {
-            this(line, preset, isSite, false);
+            this(line, preset, isSite, false, null);
         }
 
         /** Returns the source of the rules for a recognized application. */
         public static Source recognized(String preset) {
-            return new Source(0, preset, false, true);
+            return new Source(0, preset, false, true, null);
+        }
+
+        /** Returns a copy of this source with the marks that its preset provides. */
+        public Source with(@Nullable ApplicationMarks provided) {
+            return new Source(line, preset, isSite, isRecognized, provided);
         }
     }
 

@@ -4,7 +4,10 @@ import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.Tokens;
 import io.neurocache.edge.http.glob.Glob;
 import io.neurocache.edge.http.rules.KeyFields;
+import io.neurocache.edge.model.config.ApplicationMarks;
+import io.neurocache.edge.model.config.Conditions;
 import io.neurocache.edge.model.config.KeyNormalizer;
+import io.neurocache.edge.model.config.Route;
 import io.neurocache.edge.model.config.RouteKey;
 import io.neurocache.edge.model.config.Rule;
 import io.neurocache.edge.model.config.Units;
@@ -25,6 +28,7 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import java.util.zip.GZIPInputStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Predefined settings and routes for sites that run a well-known application. Each preset is
@@ -36,6 +40,9 @@ import java.util.zip.GZIPInputStream;
  *   <li>{@code summary}: what the rules do, in a few sentences for operators
  *   <li>{@code advice}: what to set in the application if it forbids caching by default
  *   <li>{@code recognize}: a list of {@link Signature}s, any of which identifies the application
+ *   <li>{@code marks-pages}: {@code on} if the application's pages all match a signature, so that a
+ *       page that matches none probably comes from a firewall. Together with {@code
+ *       stale-while-revalidate}, this makes the node keep the pages warm.
  * </ul>
  *
  * <p>Every preset also ignores campaign parameters and has the common language cookies in its key.
@@ -72,6 +79,7 @@ public enum Preset {
             String summary,
             String advice,
             List<Signature> signatures,
+            @Nullable ApplicationMarks marks,
             String yaml) {}
 
     /**
@@ -169,6 +177,12 @@ public enum Preset {
         return definition().advice;
     }
 
+    /** Returns whether the preset {@linkplain Route#isLongLivedPreset keeps pages for hours}. */
+    public boolean isLongLived() {
+        Rule any = new Rule(RuleReader.EVERYTHING, Conditions.NONE, Rule.Source.NONE);
+        return around(any, 0).stream().anyMatch(Route::isLongLivedPreset);
+    }
+
     /**
      * Returns the preset's routes, the given rule and the preset's site-wide settings, in that
      * order of precedence. All of them inherit the given rule's conditions.
@@ -182,7 +196,8 @@ public enum Preset {
 
     /** Works like {@link #around(Rule, int)}, but gives the preset's rules the given source. */
     List<Rule> around(Rule rule, Rule.Source source) {
-        Rule empty = new Rule(rule.pattern(), rule.conditions(), source);
+        Rule empty =
+                new Rule(rule.pattern(), rule.conditions(), source.with(base().definition().marks));
         List<Rule> rules = rules(base().definition().yaml, empty);
         Rule siteWide = rules.removeLast();
         rules.replaceAll(route -> route.when(rule.conditions()));
@@ -252,6 +267,9 @@ public enum Preset {
                                 : ""),
                 mapping.string("advice", text -> text, ""),
                 List.copyOf(signatures),
+                mapping.string("marks-pages", Units::parseOnOrOff, false)
+                        ? Signature.asMarks(List.copyOf(signatures))
+                        : null,
                 yaml);
     }
 
@@ -259,7 +277,8 @@ public enum Preset {
         Path file = Path.of(resource());
         ConfigErrors errors = new ConfigErrors();
         List<String> keys =
-                RuleReader.keys("application", "summary", "advice", "recognize", "routes");
+                RuleReader.keys(
+                        "application", "summary", "advice", "recognize", "marks-pages", "routes");
         var root = new YamlFile(file, "a preset", errors).parse(yaml);
         Optional<T> result =
                 Optional.ofNullable(YamlMapping.of(file, errors, root, "a preset", keys))

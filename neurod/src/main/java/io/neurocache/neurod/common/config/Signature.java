@@ -1,11 +1,13 @@
 package io.neurocache.neurod.common.config;
 
 import io.neurocache.edge.http.Fields;
+import io.neurocache.edge.model.config.ApplicationMarks;
 import io.neurocache.edge.model.config.Mapping;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -37,6 +39,8 @@ record Signature(Map<String, Pattern> headers, @Nullable Pattern tag, @Nullable 
                     """,
                     Pattern.COMMENTS | Pattern.DOTALL | Pattern.CASE_INSENSITIVE);
 
+    private static final Pattern ANY_TAG = Pattern.compile("<[a-z][^<>]*+>");
+
     static Signature read(YamlMapping mapping) {
         Map<String, Pattern> headers = new HashMap<>();
         Mapping listed = mapping.entries("headers");
@@ -64,6 +68,17 @@ record Signature(Map<String, Pattern> headers, @Nullable Pattern tag, @Nullable 
                 .flatMap(item -> Stream.of(item.group("opening"), item.group("single")))
                 .filter(Objects::nonNull)
                 .toList();
+    }
+
+    /**
+     * Returns marks that a page has if it matches any of the signatures. Unlike recognition, they
+     * accept a tag anywhere in the page, because themes put invalid content in the head.
+     */
+    static ApplicationMarks asMarks(List<Signature> signatures) {
+        return (headers, body) -> {
+            List<String> tags = ANY_TAG.matcher(body).results().map(MatchResult::group).toList();
+            return signatures.stream().anyMatch(each -> each.matches(headers, tags));
+        };
     }
 
     boolean matches(Fields response, List<String> tags) {

@@ -1,4 +1,4 @@
-package io.neurocache.edge.cache.upstream;
+package io.neurocache.edge.cache.marks;
 
 import io.neurocache.base.LruTable;
 import io.neurocache.edge.http.rules.StaticFiles;

@@ -1,9 +1,9 @@
-package io.neurocache.edge.cache.upstream;
+package io.neurocache.edge.cache.marks;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
-import io.neurocache.edge.client.Caller;
+import io.neurocache.edge.cache.upstream.ForwardingCall;
 import io.neurocache.edge.client.ForwardingListener;
 import io.neurocache.edge.client.OriginListener;
 import io.neurocache.edge.client.Purpose;
@@ -13,6 +13,7 @@ import io.neurocache.edge.http.ResponseHead;
 import io.neurocache.edge.http.Tokens;
 import io.neurocache.edge.http.rules.MediaTypes;
 import io.neurocache.edge.http.rules.Storability.Reason;
+import io.neurocache.edge.model.config.ApplicationMarks;
 import io.neurocache.edge.model.config.OriginGroup;
 import io.neurocache.edge.model.insight.OriginSample;
 import java.io.ByteArrayInputStream;
@@ -20,30 +21,23 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
-import java.util.List;
 import java.util.zip.GZIPInputStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Looks for the {@linkplain PageMarks marks} of WordPress and Ghost in a page with status 200. If
- * the node's own request gets a page without the marks that are expected, this call adds the header
- * of {@link Reason#UNMARKED}, which keeps every node from storing that page.
+ * Looks for the application's {@linkplain ApplicationMarks marks} in a page with status 200. If the
+ * node's own request gets a page without the marks that are expected, this call adds the header of
+ * {@link Reason#UNMARKED}, which keeps every node from storing that page.
  *
  * <p>Unless the headers have a mark, such a page is held back until the start of its body has
  * arrived. A visitor's page is never held back or changed. An instance is confined to the call's
  * event loop.
  */
 final class MarkCheckingCall extends ForwardingCall implements ForwardingListener {
-    /** The marks by which the presets recognize their applications, in a Link header or a tag. */
-    private static final List<String> MARKS =
-            List.of(
-                    "rel=\"https://api.w.org/\"",
-                    "<meta name=\"generator\" content=\"WordPress",
-                    "<meta name=\"generator\" content=\"Ghost ");
-
     private static final int MAX_BYTES = OriginSample.MAX_BODY_BYTES;
 
-    private final PageMarks marks;
+    private final ApplicationMarks marks;
+    private final PageMarks seen;
     private final String site;
     private final String url;
     private final boolean isForVisitor;
@@ -57,13 +51,15 @@ final class MarkCheckingCall extends ForwardingCall implements ForwardingListene
             ResponseHead head, long bodyLength, ByteArrayOutputStream start, boolean isHeld) {}
 
     MarkCheckingCall(
-            PageMarks marks,
+            ApplicationMarks marks,
+            PageMarks seen,
             OriginGroup origins,
             RequestHead request,
             Purpose purpose,
             OriginListener next) {
         String target = request.target();
         this.marks = marks;
+        this.seen = seen;
         this.site = origins.site().name();
         // The node's own request lacks the parameters that the cache ignores.
         this.url =
@@ -71,20 +67,6 @@ final class MarkCheckingCall extends ForwardingCall implements ForwardingListene
                         + target.substring(0, Tokens.indexOf(target, '?', 0, target.length()));
         this.isForVisitor = purpose == Purpose.VISITOR;
         this.next = next;
-    }
-
-    /** Returns whether a request is a visitor's or may be stored, and may get a page with marks. */
-    static boolean appliesTo(RequestHead request, long bodyLength, Caller caller) {
-        boolean matters =
-                switch (caller.purpose()) {
-                    case VISITOR, REPLACEMENT, REVALIDATION, AUTO_REVALIDATION -> true;
-                    default -> caller.purpose().isPrefetch();
-                };
-        return matters
-                && caller.expectsMarks()
-                && request.method().equals("GET")
-                && bodyLength == 0
-                && !request.fields().contains("Upgrade");
     }
 
     @Override
@@ -97,10 +79,10 @@ final class MarkCheckingCall extends ForwardingCall implements ForwardingListene
         Fields fields = head.fields();
         String coding = fields.first("Content-Encoding");
         boolean isPage = head.status() == 200 && MediaTypes.isHtml(fields);
-        if (isPage && fields.all("Link").stream().anyMatch(MarkCheckingCall::hasMark)) {
-            marks.learn(site, url, isForVisitor, /* hasMarks= */ true);
+        if (isPage && marks.areIn(fields, "")) {
+            seen.learn(site, url, isForVisitor, /* hasMarks= */ true);
         } else if (isPage && (coding == null || coding.equals("gzip"))) {
-            boolean isHeld = !isForVisitor && marks.areExpected(site, url);
+            boolean isHeld = !isForVisitor && seen.areExpected(site, url);
             page = new Page(head, bodyLength, new ByteArrayOutputStream(), isHeld);
             if (isHeld) {
                 return;
@@ -153,8 +135,8 @@ final class MarkCheckingCall extends ForwardingCall implements ForwardingListene
         byte[] start = arrived.start.toByteArray();
         Fields fields = arrived.head.fields();
         byte[] text = fields.contains("Content-Encoding") ? decoded(start) : start;
-        boolean hasMarks = hasMark(new String(text, StandardCharsets.ISO_8859_1));
-        marks.learn(site, url, isForVisitor, hasMarks);
+        boolean hasMarks = marks.areIn(fields, new String(text, StandardCharsets.ISO_8859_1));
+        seen.learn(site, url, isForVisitor, hasMarks);
         if (!arrived.isHeld) {
             return;
         }
@@ -164,10 +146,6 @@ final class MarkCheckingCall extends ForwardingCall implements ForwardingListene
         if (!isCanceled && start.length > 0) {
             next.data(Unpooled.wrappedBuffer(start));
         }
-    }
-
-    private static boolean hasMark(String text) {
-        return MARKS.stream().anyMatch(text::contains);
     }
 
     /** Decodes as much as possible of the start of a gzip stream, up to {@link #MAX_BYTES}. */
