@@ -12,7 +12,7 @@ export const LIFETIMES = {
     },
     "default-ttl": {
         label: "Only if the origin specifies no lifetime",
-        effect: "Visitors who send an unrecognized cookie still get these pages from the origin.",
+        effect: "Visitors who send an unrecognized cookie still get these pages from the origin. On WordPress and Ghost, this also stops the pages from being served for ten hours and kept warm.",
     },
     ttl: {
         label: "Always, overriding the origin",

@@ -65,6 +65,7 @@ record ObstacleAdvice(String title, String remedy) {
                             "The origin does not specify a lifetime",
                             "If all anonymous visitors get the same page, have the origin send"
                                     + " \"Cache-Control: max-age=60\", or set default-ttl."
+                                    + onlyOnARoute(preset)
                                     + beforeRecognition(preset));
             case NODE_REFUSED ->
                     new ObstacleAdvice(
@@ -95,11 +96,7 @@ record ObstacleAdvice(String title, String remedy) {
             case EXPIRED ->
                     new ObstacleAdvice(
                             "Pages expire before their next visit" + inParentheses(name),
-                            "If anyone may see them, set a longer lifetime such as \""
-                                    + (name.isEmpty() ? "default-ttl" : "min-ttl")
-                                    + ": 1h\", and purge them when they change. With"
-                                    + " \"stale-while-revalidate: auto\", visitors do not wait for"
-                                    + " pages that rarely change.");
+                            keepLonger(!name.isEmpty(), preset));
             case VARIANT ->
                     new ObstacleAdvice(
                             "Visitors need different variants of a page",
@@ -126,6 +123,36 @@ record ObstacleAdvice(String title, String remedy) {
 
     private static String cookies(String names) {
         return (names.contains(",") ? "the cookies " : "the cookie ") + names;
+    }
+
+    /** The usual settings would replace the hours that a long-lived preset gives to the pages. */
+    private static String keepLonger(boolean isStatedByOrigin, @Nullable Preset preset) {
+        if (preset == null || !preset.isLongLived()) {
+            return "If anyone may see them, set a longer lifetime such as \""
+                    + (isStatedByOrigin ? "min-ttl" : "default-ttl")
+                    + ": 1h\", and purge them when they change. With"
+                    + " \"stale-while-revalidate: auto\", visitors do not wait for"
+                    + " pages that rarely change.";
+        }
+        String benefit =
+                "The preset for "
+                        + preset.application()
+                        + " serves pages for ten hours and keeps them warm";
+        return isStatedByOrigin
+                ? benefit
+                        + ", but only if the origin states no lifetime. Have the application, its"
+                        + " plugins or the web server stop sending this header with pages."
+                : benefit
+                        + ", so this is normal only for pages that are rarely visited. If you have"
+                        + " set a lifetime, stale-while-revalidate or \"prefetch: off\" for these"
+                        + " pages, remove that setting, because it overrides the preset.";
+    }
+
+    private static String onlyOnARoute(@Nullable Preset preset) {
+        return preset == null || !preset.isLongLived()
+                ? ""
+                : " Do so only for these paths, because either change keeps the preset from"
+                        + " serving pages for ten hours.";
     }
 
     private static String beforeRecognition(@Nullable Preset preset) {
