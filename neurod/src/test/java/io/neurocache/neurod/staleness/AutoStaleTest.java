@@ -489,12 +489,14 @@ class AutoStaleTest {
 
     @ParameterizedTest
     @CsvSource({
-        "WORDPRESS, 36001, false",
-        "GHOST, 36001, false",
-        "DJANGO, 31, false",
-        "ASTRO, 11, false"
+        "WORDPRESS, 3601, ; hit",
+        "WORDPRESS, 36001, fwd=stale",
+        "GHOST, 3601, ; hit",
+        "GHOST, 36001, fwd=stale",
+        "DJANGO, 31, fwd=stale",
+        "ASTRO, 11, fwd=stale"
     })
-    void recognizedPresetsHaveTheSameDefaults(Preset preset, int seconds, boolean isOn)
+    void recognizedPresetsHaveTheSameDefaults(Preset preset, int seconds, String status)
             throws Exception {
         headers = "Server: app";
         pastExpiry = Duration.ofSeconds(seconds);
@@ -503,7 +505,7 @@ class AutoStaleTest {
         rig.edge()
                 .activate(origins.with(Recognitions.NONE.with(site, Optional.of(preset))).routes());
         learn("/page");
-        assertThat(get()).contains(isOn ? STALE : "fwd=stale");
+        assertThat(get()).contains(status).doesNotContain(STALE);
     }
 
     @ParameterizedTest
