@@ -259,7 +259,8 @@ public final class ChangeTracker {
     /** Returns whether a refetch has neither confirmed nor replaced an expired copy. */
     private boolean leavesInDoubt(
             FillRequest request, ObjectRef old, long startMillis, Comparison result) {
-        // A sweep also replaces a copy, so only a new response shows that this refetch did.
+        // The purge sweeper also replaces copies, so count this one as replaced only if the origin
+        // sent different content.
         boolean isSettled =
                 result == Comparison.SAME || (result == Comparison.DIFFERENT && !old.isCurrent());
         // The response to a request with credentials says nothing about the shared copy.

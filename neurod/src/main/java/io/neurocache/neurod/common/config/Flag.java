@@ -78,7 +78,8 @@ enum Flag {
     PREFETCH_BUDGET(
             "PCT",
             "Maximum percentage by which prefetching may increase the number and cost of requests"
-                    + " to an origin. Default: 25%%."),
+                + " to an origin. It does not limit the warm pages of WordPress and Ghost, except"
+                + " that 0 turns them off too. Default: 25%%."),
     EDGE_LISTEN(
             "ADDRESS",
             "Address to listen on for the HTTP API and requests from peers. Default: the address in"
