@@ -308,13 +308,7 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
         Path pollFile = Path.of(storage.slab().home() + ".polls");
         contents =
                 new ContentWatcher(
-                        context,
-                        routes::get,
-                        invalidator,
-                        upstreams,
-                        outside.loops(),
-                        inspections,
-                        pollFile);
+                        context, routes::get, invalidator, upstreams, outside.loops(), pollFile);
         upstreams.observeFetches(
                 (fetch, next) -> builds.observe(fetch, contents.observe(fetch, next)));
         refusedPurges = new RefusedPurges(objects.clock()::nanoTime);
@@ -721,6 +715,7 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
         resolver.close();
         repair.close();
 
+        contents.close();
         inspections.close();
         staleRules.save();
         objects.close();

@@ -27,6 +27,8 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -182,6 +184,22 @@ final class ContentWatch {
 
     Duration interval() {
         return poller.inCluster(marker.interval());
+    }
+
+    /**
+     * Runs a task on the worker after a delay. The event loop keeps the time, because under
+     * libfaketime, with which people try hours of traffic in minutes, a worker may never wake up.
+     */
+    void later(Duration delay, Runnable task) {
+        try {
+            var _ =
+                    loop.schedule(
+                            () -> parts.worker.execute(task),
+                            delay.toNanos(),
+                            TimeUnit.NANOSECONDS);
+        } catch (RejectedExecutionException closed) {
+            LOG.debug("stopped polling because the node is stopping");
+        }
     }
 
     /** Chooses the source for a host that is new, and returns whether the routes allow any. */
@@ -352,15 +370,12 @@ final class ContentWatch {
             if (found != null && needsNoExpiration(found)) {
                 finish(url, found);
             } else if (found != null && unconfirmed == null) {
-                long delayNanos = Poller.CONFIRMATION_DELAY.toNanos();
-                var _ = parts.worker.schedule(() -> request(url, found), delayNanos);
+                later(Poller.CONFIRMATION_DELAY, () -> request(url, found));
             } else if (found != null && found.equals(unconfirmed)) {
                 LOG.info("found a change at {}; expiring the pages of {}", UrlText.of(url), host);
                 expire();
                 finish(url, found);
-                var _ =
-                        parts.worker.schedule(
-                                ContentWatch.this::followExpiration, SAVE_DELAY.toNanos());
+                later(SAVE_DELAY, ContentWatch.this::followExpiration);
             } else if (response.isPresent() && urls.hasNext()) {
                 request(urls.next(), null);
             } else {

@@ -38,7 +38,7 @@ import java.util.function.Supplier;
  *
  * <p>This class is thread-safe.
  */
-public final class ContentWatcher {
+public final class ContentWatcher implements AutoCloseable {
     private static final int MAX_WILDCARD_HOSTS_PER_SITE = 8;
     private static final int MAX_NEWCOMERS = 256;
 
@@ -66,7 +66,7 @@ public final class ContentWatcher {
     private final Map<Application, Integer> newcomers = new HashMap<>();
 
     /**
-     * Creates a watcher that runs until the worker is closed.
+     * Creates a watcher that runs until it is closed.
      *
      * @param file the file in which the current versions are saved, which does not have to exist
      */
@@ -76,12 +76,11 @@ public final class ContentWatcher {
             Invalidator invalidator,
             UpstreamSelector upstreams,
             EventLoopGroup loops,
-            Worker worker,
             Path file) {
         this.context = context;
         this.routes = routes;
         this.loops = loops;
-        this.worker = worker;
+        this.worker = context.environment().worker("edge-polls");
         this.saved = new SavedVersions(file);
         this.parts = new ContentWatch.Parts(context, routes, invalidator, upstreams, worker, saved);
     }
@@ -186,8 +185,8 @@ public final class ContentWatcher {
             watch.stop();
         } else {
             watch.poll();
-            long delayNanos = (long) (share * watch.interval().toNanos());
-            var _ = worker.schedule(() -> poll(application, watch, 1), delayNanos);
+            Duration delay = Duration.ofNanos((long) (share * watch.interval().toNanos()));
+            watch.later(delay, () -> poll(application, watch, 1));
         }
     }
 
@@ -205,5 +204,10 @@ public final class ContentWatcher {
                 worker.execute(() -> watch.expired(purge.mode(), nowNanos));
             }
         }
+    }
+
+    @Override
+    public void close() {
+        worker.close();
     }
 }
