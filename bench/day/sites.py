@@ -147,18 +147,18 @@ class GhostMagazine(Site):
         owner = Browser(self.url)
         # Posts show their author's name, so USER appears only in the email address.
         account = {"name": "Owner", "email": f"{USER}@example.com", "password": PASSWORD, "blogTitle": "Magazine"}
-        self._call(owner, "POST", "authentication/setup/", setup=[account])
+        self.call(owner, "POST", "authentication/setup/", setup=[account])
         self.sign_in(owner, PASSWORD)
-        self._call(owner, "POST", "members/", members=[{"name": CUSTOMER, "email": "customer@example.com"}])
+        self.call(owner, "POST", "members/", members=[{"name": CUSTOMER, "email": "customer@example.com"}])
         posts = [{"title": "For members", "html": f"<p>Welcome, {CUSTOMER}.</p>", "visibility": "members"}]
         for number, html in reversed(list(zip(ARTICLES, content.articles(self.media_url)))):
             card = f"<!--kg-card-begin: html-->{html}<!--kg-card-end: html-->"
             posts.append({"title": f"Article {number}", "html": card})
         for post in posts:
-            self._call(owner, "POST", "posts/?source=html", posts=[post | {"status": "published"}])
+            self.call(owner, "POST", "posts/?source=html", posts=[post | {"status": "published"}])
 
     def sign_in(self, browser, password):
-        self._call(browser, "POST", "session/", username=f"{USER}@example.com", password=password)
+        self.call(browser, "POST", "session/", username=f"{USER}@example.com", password=password)
 
     def sign_in_customer(self, browser):
         """Opens the link that a member would get by email."""
@@ -169,9 +169,10 @@ class GhostMagazine(Site):
 
     def edit(self, editor, text):
         post = self._read(editor, "posts/slug/article-1/", "posts")
-        self._call(editor, "PUT", f"posts/{post['id']}/", posts=[{"title": text, "updated_at": post["updated_at"]}])
+        self.call(editor, "PUT", f"posts/{post['id']}/", posts=[{"title": text, "updated_at": post["updated_at"]}])
 
-    def _call(self, browser, method, path, **body):
+    def call(self, browser, method, path, **body):
+        """Sends a request to the admin API, and checks that it succeeds."""
         headers = {"Content-Type": "application/json"}
         browser.send(method, f"/ghost/api/admin/{path}", json.dumps(body), headers).expect()
 

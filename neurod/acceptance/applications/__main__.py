@@ -11,6 +11,7 @@ from contextlib import contextmanager
 from functools import partial
 from pathlib import Path
 
+import delays
 import soak
 from application import PASSWORD, USER
 from apps.astro import Astro
@@ -39,14 +40,17 @@ def main():
     parser.add_argument(
         "--day", action="store_true",
         help=f"compare a node with nginx and Varnish on an ordinary day of these sites: {', '.join(comparison.SITES)}")
+    parser.add_argument(
+        "--delays", action="store_true",
+        help=f"measure how late scheduled posts and other changes appear on these sites: {', '.join(delays.SITES)}")
     parser.add_argument("--minutes", type=float, default=7, help="the length of that day's traffic (default: 7)")
     parser.add_argument("--isolated", action="store_true", help=argparse.SUPPRESS)
     options = parser.parse_args()
-    known = comparison.SITES if options.day or options.soak else NAMES
+    known = comparison.SITES if options.day or options.soak else delays.SITES if options.delays else NAMES
     names = options.names or known
     for name in names:
         expect(name in known, f"unknown name {name}; choose from {', '.join(known)}")
-    expect(not (options.day and options.soak), "choose either --day or --soak")
+    expect(options.day + options.delays + bool(options.soak) <= 1, "choose only one of --day, --delays and --soak")
     expect(options.minutes >= 1, "--minutes must be at least 1")
     expect(options.soak is None or options.soak > 0, "--soak requires at least one minute")
     expect(os.geteuid() == 0, "run this command as root, because it installs packages and creates namespaces")
@@ -59,6 +63,8 @@ def main():
     elif options.isolated and options.day:
         logs = {name: new_log_directory(f"day/{name}") for name in names}
         comparison.check(logs, options.minutes, RESULTS / "day/day.svg")
+    elif options.isolated and options.delays:
+        delays.check({name: new_log_directory(f"delays/{name}") for name in names}, RESULTS / "delays/results.md")
     elif options.isolated:
         check(names)
     else:
@@ -69,6 +75,9 @@ def main():
         elif options.day:
             comparison.install_tools()
             prepare(comparison.SITES[name] for name in names)
+        elif options.delays:
+            delays.install_tools(names)
+            prepare(delays.SITES[name] for name in names)
         else:
             prepare(subject for name, subject in (APPLICATIONS | CLIENTS).items() if name in names)
         # In the new namespaces, the default ports are free, the internet is unreachable, and no process can

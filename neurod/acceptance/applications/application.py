@@ -50,6 +50,8 @@ class Application(ExitStack, ABC):
         self.url = url
         self.access_log = logs / "origin-access.log"
         self.access_log.touch()
+        # Further environment variables for the server, such as those of a moving clock.
+        self.env = {}
 
     @classmethod
     def install(cls):
@@ -75,8 +77,8 @@ class Application(ExitStack, ABC):
     def spawn(self, *command, **options):
         return self.enter_context(background(*command, log=self.logs / "origin.log", **options))
 
-    def serve(self, *command, **options):
-        process = self.spawn(*command, **options)
+    def serve(self, *command, env=None, **options):
+        process = self.spawn(*command, env=self.env | (env or {}), **options)
         eventually(lambda: expect_listener(self.port))
         return process
 
