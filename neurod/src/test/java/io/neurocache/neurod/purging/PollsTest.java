@@ -396,6 +396,19 @@ class PollsTest {
     }
 
     @Test
+    void aHostThatIsPolledFromItsSecondPageLosesNoChange() throws Exception {
+        start("*", WORDPRESS);
+        for (String host : List.of("localhost", "www.example.com", HOST)) {
+            get(host, "/post/");
+        }
+        publish();
+        get("/about/");
+        rig.pass(Duration.ofSeconds(2));
+
+        assertThat(get("/post/")).isEqualTo("new");
+    }
+
+    @Test
     void inventedHostsAreLimitedInNumberAndTime() throws Exception {
         start("*", WORDPRESS);
         get("/post/");
@@ -403,7 +416,7 @@ class PollsTest {
             get("scanner" + i + ".example.com", "/");
         }
         rig.settle();
-        assertThat(polledHosts()).containsOnly(HOST);
+        assertThat(polledHosts()).containsOnly(HOST, "scanner0.example.com");
 
         for (int i = 0; i < 20; i++) {
             get("scanner" + i + ".example.com", "/about/");

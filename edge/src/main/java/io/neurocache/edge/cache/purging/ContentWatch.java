@@ -217,6 +217,11 @@ final class ContentWatch {
         isLate = true;
     }
 
+    /** Makes the first version expire the pages, because some of them may be older than it. */
+    void markLate() {
+        isLate = true;
+    }
+
     void stop() {
         running = null;
         parts.saved.remove(source);

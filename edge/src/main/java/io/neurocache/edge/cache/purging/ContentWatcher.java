@@ -33,13 +33,20 @@ import java.util.function.Supplier;
  * polls, so that no node depends on another.
  *
  * <p>Any client can invent a host that matches a wildcard. Such hosts are limited in number, and
- * are polled only while their pages are being fetched. All but a site's first need two different
- * pages, because scanners usually request only the home page.
+ * are polled only while their pages are being fetched. All but a site's first two need two
+ * different pages, because scanners usually request only the home page.
  *
  * <p>This class is thread-safe.
  */
 public final class ContentWatcher implements AutoCloseable {
     private static final int MAX_WILDCARD_HOSTS_PER_SITE = 8;
+
+    /**
+     * The number of a site's wildcard hosts that are polled from their first page. One of them may
+     * be localhost, whose home page the node requests when it starts.
+     */
+    private static final int FIRST_WILDCARD_HOSTS = 2;
+
     private static final int MAX_NEWCOMERS = 256;
 
     /** How long a host that matches a wildcard is polled after its last page was fetched. */
@@ -147,14 +154,19 @@ public final class ContentWatcher implements AutoCloseable {
                 watches.keySet().stream()
                         .filter(each -> each.site.equals(application.site) && !isNamed(each))
                         .count();
-        if (polled == 0 || polled >= MAX_WILDCARD_HOSTS_PER_SITE) {
-            return polled == 0;
+        if (polled < FIRST_WILDCARD_HOSTS || polled >= MAX_WILDCARD_HOSTS_PER_SITE) {
+            return polled < FIRST_WILDCARD_HOSTS;
         }
         if (newcomers.size() == MAX_NEWCOMERS) {
             newcomers.clear();
         }
         int hash = CacheKey.target(page).hashCode();
         return newcomers.computeIfAbsent(application, _ -> hash) != hash;
+    }
+
+    /** Returns whether a page of the application was fetched before its polls started. */
+    private synchronized boolean removeNewcomer(Application application) {
+        return newcomers.remove(application) != null;
     }
 
     private void start(Application application, Route route, String page) {
@@ -170,6 +182,9 @@ public final class ContentWatcher implements AutoCloseable {
             if (route != null && Application.of(route, source).equals(application)) {
                 watch.resume(source);
             }
+        }
+        if (removeNewcomer(application)) {
+            watch.markLate();
         }
         // Nodes often fetch their first page together. If they also polled together, each of them
         // would expire the pages before it has heard from the others.
