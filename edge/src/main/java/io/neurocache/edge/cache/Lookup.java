@@ -1,5 +1,6 @@
 package io.neurocache.edge.cache;
 
+import io.neurocache.edge.cache.fill.FillRequest;
 import io.neurocache.base.InvariantViolation;
 import io.neurocache.edge.cache.RequestRules.LeaseRule;
 import io.neurocache.edge.cache.RequestRules.OriginState;
@@ -378,9 +379,12 @@ final class Lookup {
                     action == Action.SERVE_AUTO_STALE
                             ? Purpose.AUTO_REVALIDATION
                             : Purpose.REVALIDATION;
+            CacheRequest sent = planner.revalidation(request, purpose, head);
+            FillRequest fetch = sent.toFetch(exchange.visitor(), invalidator::isUnsettled);
+            // Without the cookies that the cache ignores, a failure does not show an outage.
+            boolean isFiltered = sent.unfiltered(exchange.request(), exchange.visitor()) != null;
             fills.refresh(
-                    planner.revalidation(request, purpose, head)
-                            .toFetch(exchange.visitor(), invalidator::isUnsettled),
+                    isFiltered ? fetch.filtered() : fetch,
                     exchange.eventLoop(),
                     new StaleResponse(object, Fallback.ALLOWED),
                     (_, _) -> {});
