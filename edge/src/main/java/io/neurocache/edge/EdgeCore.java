@@ -251,6 +251,7 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
                         upstreams,
                         routes::get,
                         outside.loops());
+        fills.observe(refresher);
         readAhead =
                 new ReadAhead(
                         context,

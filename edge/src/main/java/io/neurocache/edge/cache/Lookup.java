@@ -1,6 +1,5 @@
 package io.neurocache.edge.cache;
 
-import io.neurocache.edge.cache.fill.FillRequest;
 import io.neurocache.base.InvariantViolation;
 import io.neurocache.edge.cache.RequestRules.LeaseRule;
 import io.neurocache.edge.cache.RequestRules.OriginState;
@@ -8,6 +7,7 @@ import io.neurocache.edge.cache.RequestRules.Requester;
 import io.neurocache.edge.cache.RequestRules.Source;
 import io.neurocache.edge.cache.RequestRules.StaleUse;
 import io.neurocache.edge.cache.fill.ActiveFills;
+import io.neurocache.edge.cache.fill.FillRequest;
 import io.neurocache.edge.cache.fill.KeyHints;
 import io.neurocache.edge.cache.fill.KeyHints.Hint;
 import io.neurocache.edge.cache.fill.StaleResponse;

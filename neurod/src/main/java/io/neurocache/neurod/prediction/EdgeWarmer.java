@@ -87,7 +87,7 @@ final class EdgeWarmer implements WarmedCache {
         this.wakeUpNanos = requests.nanos();
         this.warmer = new Warmer(this, new Histories(Histories.NODE_LIMIT), forecaster, 0);
         this.prefetches = new Prefetches(edge, requests::nanos, listener);
-        this.pages = new WarmPages(edge, prefetches, models, file, wakeUpNanos / NANOS);
+        this.pages = new WarmPages(edge, requests, prefetches, models, file);
     }
 
     /**
@@ -264,7 +264,15 @@ final class EdgeWarmer implements WarmedCache {
     }
 
     boolean hasBacklog() {
-        return warmer.hasBacklog() || pages.hasBacklog(requests.nanos() / NANOS);
+        return warmer.hasBacklog();
+    }
+
+    /**
+     * Returns the number of nanoseconds until the next page may be refreshed. Pages are refreshed
+     * one after another, so that must not wait for the next batch of events.
+     */
+    long nanosToNextPage() {
+        return (long) Math.ceil(pages.nextStart() * NANOS - (double) requests.nanos());
     }
 
     List<Calibration.Bin> calibration() {
@@ -313,11 +321,9 @@ final class EdgeWarmer implements WarmedCache {
             requests.allowWakeUp();
         }
         prefetches.start(
-                key,
-                variant,
-                reason,
-                chance,
-                (response, bytes, now) -> warmer.fetched(key, response, bytes, now));
+                new Prefetches.Prefetch(key, variant, reason, chance),
+                (result, response, now) -> warmer.fetched(key, response, result.bodyBytes(), now),
+                () -> {});
     }
 
     @Override

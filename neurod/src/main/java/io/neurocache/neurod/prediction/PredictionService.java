@@ -140,7 +140,8 @@ public final class PredictionService implements AutoCloseable {
         }
         heartbeat.rest();
         if (isActive) {
-            requests.pause(current.hasBacklog() ? BACKLOG_NANOS : BATCH_NANOS);
+            long batchNanos = current.hasBacklog() ? BACKLOG_NANOS : BATCH_NANOS;
+            requests.pause(Math.clamp(current.nanosToNextPage(), 0, batchNanos));
         } else {
             requests.sleep(current.nanosToTimer());
         }

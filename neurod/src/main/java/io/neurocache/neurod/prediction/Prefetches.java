@@ -41,9 +41,12 @@ final class Prefetches {
     /** Receives the result of a prefetch on the prediction thread. */
     @FunctionalInterface
     interface Callback {
-        /** Reports the response, the body bytes that arrived, and the end time in seconds. */
-        void fetched(Response response, long bodyBytes, double time);
+        /** Reports the result, the same in the warmers' terms, and the end time in seconds. */
+        void fetched(CacheRefresher.Result result, Response response, double time);
     }
+
+    /** What a warmer wants to have fetched, and the chance of a visit that it has forecast. */
+    record Prefetch(String key, long variant, Reason reason, double chance) {}
 
     /** A completed prefetch with its start and end times. */
     private record Fetched(
@@ -60,17 +63,24 @@ final class Prefetches {
         this.listener = listener;
     }
 
-    void start(String key, long variant, Reason reason, double chance, Callback callback) {
+    /**
+     * Starts a prefetch.
+     *
+     * @param whenEnded runs on an event loop once the result is ready for {@link #endUntil}
+     */
+    void start(Prefetch prefetch, Callback callback, Runnable whenEnded) {
         running++;
-        listener.prefetchStarted(key, reason, chance);
+        listener.prefetchStarted(prefetch.key, prefetch.reason, prefetch.chance);
         long start = clock.getAsLong();
         edge.refresher()
                 .refresh(
-                        key,
-                        variant,
-                        mechanism(reason),
-                        result ->
-                                ended.add(new Fetched(callback, result, start, clock.getAsLong())));
+                        prefetch.key,
+                        prefetch.variant,
+                        mechanism(prefetch.reason),
+                        result -> {
+                            ended.add(new Fetched(callback, result, start, clock.getAsLong()));
+                            whenEnded.run();
+                        });
     }
 
     /**
@@ -89,7 +99,7 @@ final class Prefetches {
                             fetch.result.staleMillis() / MILLIS,
                             (fetch.nanos - fetch.startNanos) / NANOS,
                             fetch.result.variant());
-            fetch.callback.fetched(response, fetch.result.bodyBytes(), fetch.nanos / NANOS);
+            fetch.callback.fetched(fetch.result, response, fetch.nanos / NANOS);
         }
     }
 

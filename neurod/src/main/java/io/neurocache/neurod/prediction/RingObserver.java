@@ -101,6 +101,8 @@ public final class RingObserver implements CacheObserver {
     /** The time after which the next event ends the consumer's {@link #pause}. */
     private volatile long overdueNanos;
 
+    private volatile boolean isPaused;
+
     /** The total number of events in all previous batches. Only the consumer updates it. */
     private final AtomicLong taken = new AtomicLong();
 
@@ -114,7 +116,6 @@ public final class RingObserver implements CacheObserver {
     public RingObserver(CacheObserver next, LongSupplier clock) {
         this.next = next;
         this.clock = clock;
-        this.overdueNanos = clock.getAsLong() + NEVER_NANOS;
     }
 
     @Override
@@ -333,7 +334,7 @@ public final class RingObserver implements CacheObserver {
     }
 
     private void publish(Event event, boolean isUrgent) {
-        boolean isOverdue = event.nanos - overdueNanos > 0;
+        boolean isOverdue = isPaused && event.nanos - overdueNanos > 0;
         if (ring().publish(event)
                 || isAsleep
                 || isOverdue
@@ -444,8 +445,9 @@ public final class RingObserver implements CacheObserver {
      */
     void pause(long nanos) {
         overdueNanos = clock.getAsLong() + 2 * nanos;
+        isPaused = true;
         park(nanos);
-        overdueNanos = clock.getAsLong() + NEVER_NANOS;
+        isPaused = false;
     }
 
     /**

@@ -10,7 +10,7 @@ import io.neurocache.predict.warm.Request;
 import io.neurocache.predict.warm.Response;
 import io.neurocache.predict.warm.WarmedCache.Reason;
 import io.neurocache.predict.warm.WarmedCache.State;
-import io.neurocache.predict.warm.Warmer;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,7 +19,11 @@ import org.jspecify.annotations.Nullable;
  * on the monotonic clock of the {@link RingObserver}. It is confined to the prediction thread.
  */
 final class WarmPages implements PageWarmer.Cache {
+    /** The statuses with which an application says that a page has been deleted or moved. */
+    private static final Set<Integer> GONE = Set.of(301, 308, 404, 410);
+
     private final EdgeCore edge;
+    private final RingObserver requests;
     private final CacheRefresher refresher;
     private final Prefetches prefetches;
     private final PageFile file;
@@ -30,17 +34,18 @@ final class WarmPages implements PageWarmer.Cache {
 
     WarmPages(
             EdgeCore edge,
+            RingObserver requests,
             Prefetches prefetches,
             Forecaster forecaster,
-            PageFile file,
-            double now) {
+            PageFile file) {
         this.edge = edge;
+        this.requests = requests;
         this.refresher = edge.refresher();
         this.prefetches = prefetches;
         this.file = file;
         PageFile.Loaded loaded = file.load(() -> new PageWarmer(this, forecaster));
         this.warmer = loaded.warmer();
-        this.offset = loaded.now() - now;
+        this.offset = loaded.now() - requests.nanos() / 1e9;
     }
 
     void missed(Request request, double now) {
@@ -80,11 +85,9 @@ final class WarmPages implements PageWarmer.Cache {
         return warmer.nextTimer() - offset;
     }
 
-    /**
-     * Returns whether the next refresh would be delayed by waiting for the next batch of events.
-     */
-    boolean hasBacklog(double now) {
-        return warmer.isRefreshing() || (nextTimer() < now + Warmer.MAX_DELAY_SECONDS && isReady());
+    /** Returns the next timer, or infinity while the node is not ready to act on it. */
+    double nextStart() {
+        return isReady() ? nextTimer() : Double.POSITIVE_INFINITY;
     }
 
     PageStats stats() {
@@ -120,11 +123,15 @@ final class WarmPages implements PageWarmer.Cache {
     @Override
     public void fetch(String key, long variant, Reason reason, double chance) {
         prefetches.start(
-                key,
-                variant,
-                reason,
-                chance,
-                (response, _, now) -> warmer.fetched(key, response, now + offset));
+                new Prefetches.Prefetch(key, variant, reason, chance),
+                (result, response, now) -> {
+                    if (GONE.contains(result.status())) {
+                        warmer.gone(key, response, now + offset);
+                    } else {
+                        warmer.fetched(key, response, now + offset);
+                    }
+                },
+                requests::wake);
     }
 
     @Override

@@ -129,7 +129,11 @@ public final class Histories {
         return new History(this);
     }
 
-    /** Writes the table's age and traffic level, but neither its histories nor its clients. */
+    /**
+     * Writes the table's age and traffic level, but neither its histories nor its clients.
+     *
+     * @throws IOException if the output fails
+     */
     public void writeTraffic(DataOutput out) throws IOException {
         out.writeDouble(firstRequest);
         out.writeDouble(lastArrival);
@@ -137,7 +141,11 @@ public final class Histories {
         out.writeDouble(usualArrivals);
     }
 
-    /** Replaces the table's age and traffic level with those that {@link #writeTraffic} wrote. */
+    /**
+     * Replaces the table's age and traffic level with those that {@link #writeTraffic} wrote.
+     *
+     * @throws IOException if the input is incomplete
+     */
     public void readTraffic(DataInput in) throws IOException {
         firstRequest = in.readDouble();
         lastArrival = in.readDouble();

@@ -126,7 +126,11 @@ public final class History {
         }
     }
 
-    /** Writes the visits, but nothing that identifies a client. */
+    /**
+     * Writes the visits, but nothing that identifies a client.
+     *
+     * @throws IOException if the output fails
+     */
     public void write(DataOutput out) throws IOException {
         out.writeLong(visitCount);
         out.writeDouble(lastVisit);
@@ -139,7 +143,11 @@ public final class History {
         }
     }
 
-    /** Replaces the visits with those that {@link #write} has written. */
+    /**
+     * Replaces the visits with those that {@link #write} has written.
+     *
+     * @throws IOException if the input is incomplete
+     */
     public void read(DataInput in) throws IOException {
         visitCount = in.readLong();
         lastVisit = in.readDouble();

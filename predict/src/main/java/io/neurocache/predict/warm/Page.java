@@ -57,15 +57,19 @@ final class Page {
     double chance;
 
     /**
-     * The value by which pages are ranked, which is the expected number of visits by people apart
-     * from a constant factor. It is negative for a page that is not established.
+     * The value by which the pages of a {@link #tier} are ranked, which is the expected number of
+     * visits by people apart from a constant factor.
      */
     double score;
 
     /** The number of the origin's pages that were ranked higher at the last ranking. */
     int rank;
 
+    /** Whether the page is counted among its origin's warm pages. */
+    boolean isWarm;
+
     private final long firstClient;
+    private final boolean hasQuery;
     private boolean isShared;
 
     /**
@@ -94,6 +98,7 @@ final class Page {
         this.origin = origin;
         this.history = history;
         this.firstClient = firstClient;
+        this.hasQuery = key.contains("?");
     }
 
     int bytes() {
@@ -140,8 +145,15 @@ final class Page {
                         ? -Math.log1p(-chance)
                         : -Math.log1p(-NEARLY_CERTAIN)
                                 + history.rate(HalfLife.THREE_DAYS, now) * lifetime;
-        double byPeople = visits * (SCRIPT_WEIGHT + (1 - SCRIPT_WEIGHT) * browserShare);
-        score = isEstablished ? byPeople : -1 / (1 + byPeople);
+        score = visits * (SCRIPT_WEIGHT + (1 - SCRIPT_WEIGHT) * browserShare);
+    }
+
+    /**
+     * Returns the part of the ranking to which the page belongs, where 0 comes first. URLs with a
+     * query come after the others, because an application answers any query that a client invents.
+     */
+    int tier() {
+        return !isEstablished ? 2 : hasQuery ? 1 : 0;
     }
 
     /**
@@ -266,6 +278,7 @@ final class Page {
         out.writeDouble(plainExpires);
         out.writeDouble(browserShare);
         out.writeBoolean(isEstablished);
+        out.writeByte(failures);
         history.write(out);
     }
 
@@ -281,6 +294,7 @@ final class Page {
         page.plainExpires = Math.max(in.readDouble(), now + PageWarmer.PLAIN_SECONDS);
         page.browserShare = in.readDouble();
         page.isEstablished = in.readBoolean();
+        page.failures = in.readByte();
         page.history.read(in);
         return page;
     }

@@ -187,7 +187,7 @@ final class PageTable {
     List<Page> rank(double now) {
         List<Page> order = new ArrayList<>(ranked.values());
         forecast(order, now);
-        order.sort(Comparator.comparingDouble(page -> -page.score));
+        order.sort(Comparator.comparingInt(Page::tier).thenComparingDouble(page -> -page.score));
         return order;
     }
 

@@ -131,12 +131,15 @@ public final class PageWarmer {
         }
     }
 
-    /** Reports that the origin responded to a client's request with a server error. */
+    /**
+     * Reports that the origin responded to a client's request with a server error. Only the errors
+     * of ranked pages pause the refreshes, because most sites have some URL that always fails.
+     */
     public void failed(Request request, double time) {
         setTime(time);
-        Savings origin = origins.get(request.origin());
-        if (origin != null) {
-            origin.failed(request.key(), now);
+        Page page = pages.find(request.key());
+        if (page != null) {
+            page.origin.failed(page.key, now);
         }
     }
 
@@ -263,12 +266,7 @@ public final class PageWarmer {
      */
     public void fetched(String key, Response response, double time) {
         setTime(time);
-        Savings origin =
-                origins.values().stream()
-                        .filter(each -> each.isRefreshing(key))
-                        .findFirst()
-                        .orElseThrow(() -> new IllegalArgumentException("not running: " + key));
-        Page page = origin.ended(response, now);
+        Page page = refreshing(key).ended(response, Savings.TOLERATED_FAILURES, now);
         page.endFetch(response);
         // A page whose origin has begun to state a short lifetime belongs to the other warmer.
         if (response.source() != Source.CACHE && isShortLived(response.lifetimeSeconds())) {
@@ -277,16 +275,31 @@ public final class PageWarmer {
         isUnsaved = true;
     }
 
+    /**
+     * Reports that a refresh has found its page deleted or moved. Call this method instead of
+     * {@link #fetched}. The page is left alone until a visitor has fetched it.
+     *
+     * @throws IllegalArgumentException if no refresh is running for the key
+     */
+    public void gone(String key, Response response, double time) {
+        setTime(time);
+        refreshing(key).ended(response, Savings.TOLERATED_GONE, now).failures = MAX_PAGE_FAILURES;
+        isUnsaved = true;
+    }
+
+    private Savings refreshing(String key) {
+        return origins.values().stream()
+                .filter(each -> each.isRefreshing(key))
+                .findFirst()
+                .orElseThrow(
+                        () -> new IllegalArgumentException("no refresh is running for " + key));
+    }
+
     private static boolean isShortLived(double lifetime) {
         return lifetime > 0 && lifetime <= PLAIN_SECONDS;
     }
 
-    /** Returns whether a refresh is running, so that the caller can report its end promptly. */
-    public boolean isRefreshing() {
-        return origins.values().stream().anyMatch(Savings::isRefreshing);
-    }
-
-    /** Returns the totals of all origins. The numbers of pages are those of the last ranking. */
+    /** Returns the totals of all origins. The pages are counted at each ranking and refresh. */
     public PageStats stats() {
         return origins.values().stream()
                 .map(Savings::stats)
@@ -324,7 +337,11 @@ public final class PageWarmer {
                 || origins.values().stream().anyMatch(Savings::isBelowSaved);
     }
 
-    /** Writes the ranked pages and the accounts, but nothing about any client. */
+    /**
+     * Writes the ranked pages and the accounts, but nothing about any client.
+     *
+     * @throws IOException if the output fails
+     */
     public void save(DataOutput out, Save kind) throws IOException {
         isUnsaved = false;
         nextSave = now + SAVE_SECONDS;

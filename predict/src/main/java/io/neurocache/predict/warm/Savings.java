@@ -35,7 +35,13 @@ final class Savings {
     private static final double SLOW_SECONDS = 10;
 
     /** The number of failures in a row that are blamed on single pages instead of the origin. */
-    private static final int TOLERATED_FAILURES = 2;
+    static final int TOLERATED_FAILURES = 2;
+
+    /**
+     * The corresponding number of pages that are gone. Pages are often deleted together, but a
+     * firewall may also answer every request with a 404 or a redirect.
+     */
+    static final int TOLERATED_GONE = 20;
 
     private static final double MIN_BACKOFF_SECONDS = 60;
     private static final double MAX_BACKOFF_SECONDS = 3_600;
@@ -58,7 +64,8 @@ final class Savings {
     private double givingWaySince = Double.NEGATIVE_INFINITY;
 
     private int failures;
-    private String lastFailedPath = "";
+    private double lastSeconds = Double.POSITIVE_INFINITY;
+    private String lastFailedKey = "";
     private int pages;
     private int warmPages;
     private long waitsAvoided;
@@ -95,6 +102,7 @@ final class Savings {
     /** Gives a page the next rank. */
     void addToRanking(Page page, boolean isWarm, boolean isDue) {
         page.rank = pages++;
+        page.isWarm = isWarm;
         warmPages += isWarm ? 1 : 0;
         if (isDue) {
             due.add(page);
@@ -135,31 +143,37 @@ final class Savings {
         running = page;
     }
 
-    boolean isRefreshing() {
-        return running != null;
-    }
-
     boolean isRefreshing(String key) {
         return running != null && running.key.equals(key);
     }
 
-    /** Pays for the running refresh, and returns its page. */
-    Page ended(Response response, double now) {
+    /**
+     * Pays for the running refresh, and returns its page.
+     *
+     * @param tolerated the number of failures in a row after which this one pauses the refreshes
+     */
+    Page ended(Response response, int tolerated, double now) {
         Page page = Objects.requireNonNull(running);
         running = null;
+        if (response.lifetimeSeconds() > 0 && !page.isWarm) {
+            page.isWarm = true;
+            warmPages++;
+        }
         if (response.source() == Source.CACHE) {
             return page;
         }
         // Resting for as long as the refresh took leaves even a single worker to the visitors for
-        // half of the time.
-        restUntil = Math.max(restUntil, now + Math.min(response.waitedSeconds(), SLOW_SECONDS));
+        // half of the time. A single slow render says little, so the faster of the last two counts.
+        double seconds = Math.min(response.waitedSeconds(), lastSeconds);
+        lastSeconds = response.waitedSeconds();
+        restUntil = Math.max(restUntil, now + Math.min(seconds, SLOW_SECONDS));
         givingWaySince = now;
         if (response.source() != Source.PEER) {
             prefetches++;
             book(0, 1);
         }
-        if (response.lifetimeSeconds() == 0 || response.waitedSeconds() > SLOW_SECONDS) {
-            backOff(now);
+        if (response.lifetimeSeconds() == 0 || seconds > SLOW_SECONDS) {
+            backOff(tolerated, now);
         } else {
             failures = 0;
         }
@@ -168,18 +182,16 @@ final class Savings {
 
     /** Records a server error for a visitor. One broken page does not count again and again. */
     void failed(String key, double now) {
-        int query = key.indexOf('?');
-        String path = query < 0 ? key : key.substring(0, query);
-        if (!path.equals(lastFailedPath)) {
-            lastFailedPath = path;
+        if (!key.equals(lastFailedKey)) {
+            lastFailedKey = key;
             restUntil = Math.max(restUntil, now + MIN_BACKOFF_SECONDS);
         }
     }
 
-    private void backOff(double now) {
+    private void backOff(int tolerated, double now) {
         failures++;
-        if (failures > TOLERATED_FAILURES) {
-            double seconds = Math.scalb(MIN_BACKOFF_SECONDS, failures - TOLERATED_FAILURES - 1);
+        if (failures > tolerated) {
+            double seconds = Math.scalb(MIN_BACKOFF_SECONDS, failures - tolerated - 1);
             restUntil = now + Math.min(seconds, MAX_BACKOFF_SECONDS);
         }
     }

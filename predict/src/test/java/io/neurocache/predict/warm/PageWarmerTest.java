@@ -165,12 +165,41 @@ class PageWarmerTest {
         makeKnown(List.of("/"));
         site.edit();
         warmer().failed(
-                        new Request("/a", "origin", 1, Request.Role.PAGE, false, FetchCost.DEFAULT),
+                        new Request("/", "origin", 1, Request.Role.PAGE, false, FetchCost.DEFAULT),
                         site.now);
         site.pass(59);
         assertThat(prefetched()).isEmpty();
         site.pass(2);
         assertThat(prefetched()).hasSize(1);
+    }
+
+    @Test
+    void aServerErrorAtAnUnknownUrlPausesNothing() {
+        makeKnown(List.of("/"));
+        site.edit();
+        var scan = new Request("/scan", "origin", 1, Request.Role.PAGE, false, FetchCost.DEFAULT);
+        warmer().failed(scan, site.now);
+        site.pass(2);
+        assertThat(prefetched()).hasSize(1);
+    }
+
+    @Test
+    void aPageCountsAsWarmAsSoonAsItIsRefreshed() {
+        makeKnown(pages("/", 3));
+        site.edit();
+        site.pass(10);
+        assertThat(warmer().stats().warmPages()).isEqualTo(3);
+    }
+
+    @Test
+    void inventedQueriesRankBelowTheSitesPagesHoweverOftenTheyAreVisited() {
+        makeKnown(List.of("/?s=1", "/post"));
+        for (int i = 0; i < 10; i++) {
+            visitAll(List.of("/?s=1"), PERSON);
+        }
+        site.edit();
+        site.pass(10);
+        assertThat(prefetched()).containsExactly("/post", "/?s=1");
     }
 
     @Test

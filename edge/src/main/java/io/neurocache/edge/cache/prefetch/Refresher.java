@@ -4,6 +4,7 @@ import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import io.neurocache.edge.cache.fill.ActiveFills;
 import io.neurocache.edge.cache.fill.ChangeTracker;
+import io.neurocache.edge.cache.fill.FillOutcome;
 import io.neurocache.edge.cache.fill.FillRequest;
 import io.neurocache.edge.cache.fill.KeyHints;
 import io.neurocache.edge.cache.fill.Outlook;
@@ -42,8 +43,10 @@ import io.neurocache.edge.store.StoredHead;
 import io.neurocache.edge.store.Variants;
 import java.util.ArrayDeque;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Queue;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
@@ -63,11 +66,11 @@ import org.slf4j.LoggerFactory;
  *
  * <p>This class is thread-safe.
  */
-public final class Refresher implements CacheRefresher {
+public final class Refresher implements CacheRefresher, FillOutcome.Observer {
 
     private static final Logger LOG = LoggerFactory.getLogger(Refresher.class);
 
-    private static final Result NOTHING = new Result(Outcome.HIT, 0, 0, 0, 0, 0);
+    private static final Result NOTHING = new Result(Outcome.HIT, 0, 0, 0, 0, 0, 0);
 
     /**
      * The maximum number of queued manual prefetches. Additional prefetches are dropped, and their
@@ -105,6 +108,9 @@ public final class Refresher implements CacheRefresher {
 
     private final EventLoopGroup loops;
     private final StoredResponses stored;
+
+    /** The status of each running refresh's response by key, or 0 until it has arrived. */
+    private final Map<String, Integer> statuses = new ConcurrentHashMap<>();
 
     // The state of the prefetches that operators have requested. Guarded by this.
     private final Queue<String> waiting = new ArrayDeque<>();
@@ -288,6 +294,7 @@ public final class Refresher implements CacheRefresher {
                 whenDone.accept(NOTHING);
             } else {
                 long start = clock.millis();
+                statuses.put(request.key(), 0);
                 Purpose purpose =
                         mechanism == null ? Purpose.PREFETCH : Purpose.of(mechanism).orElseThrow();
                 refresh(
@@ -297,6 +304,13 @@ public final class Refresher implements CacheRefresher {
                         (source, bytes) -> whenDone.accept(result(request, source, bytes, start)));
             }
         });
+    }
+
+    @Override
+    public void learn(FillRequest request, long startMillis, FillOutcome outcome) {
+        if (outcome instanceof FillOutcome.Responded responded) {
+            statuses.replace(request.key(), responded.head().status());
+        }
     }
 
     @Override
@@ -459,6 +473,7 @@ public final class Refresher implements CacheRefresher {
     }
 
     private Result result(CacheRequest request, Outcome source, long bodyBytes, long startMillis) {
+        int status = Objects.requireNonNullElse(statuses.remove(request.key()), 0);
         SelectedVariant variant = stored.storedVariant(request);
         try (ObjectRef object = stored.acquire(request)) {
             // If the refresh failed, the cache still holds the old response, which is about to
@@ -467,7 +482,7 @@ public final class Refresher implements CacheRefresher {
                     || state(request.key(), object) != State.FRESH
                     || (source == Outcome.MISS
                             && object.head().freshness().responseTimeMillis() < startMillis)) {
-                return new Result(source, 0, 0, 0, 0, bodyBytes);
+                return new Result(source, 0, 0, 0, 0, bodyBytes, status);
             }
             Freshness freshness = object.head().freshness();
             long lifetime =
@@ -478,7 +493,8 @@ public final class Refresher implements CacheRefresher {
                     variant.isRefreshable() ? lifetime : 0,
                     Expiry.staleMillis(freshness),
                     variant.id(),
-                    bodyBytes);
+                    bodyBytes,
+                    status);
         }
     }
 

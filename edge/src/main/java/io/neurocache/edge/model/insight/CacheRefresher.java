@@ -44,6 +44,7 @@ public interface CacheRefresher {
      *     {@code freshMillis} and {@code lifetimeMillis}
      * @param variant the {@linkplain SelectedVariant#id ID} of the variant that was refreshed
      * @param bodyBytes the number of body bytes that were transferred, which is 0 for a 304
+     * @param status the status of the response, or 0 if none has arrived
      */
     record Result(
             Outcome source,
@@ -51,7 +52,8 @@ public interface CacheRefresher {
             long lifetimeMillis,
             long staleMillis,
             long variant,
-            long bodyBytes) {}
+            long bodyBytes,
+            int status) {}
 
     /** Returns whether the node has lost contact with its peers, and so refreshes nothing. */
     boolean isPartitioned();
