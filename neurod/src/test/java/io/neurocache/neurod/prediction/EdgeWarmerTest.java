@@ -166,6 +166,10 @@ class EdgeWarmerTest implements PredictionListener {
     }
 
     private long nanos() {
+        // The observer reads the clock before the node has started.
+        if (rig == null) {
+            return 0;
+        }
         return Duration.between(Instant.EPOCH.plus(Duration.ofDays(20_000)), rig.now()).toNanos();
     }
 
@@ -627,7 +631,7 @@ class EdgeWarmerTest implements PredictionListener {
     /** Serves pages without a lifetime on a site with the given settings. */
     private void serveGuessedPages(Path folder, String settings)
             throws IOException, ConfigException {
-        fields = "Content-Type: text/html";
+        fields = "Content-Type: text/html\r\nLink: </wp-json/>; rel=\"https://api.w.org/\"";
         String yaml =
                 """
                 trusted-proxies: 127.0.0.1
