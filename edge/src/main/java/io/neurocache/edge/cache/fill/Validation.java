@@ -51,7 +51,7 @@ final class Validation implements AutoCloseable {
     private final ObjectRef stale;
     private final StaleResponse.Fallback fallback;
     private final Refetch refetch;
-    private final boolean isInvalidated;
+    private final boolean isOutdated;
 
     /** The encoded metadata after a 304 has been applied to it. */
     private byte[] meta = {};
@@ -87,7 +87,7 @@ final class Validation implements AutoCloseable {
         this.stale = stale.object().share();
         this.fallback = stale.fallback();
         this.refetch = new Refetch(services.changes(), request, this.stale, clock.millis());
-        this.isInvalidated = freshness().isInvalidated();
+        this.isOutdated = freshness().isOutdatedByWrite();
         purgeGuard.setTags(stale.head().tags());
     }
 
@@ -106,15 +106,15 @@ final class Validation implements AutoCloseable {
 
     /**
      * Makes a fetch conditional by adding the stored validators to the origin request and the
-     * stored body's version to the peer request. The validators of an invalidated response are left
-     * out, because the write may not have changed them.
+     * stored body's version to the peer request. The validators of a response that a write has
+     * outdated are left out, because the write may not have changed them.
      */
     FetchRequest withValidators(FetchRequest fetch) {
         return fetch.withRequests(
                 toPeers ->
                         CopyVersion.of(stored(), stale.bodyLength(), stale.checksum())
                                 .addTo(toPeers),
-                isInvalidated
+                isOutdated
                         ? fetch.toOrigin()
                         : Conditional.validationRequest(fetch.toOrigin(), stored()));
     }

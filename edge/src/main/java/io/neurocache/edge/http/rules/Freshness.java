@@ -519,6 +519,11 @@ public record Freshness(
                 source);
     }
 
+    /** Returns whether this is the result of {@link #outdatedAt} or {@link #invalidatedAt}. */
+    public boolean isOutdatedByWrite() {
+        return isInvalidated || (isPresetPage && isSoftPurged);
+    }
+
     /** Returns a copy that is not served while it is being revalidated. */
     public Freshness withoutStaleWindow() {
         return with(freshnessLifetimeMillis, 0, isSoftPurged);
