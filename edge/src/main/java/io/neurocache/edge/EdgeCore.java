@@ -215,7 +215,7 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
         keyRules = new KeyRuleFile(Path.of(storage.slab().home() + ".keys"));
         responses = new SyntheticResponses(clock::millis);
         upstreams = new UpstreamSelector(context, outside.origins(), outside.peers());
-        upstreams.wrapOriginCalls(new MarkChecker(context.clock()));
+        upstreams.wrapOriginCalls(new MarkChecker());
         store.limitCopies(upstreams::isOwnedByPeer);
 
         compressor = new Compressor(context, objects);

@@ -29,6 +29,7 @@ import org.jspecify.annotations.Nullable;
  *     redirect without caching headers
  * @param marks what distinguishes the pages that the route caches from a firewall's pages, or null
  *     if that is not known
+ * @param isRecognized whether the application was recognized by those marks
  */
 public record Caller(
         Object client,
@@ -38,13 +39,14 @@ public record Caller(
         Duration restartTimeout,
         List<RedirectHost> redirectHosts,
         long redirectTtlSeconds,
-        @Nullable ApplicationMarks marks) {
+        @Nullable ApplicationMarks marks,
+        boolean isRecognized) {
     /** The client key for requests that no visitor has caused. */
     public static final Object EDGE = "edge";
 
     /** Creates a caller for a request of a visitor that does not belong to a route. */
     public Caller(Object client, @Nullable Object login) {
-        this(client, login, Purpose.VISITOR, null, Duration.ZERO, List.of(), 0, null);
+        this(client, login, Purpose.VISITOR, null, Duration.ZERO, List.of(), 0, null, false);
     }
 
     /**
@@ -64,7 +66,17 @@ public record Caller(
         List<RedirectHost> hosts = route == null ? List.of() : route.get(RouteKey.FOLLOW_REDIRECTS);
         long ttlSeconds = route == null ? 0 : route.storePolicy().configuredTtlSeconds();
         ApplicationMarks marks = route != null && route.isCached() ? route.marks() : null;
-        return new Caller(client, login, purpose, urls, restartTimeout, hosts, ttlSeconds, marks);
+        boolean isRecognized = route != null && route.isRecognizedByMarks();
+        return new Caller(
+                client,
+                login,
+                purpose,
+                urls,
+                restartTimeout,
+                hosts,
+                ttlSeconds,
+                marks,
+                isRecognized);
     }
 
     /** Creates a caller for a request that no visitor has caused, without a route's settings. */
@@ -82,7 +94,8 @@ public record Caller(
                 Duration.ZERO,
                 redirectHosts,
                 redirectTtlSeconds,
-                marks);
+                marks,
+                isRecognized);
     }
 
     /**

@@ -55,6 +55,7 @@ class RecognizedSharingTest {
     private volatile int refusal;
 
     private volatile String notice = "no";
+    private volatile String link = "</wp-json/>; rel=\"https://api.w.org/\"";
     private final FakeOrigin origin = FakeOrigin.inMemory(FakeOrigin.each(this::respond));
     private VirtualEdge edge;
 
@@ -82,7 +83,7 @@ class RecognizedSharingTest {
                 FakeOrigin.lines(
                         "HTTP/1.1 " + (isSame ? 304 : isAdmitted ? 200 : refusal) + " Status",
                         "Content-Type: text/html",
-                        "Link: </wp-json/>; rel=\"https://api.w.org/\"",
+                        "Link: " + link,
                         "ETag: " + tag,
                         "Content-Length: " + body.length(),
                         "",
@@ -129,6 +130,20 @@ class RecognizedSharingTest {
                         new Purge(Purge.Target.TAGS, List.of(Route.DEFAULT_SITE_TAG), false),
                         _ -> {});
         edge.settle();
+    }
+
+    @Test
+    void aCaptchaIsNotStoredEvenIfItIsTheFirstPageThatTheNodeSees() throws Exception {
+        refusal = 200;
+        notice = "captcha";
+        link = "</captcha.js>; rel=preload";
+        for (int i = 0; i < 3; i++) {
+            get(OUTSIDER, "/page");
+        }
+
+        refusal = 0;
+
+        assertThat(get(OUTSIDER, "/page").body()).isEqualTo(PAGE);
     }
 
     @Test

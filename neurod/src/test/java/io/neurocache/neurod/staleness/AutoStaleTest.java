@@ -42,6 +42,7 @@ class AutoStaleTest {
     private static final String AUTO = "stale-while-revalidate: auto";
     private static final String STALE = "detail=auto-stale";
     private static final String LIFETIME = "Cache-Control: max-age=10";
+    private static final String WORDPRESS_LINK = "Link: </wp-json/>; rel=\"https://api.w.org/\"";
     private static final String URL = "http://example.com/page";
 
     @TempDir Path folder;
@@ -259,7 +260,7 @@ class AutoStaleTest {
     void aPresetsPageDoesNotOutliveItsNonces(
             String path, String mediaType, int hours, boolean isServed) throws Exception {
         type = mediaType;
-        headers = "Last-Modified: Mon, 01 Jan 2024 00:00:00 GMT";
+        headers = WORDPRESS_LINK + "\r\nLast-Modified: Mon, 01 Jan 2024 00:00:00 GMT";
         pastExpiry = Duration.ofHours(hours);
         configure(AUTO + ", preset: wordpress");
         learn(path);
@@ -270,7 +271,7 @@ class AutoStaleTest {
     @ParameterizedTest
     @ValueSource(strings = {"ttl: 10s", "default-ttl: 10s, pass-cookies: none"})
     void noncesAlsoLimitAPresetWithACustomLifetime(String settings) throws Exception {
-        headers = "Server: app";
+        headers = WORDPRESS_LINK;
         start(AUTO + ", preset: wordpress, " + settings);
         rig.pass(Duration.ofHours(10));
         assertThat(explanation()).contains("more than 10 hours old");
@@ -498,7 +499,8 @@ class AutoStaleTest {
     })
     void recognizedPresetsHaveTheSameDefaults(Preset preset, int seconds, String status)
             throws Exception {
-        headers = "Server: app";
+        headers = WORDPRESS_LINK;
+        body = "<meta name=\"generator\" content=\"Ghost 5.0\">";
         pastExpiry = Duration.ofSeconds(seconds);
         Origins origins = configure("prefetch: on");
         var site = origins.recognizableSites().getFirst();

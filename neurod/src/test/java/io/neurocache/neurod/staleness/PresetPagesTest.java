@@ -309,6 +309,16 @@ class PresetPagesTest {
         assertThat(visit()).isEqualTo("new");
     }
 
+    @Test
+    void theOriginCannotRenewAPageFromBeforeAnOrderWithA304() throws Exception {
+        headers = LINKED + "\r\nLast-Modified: Mon, 01 Jan 2018 00:00:00 GMT";
+        start(WORDPRESS);
+        order();
+
+        assertThat(visit() + " " + visit()).isEqualTo("old new");
+        assertThat(origin.requests()).allMatch(each -> each.field("If-Modified-Since") == null);
+    }
+
     private static String refusal(String kind) {
         return switch (kind) {
             case "dropped" -> "";
@@ -428,27 +438,60 @@ class PresetPagesTest {
     }
 
     @Test
-    void aPageThatHasNoMarksForVisitorsEitherIsCached() throws Exception {
+    void aBanOfAnyLengthLeavesNoCaptchaOnASiteThatHasShownMarks() throws Exception {
         start(WORDPRESS);
-        headers = HTML;
+        toNode = CAPTCHA;
+        toVisitors = CAPTCHA;
+        for (int hour = 0; hour < 13; hour++) {
+            rig.pass(Duration.ofHours(1));
+            rig.visitTwice("/page-" + hour);
+            rig.visitTwice("/page");
+        }
+        toVisitors = null;
 
-        rig.visitTwice("/page-2");
-
-        assertThat(EdgeRig.status(rig.get("/page-2"))).contains("; hit");
+        assertThat(List.of(visit(), rig.get("/page-12").body())).containsOnly("new");
     }
 
-    @Test
-    void aSiteThatRemovesItsMarksIsCachedAgainAfterTenHours() throws Exception {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aCaptchaReplacesNoPageInTheBackgroundAfterARestart(boolean isPrefetch) throws Exception {
         start(WORDPRESS);
-        headers = HTML;
-        edit();
-        assertThat(visit()).isEqualTo("new");
-        rig.pass(Duration.ofHours(10));
-        visit();
-        rig.pass(Duration.ofMinutes(1));
-        visit();
+        rig.close();
+        open(WORDPRESS);
+        rig.pass(Duration.ofMinutes(550));
+        toNode = CAPTCHA;
+        toVisitors = CAPTCHA;
+        rig.get("/page-2");
 
-        assertThat(EdgeRig.status(rig.get("/page"))).contains("; hit");
+        if (isPrefetch) {
+            assertThat(prefetch(KEY).lifetimeMillis()).isZero();
+        } else {
+            assertThat(visit()).isEqualTo("old");
+        }
+
+        toNode = null;
+        toVisitors = null;
+        assertThat(visit()).isEqualTo("new");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 11, 61})
+    void aSiteWithoutMarksCostsNoMoreRendersThanBehindATenMinuteCache(int minutes)
+            throws Exception {
+        headers = HTML;
+        start(WORDPRESS);
+        long before = renders();
+        int visits = 660 / minutes;
+        int hits = 0;
+
+        for (int i = 0; i < visits; i++) {
+            rig.pass(Duration.ofMinutes(minutes));
+            hits += EdgeRig.status(rig.get("/page")).contains("; hit") ? 1 : 0;
+        }
+
+        rig.pass(Duration.ofSeconds(1));
+        assertThat(hits).isGreaterThanOrEqualTo(visits / 2);
+        assertThat(renders() - before).isLessThanOrEqualTo(Math.min(visits, 66));
     }
 
     @Test

@@ -6,19 +6,14 @@ import io.neurocache.edge.client.OriginCall;
 import io.neurocache.edge.client.OriginListener;
 import io.neurocache.edge.client.Purpose;
 import io.neurocache.edge.http.RequestHead;
+import io.neurocache.edge.http.rules.StaticFiles;
 import io.neurocache.edge.model.config.ApplicationMarks;
 import io.neurocache.edge.model.config.OriginGroup;
-import io.neurocache.edge.model.environment.SteadyClock;
 import java.util.function.Function;
 
 /** Wraps each call that may get a page with marks in a {@link MarkCheckingCall}. */
 public final class MarkChecker implements CallWrapper {
-    private final PageMarks seen;
-
-    /** Creates a checker that has seen no pages yet. */
-    public MarkChecker(SteadyClock clock) {
-        this.seen = new PageMarks(clock);
-    }
+    private final PageMarks seen = new PageMarks();
 
     @Override
     public OriginCall start(
@@ -32,9 +27,24 @@ public final class MarkChecker implements CallWrapper {
         if (marks == null || !appliesTo(request, bodyLength, caller.purpose())) {
             return send.apply(listener);
         }
-        var call = new MarkCheckingCall(marks, seen, group, request, caller.purpose(), listener);
+        String site = group.site().name();
+        boolean isForVisitor = caller.purpose() == Purpose.VISITOR;
+        boolean needsMarks = !isForVisitor && !mayLackMarks(site, request, caller);
+        var call = new MarkCheckingCall(marks, seen, site, isForVisitor, needsMarks, listener);
         call.forwardTo(send.apply(call));
         return call;
+    }
+
+    /**
+     * Returns whether the node's own request may store a page without marks. Prefetches and
+     * background refreshes never may, because they would spread a firewall's page over the whole
+     * site. An application that has been recognized by its marks is known to have them.
+     */
+    private boolean mayLackMarks(String site, RequestHead request, Caller caller) {
+        return caller.purpose() == Purpose.REPLACEMENT
+                && !caller.isRecognized()
+                && !StaticFiles.hasExtension(request.target())
+                && seen.areAbsent(site);
     }
 
     /** Returns whether a request may get a page, and is a visitor's or may be stored. */

@@ -6,15 +6,11 @@ import io.netty.buffer.Unpooled;
 import io.neurocache.edge.cache.upstream.ForwardingCall;
 import io.neurocache.edge.client.ForwardingListener;
 import io.neurocache.edge.client.OriginListener;
-import io.neurocache.edge.client.Purpose;
 import io.neurocache.edge.http.Fields;
-import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.ResponseHead;
-import io.neurocache.edge.http.Tokens;
 import io.neurocache.edge.http.rules.MediaTypes;
 import io.neurocache.edge.http.rules.Storability.Reason;
 import io.neurocache.edge.model.config.ApplicationMarks;
-import io.neurocache.edge.model.config.OriginGroup;
 import io.neurocache.edge.model.insight.OriginSample;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -39,33 +35,28 @@ final class MarkCheckingCall extends ForwardingCall implements ForwardingListene
     private final ApplicationMarks marks;
     private final PageMarks seen;
     private final String site;
-    private final String url;
     private final boolean isForVisitor;
+    private final boolean needsMarks;
     private final OriginListener next;
 
     private @Nullable Page page;
     private boolean isCanceled;
 
     /** A page whose marks can only be in its body, which is still arriving. */
-    private record Page(
-            ResponseHead head, long bodyLength, ByteArrayOutputStream start, boolean isHeld) {}
+    private record Page(ResponseHead head, long bodyLength, ByteArrayOutputStream start) {}
 
     MarkCheckingCall(
             ApplicationMarks marks,
             PageMarks seen,
-            OriginGroup origins,
-            RequestHead request,
-            Purpose purpose,
+            String site,
+            boolean isForVisitor,
+            boolean needsMarks,
             OriginListener next) {
-        String target = request.target();
         this.marks = marks;
         this.seen = seen;
-        this.site = origins.site().name();
-        // The node's own request lacks the parameters that the cache ignores.
-        this.url =
-                request.authority()
-                        + target.substring(0, Tokens.indexOf(target, '?', 0, target.length()));
-        this.isForVisitor = purpose == Purpose.VISITOR;
+        this.site = site;
+        this.isForVisitor = isForVisitor;
+        this.needsMarks = needsMarks;
         this.next = next;
     }
 
@@ -80,11 +71,10 @@ final class MarkCheckingCall extends ForwardingCall implements ForwardingListene
         String coding = fields.first("Content-Encoding");
         boolean isPage = head.status() == 200 && MediaTypes.isHtml(fields);
         if (isPage && marks.areIn(fields, "")) {
-            seen.learn(site, url, isForVisitor, /* hasMarks= */ true);
+            seen.learn(site, isForVisitor, /* hasMarks= */ true);
         } else if (isPage && (coding == null || coding.equals("gzip"))) {
-            boolean isHeld = !isForVisitor && seen.areExpected(site, url);
-            page = new Page(head, bodyLength, new ByteArrayOutputStream(), isHeld);
-            if (isHeld) {
+            page = new Page(head, bodyLength, new ByteArrayOutputStream());
+            if (needsMarks) {
                 return;
             }
         }
@@ -100,7 +90,7 @@ final class MarkCheckingCall extends ForwardingCall implements ForwardingListene
         }
         int length = Math.min(MAX_BYTES - arriving.start.size(), data.readableBytes());
         arriving.start.writeBytes(ByteBufUtil.getBytes(data, data.readerIndex(), length));
-        if (arriving.isHeld) {
+        if (needsMarks) {
             data.skipBytes(length);
         }
         if (arriving.start.size() == MAX_BYTES) {
@@ -136,8 +126,8 @@ final class MarkCheckingCall extends ForwardingCall implements ForwardingListene
         Fields fields = arrived.head.fields();
         byte[] text = fields.contains("Content-Encoding") ? decoded(start) : start;
         boolean hasMarks = marks.areIn(fields, new String(text, StandardCharsets.ISO_8859_1));
-        seen.learn(site, url, isForVisitor, hasMarks);
-        if (!arrived.isHeld) {
+        seen.learn(site, isForVisitor, hasMarks);
+        if (!needsMarks) {
             return;
         }
         Fields labeled =

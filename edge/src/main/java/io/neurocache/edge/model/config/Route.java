@@ -52,7 +52,10 @@ public final class Route {
     private final @Nullable Object[] values;
     private final List<Applied> applied;
     private final List<Rule> restrictions;
-    private final @Nullable ApplicationMarks marks;
+
+    /** The source of the rule that provides the marks of the application, if any rule does. */
+    private final Rule.Source marking;
+
     private final List<String> hosts;
     private final Glob pattern;
     private final int line;
@@ -113,12 +116,12 @@ public final class Route {
         site = hosts.isEmpty() ? HostMap.ANY : hosts.getFirst();
         applied = rules.applied();
         restrictions = applied.stream().filter(Applied::restricts).map(Applied::rule).toList();
-        marks =
+        marking =
                 applied.stream()
-                        .map(each -> each.rule.source().marks())
-                        .filter(Objects::nonNull)
+                        .map(each -> each.rule.source())
+                        .filter(source -> source.marks() != null)
                         .findFirst()
-                        .orElse(null);
+                        .orElse(Rule.Source.NONE);
         origins = Objects.requireNonNullElse(rules.find(RouteKey.ORIGIN), List.of());
         // Recognizing an application must not change the route names in the metrics.
         List<Rule> literal =
@@ -284,7 +287,12 @@ public final class Route {
 
     /** Returns the marks of the route's application, or null if no preset provides any. */
     public @Nullable ApplicationMarks marks() {
-        return marks;
+        return marking.marks();
+    }
+
+    /** Returns whether the node has recognized the route's application by its marks. */
+    public boolean isRecognizedByMarks() {
+        return marking.isRecognized();
     }
 
     private long hashSettings(List<String> distinctions, List<String> hosts) {

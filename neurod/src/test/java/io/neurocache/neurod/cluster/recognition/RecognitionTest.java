@@ -262,6 +262,7 @@ class RecognitionTest {
             throws Exception {
         put(site(), Optional.of(Preset.WORDPRESS));
         configure(settings);
+        serve("*", 200, "", WORDPRESS);
         get("/a", "Cookie: _ga=1");
         get("/a", "Cookie: _ga=1");
         assertThat(get("/a", "Cookie: _ga=2").isHit()).isEqualTo(isHit);
@@ -314,7 +315,7 @@ class RecognitionTest {
     void aPresetsLifetimeDoesNotShareACookieThatTheOperatorAllowsToBeStored() throws Exception {
         put(site(), Optional.of(Preset.WORDPRESS));
         configure("set-cookie: store");
-        serve("*", 200, "", "Set-Cookie: session=1");
+        serve("*", 200, "", WORDPRESS, "Set-Cookie: session=1");
         for (int visit = 0; visit < 3; visit++) {
             assertThat(get("/a").isHit()).isFalse();
         }
