@@ -102,10 +102,12 @@ public record Greeting(Edge edge, OperatorHandler handler, Origins origins, Prin
     private void printHome(String url, int siteCount, Outcome fetch) {
         UrlReport report = edge.explain(url, new RequestHead("GET", "http", "", "/", Fields.EMPTY));
 
-        line("Home page", (siteCount == 1 ? "" : report.key() + "\n") + text(report, fetch));
+        String text = describeHome(report, fetch, origins);
+        line("Home page", (siteCount == 1 ? "" : report.key() + "\n") + text);
     }
 
-    private String text(UrlReport report, Outcome fetch) {
+    /** Describes whether a home page is cached, after the node has tried to fetch it. */
+    static String describeHome(UrlReport report, Outcome fetch, Origins origins) {
         Route route = report.route();
         if (route != null && route.isObserved()) {
             return "Observed. Every request goes to the origin. Once the site has had visitors, a"
@@ -119,20 +121,30 @@ public record Greeting(Edge edge, OperatorHandler handler, Origins origins, Prin
         if (diagnosis.verdict() == Diagnosis.Verdict.UNKNOWN) {
             return describeUnknown(route, fetch);
         }
+        if (route != null && route.isRecognizedByMarks() && lacksLifetime(diagnosis)) {
+            // The page was fetched before the preset, which provides its lifetime, took effect.
+            return "Not requested since the application was recognized. " + OPEN_AND_EXPLAIN;
+        }
+        return describe(diagnosis, origins);
+    }
+
+    private static boolean lacksLifetime(Diagnosis diagnosis) {
+        return WITHOUT_LIFETIME.contains(diagnosis.code()) && !diagnosis.change().line().isEmpty();
+    }
+
+    private static String describe(Diagnosis diagnosis, Origins origins) {
         boolean isCached = diagnosis.verdict() == Diagnosis.Verdict.CACHED;
         String text = (isCached ? "Cached" : diagnosis.title()) + ". " + diagnosis.text();
         Diagnosis.Change change = diagnosis.change();
         if (change.equals(Diagnosis.Change.NOTHING)) {
             return text;
         }
-        boolean lacksLifetime =
-                WITHOUT_LIFETIME.contains(diagnosis.code()) && !change.line().isEmpty();
         String alternative =
                 origins.file().equals(Origins.COMMAND_LINE)
                         ? "\nOr start neurod with --default-ttl 1m"
                         : "\nOr give the site this setting: default-ttl: 1m";
         return String.join("\n", text, change.text(), change.line())
-                + (lacksLifetime ? alternative : "");
+                + (lacksLifetime(diagnosis) ? alternative : "");
     }
 
     private static String describeUnknown(@Nullable Route route, Outcome fetch) {

@@ -1,0 +1,56 @@
+package io.neurocache.neurod.admin;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.neurocache.edge.http.Fields;
+import io.neurocache.edge.http.RequestHead;
+import io.neurocache.edge.model.exchange.Outcome;
+import io.neurocache.edge.model.insight.UrlReport;
+import io.neurocache.edge.testing.FakeOrigin;
+import io.neurocache.edge.testing.VirtualEdge;
+import io.neurocache.neurod.common.config.Origins;
+import io.neurocache.neurod.common.config.OriginsFile;
+import io.neurocache.neurod.common.config.Preset;
+import io.neurocache.neurod.common.config.Recognitions;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests what the startup summary says about a home page. */
+class GreetingTest {
+    private static final String PAGE =
+            FakeOrigin.lines(
+                    "HTTP/1.1 200 OK", "Content-Type: text/html", "Content-Length: 0", "", "");
+
+    @TempDir Path folder;
+
+    @Test
+    void aPageFromBeforeTheRecognitionLeadsToNoAdviceAboutLifetimes() throws Exception {
+        try (var origin = FakeOrigin.inMemory(FakeOrigin.each((_, with) -> with.send(PAGE)))) {
+            String yaml = "sites: [{ hosts: 127.0.0.1, origin: '%s' }]".formatted(origin.address());
+            Origins origins =
+                    OriginsFile.read(Files.writeString(folder.resolve("origins.yaml"), yaml));
+            var known =
+                    Recognitions.NONE.with(
+                            origins.recognizableSites().getFirst(), Optional.of(Preset.WORDPRESS));
+            try (var rig = VirtualEdge.start(folder, origins.routes())) {
+                rig.visitTwice("/");
+                assertThat(home(rig, origins)).contains("default-ttl");
+
+                rig.edge().activate(origins.with(known).routes());
+
+                assertThat(home(rig, origins))
+                        .startsWith("Not requested since")
+                        .doesNotContain("default-ttl");
+            }
+        }
+    }
+
+    private static String home(VirtualEdge rig, Origins origins) {
+        var request = new RequestHead("GET", "http", "", "/", Fields.EMPTY);
+        UrlReport report = rig.edge().explain("http://127.0.0.1:8080/", request);
+        return Greeting.describeHome(report, Outcome.MISS, origins);
+    }
+}
