@@ -340,11 +340,18 @@ public final class KeyHints {
         refused(replacement, "no response", /* isLasting= */ false);
     }
 
-    /** Stops replacing requests like the given one for a while, because the cache has no room. */
+    /**
+     * Stops replacing requests like the given one for a while, because the cache has no room. If
+     * the cause is a stalled disk, the pause is short, because most stalls end within seconds.
+     */
     void suspendReplacing(FillRequest request) {
         if (request.terms().mayFallBack()) {
-            refused(request, "", /* isLasting= */ true);
+            refused(request, "", /* isLasting= */ !hasDiskStalled(request));
         }
+    }
+
+    private boolean hasDiskStalled(FillRequest request) {
+        return !store.isWritable(CacheKey.bytes(request.key()));
     }
 
     private void refused(FillRequest replacement, String answer, boolean isLasting) {
@@ -367,7 +374,7 @@ public final class KeyHints {
      */
     void notStored(FillRequest request, int status) {
         if (!request.terms().isSpeculative()) {
-            boolean isError = status >= 500 || !store.isWritable(CacheKey.bytes(request.key()));
+            boolean isError = status >= 500 || hasDiskStalled(request);
             put(request.key(), Hint.NOT_STORED, Hint.NOT_STORED, isError ? AFTER_ERROR : BRIEF);
         }
     }
