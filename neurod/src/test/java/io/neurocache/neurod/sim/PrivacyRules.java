@@ -106,7 +106,8 @@ final class PrivacyRules {
             // A film with a lifetime takes one request for each slice, and another one if a slice
             // fails.
             boolean isSliced = page.isFilm() && onceGivenLifetime.contains(page.number());
-            if (!isSliced && arrivals.merge(visit, 1, Integer::sum) > 1) {
+            boolean isExempt = isSliced || asksForRemainder(request);
+            if (!isExempt && arrivals.merge(visit, 1, Integer::sum) > 1) {
                 world.violated("NoRepeatedRequest", request + " arrives again for " + page);
             }
         }
@@ -116,6 +117,15 @@ final class PrivacyRules {
         if (hasLifetime(page)) {
             onceGivenLifetime.add(page.number());
         }
+    }
+
+    /**
+     * Returns whether a node asks for the rest of a film that it has begun to send from its cache.
+     * It repeats that request after a refusal, and to find a server that has the same version.
+     */
+    private static boolean asksForRemainder(RequestHead request) {
+        return String.valueOf(request.fields().first("Range"))
+                .matches("bytes=[1-9]\\d*-" + (Film.BYTES - 1));
     }
 
     /**
