@@ -14,6 +14,7 @@ import io.neurocache.edge.cache.fill.HintLearner;
 import io.neurocache.edge.cache.fill.KeyHints;
 import io.neurocache.edge.cache.fill.OriginAllowance;
 import io.neurocache.edge.cache.fill.StaleRules;
+import io.neurocache.edge.cache.forms.FormChecker;
 import io.neurocache.edge.cache.marks.MarkChecker;
 import io.neurocache.edge.cache.prefetch.ReadAhead;
 import io.neurocache.edge.cache.prefetch.Refresher;
@@ -68,6 +69,7 @@ import io.neurocache.edge.model.exchange.SyntheticResponses;
 import io.neurocache.edge.model.insight.CacheRefresher;
 import io.neurocache.edge.model.insight.EdgeCounters;
 import io.neurocache.edge.model.insight.ErrorBarrier;
+import io.neurocache.edge.model.insight.FormProblems;
 import io.neurocache.edge.model.insight.OriginRefusals;
 import io.neurocache.edge.model.insight.OriginSample;
 import io.neurocache.edge.model.insight.PersonalizedPage;
@@ -135,6 +137,7 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
     private final ObjectApi objectApi;
     private final RefusedPurges refusedPurges;
     private final OriginRefusals originRefusals;
+    private final FormProblems formProblems;
     private final Invalidator invalidator;
     private final UploadRepair repair;
     private final KeyRuleFile keyRules;
@@ -215,7 +218,8 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
         keyRules = new KeyRuleFile(Path.of(storage.slab().home() + ".keys"));
         responses = new SyntheticResponses(clock::millis);
         upstreams = new UpstreamSelector(context, outside.origins(), outside.peers());
-        upstreams.wrapOriginCalls(new MarkChecker());
+        formProblems = new FormProblems(clock::nanoTime);
+        upstreams.wrapOriginCalls(new MarkChecker().around(new FormChecker(formProblems)));
         store.limitCopies(upstreams::isOwnedByPeer);
 
         compressor = new Compressor(context, objects);
@@ -408,6 +412,7 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
         counters.audit.routesReplaced(routes.get());
         refusedPurges.clear();
         originRefusals.clear();
+        formProblems.clear();
         upstreams.origins().configure(next.originGroups());
         builds.watch(next);
         contents.routesReplaced();
@@ -549,6 +554,11 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
     /** Returns the sites whose origin has recently refused the node, but served its visitors. */
     public List<OriginRefusals.Refusal> originRefusals() {
         return originRefusals.recent();
+    }
+
+    /** Returns the problems that forms cause on sites with {@code sharing: guest-pages}. */
+    public List<FormProblems.Problem> formProblems() {
+        return formProblems.current();
     }
 
     /** Returns the purge requests that were recently refused under the current routes. */

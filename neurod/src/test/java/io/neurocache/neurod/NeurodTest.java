@@ -165,6 +165,7 @@ final class NeurodTest {
                 "s3://files 3000|must not mix s3://",
                 "s3://files/../other|must be a plain path",
                 "s3://files --not-found /../a.html|must be an error page",
+                "3000 --preset any|generic, auto or none",
                 "3000 --default-ttl soon|default-ttl \"soon\": must be a whole number",
                 "a.example=3000 --acme a@b\",c:\"d|may only contain letters"
             })

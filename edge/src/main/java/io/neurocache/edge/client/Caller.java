@@ -2,7 +2,6 @@ package io.neurocache.edge.client;
 
 import io.neurocache.base.Budget;
 import io.neurocache.edge.http.RequestHead;
-import io.neurocache.edge.model.config.ApplicationMarks;
 import io.neurocache.edge.model.config.RedirectHost;
 import io.neurocache.edge.model.config.Route;
 import io.neurocache.edge.model.config.RouteKey;
@@ -27,9 +26,7 @@ import org.jspecify.annotations.Nullable;
  * @param redirectHosts the servers to which redirects are followed
  * @param redirectTtlSeconds the maximum lifetime of a response that was reached through a temporary
  *     redirect without caching headers
- * @param marks what distinguishes the pages that the route caches from a firewall's pages, or null
- *     if that is not known
- * @param isRecognized whether the application was recognized by those marks
+ * @param route the route that the request has matched, or null if there is none
  */
 public record Caller(
         Object client,
@@ -39,14 +36,13 @@ public record Caller(
         Duration restartTimeout,
         List<RedirectHost> redirectHosts,
         long redirectTtlSeconds,
-        @Nullable ApplicationMarks marks,
-        boolean isRecognized) {
+        @Nullable Route route) {
     /** The client key for requests that no visitor has caused. */
     public static final Object EDGE = "edge";
 
     /** Creates a caller for a request of a visitor that does not belong to a route. */
     public Caller(Object client, @Nullable Object login) {
-        this(client, login, Purpose.VISITOR, null, Duration.ZERO, List.of(), 0, null, false);
+        this(client, login, Purpose.VISITOR, null, Duration.ZERO, List.of(), 0, null);
     }
 
     /**
@@ -65,18 +61,7 @@ public record Caller(
                         : route.get(RouteKey.RESTART_TIMEOUT);
         List<RedirectHost> hosts = route == null ? List.of() : route.get(RouteKey.FOLLOW_REDIRECTS);
         long ttlSeconds = route == null ? 0 : route.storePolicy().configuredTtlSeconds();
-        ApplicationMarks marks = route != null && route.isCached() ? route.marks() : null;
-        boolean isRecognized = route != null && route.isRecognizedByMarks();
-        return new Caller(
-                client,
-                login,
-                purpose,
-                urls,
-                restartTimeout,
-                hosts,
-                ttlSeconds,
-                marks,
-                isRecognized);
+        return new Caller(client, login, purpose, urls, restartTimeout, hosts, ttlSeconds, route);
     }
 
     /** Creates a caller for a request that no visitor has caused, without a route's settings. */
@@ -94,8 +79,7 @@ public record Caller(
                 Duration.ZERO,
                 redirectHosts,
                 redirectTtlSeconds,
-                marks,
-                isRecognized);
+                route);
     }
 
     /**

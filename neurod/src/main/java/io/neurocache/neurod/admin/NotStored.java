@@ -136,7 +136,7 @@ final class NotStored {
                     Decider.REQUEST;
             case TOO_LARGE, NO_ROOM, NOT_READ, OVER_ALLOWANCE, ON_PEER, NOT_ADMITTED ->
                     Decider.CACHE;
-            case INTERIM, PARTIAL, ONE_REQUEST, STATUS, NODE_REFUSED, DEGRADED, UNMARKED ->
+            case INTERIM, PARTIAL, ONE_REQUEST, STATUS, NODE_REFUSED, DEGRADED, UNMARKED, FORM ->
                     Decider.ORIGIN;
             case NO_STORE, NOT_UNDERSTOOD, PRIVATE, STREAM, VARY, TAGS, SET_COOKIE, NOT_REUSABLE ->
                     Decider.RESPONSE;
@@ -216,6 +216,9 @@ final class NotStored {
             case UNMARKED ->
                     "The node's own request got a page without the application's marks, which"
                             + " probably comes from a firewall.";
+            case FORM ->
+                    "The page has a form or a link that may need the visitor's session, or it was"
+                            + " too large or too slow to be searched for one.";
             case DEGRADED -> "Ghost left out parts of the page, because its database was too slow.";
             case TOO_LARGE -> "The response exceeds the cache's maximum object size.";
             case NO_ROOM -> "The cache had no space for the response.";
@@ -302,6 +305,10 @@ final class NotStored {
                     Change.of(
                             "Let the firewall admit the node's own requests, which come from"
                                     + " 192.88.99.1.");
+            case FORM ->
+                    Change.of(
+                            "This keeps the form working. If it works without a session, add its"
+                                    + " action to the site's ignore-forms setting.");
             case DEGRADED -> Change.of("Check Ghost's log for slow queries.");
             case NOT_REUSABLE -> withLifetime(report, status);
             case STATUS ->

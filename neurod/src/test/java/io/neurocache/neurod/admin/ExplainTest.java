@@ -161,6 +161,7 @@ class ExplainTest {
                             "NeuroCache-Unmarked",
                             "200\r\nNeuroCache-Unmarked: ?1\r\n" + FRESH,
                             ""),
+                    Case.of("form", "", "200\r\nNeuroCache-Form: ?1\r\n" + FRESH, ""),
                     Case.of("status", "", "302\r\nLocation: /", ""),
                     Case.of(
                             "set-cookie",

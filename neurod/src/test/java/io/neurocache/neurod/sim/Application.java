@@ -51,6 +51,9 @@ final class Application {
     /** The length of one repetition of the mark in a body. */
     static final int WORD_BYTES = 8;
 
+    /** A form that needs its session. It follows the marks in a body. */
+    static final String FORM = "<form method=post><input type=hidden value=1>";
+
     private static final List<String> CREDENTIALS =
             List.of("Cookie", "Authorization", "X-Session-Token");
 
@@ -88,7 +91,14 @@ final class Application {
     private final Map<Integer, Integer> responsesByPage = new HashMap<>();
     private int serial;
 
-    Application(SimRandom random, boolean hasFilms) {
+    /**
+     * Whether the application runs behind the generic preset. Its pages then start a session unless
+     * they have a lifetime, and some of them have a form.
+     */
+    private final boolean hasSessions;
+
+    Application(SimRandom random, boolean hasFilms, boolean hasSessions) {
+        this.hasSessions = hasSessions;
         this.random = random;
         for (int number = 0; number < PAGES; number++) {
             Form form =
@@ -173,17 +183,24 @@ final class Application {
                         .add("Cache-Control", "no-store")
                         .add(MARK, mark)
                         .add(SERIAL, String.valueOf(++serial));
-        return response(status, wordOf(mark), /* isChunked= */ false, fields);
+        return response(
+                status, wordOf(mark) + (hasSessions ? FORM : ""), /* isChunked= */ false, fields);
     }
 
     Origin.Response respond(Page page, RequestHead request) {
         responsesByPage.merge(page.number(), 1, Integer::sum);
         Fields asked = request.fields();
         String provoked = asked.first(PROVOKE);
-        String mark = markOf(page, request, provoked != null || page.caching().forbidsSharing());
+        int status = hasAccess(page, asked) ? 200 : page.refusal();
+        boolean isPrivate =
+                (page.caching().forbidsSharing() || startsSession(page))
+                        && !(status == 200 && isGuestPage(page));
+        String mark = markOf(page, request, provoked != null || isPrivate);
         Fields.Builder fields =
                 headersOf(page).add(MARK, mark).add(SERIAL, String.valueOf(++serial));
-        int status = hasAccess(page, asked) ? 200 : page.refusal();
+        if (startsSession(page)) {
+            fields.set("Set-Cookie", "sid=new");
+        }
         if (provoked != null) {
             status = Integer.parseInt(provoked);
             fields.set("Cache-Control", "private");
@@ -199,9 +216,30 @@ final class Application {
                 ? film(request, word, fields)
                 : response(
                         status,
-                        word.repeat(page.number() % 4 == 1 ? 300 : 2),
+                        word.repeat(page.number() % 4 == 1 ? 300 : 2) + (hasForm(page) ? FORM : ""),
                         page.number() % 3 == 2,
                         fields);
+    }
+
+    private boolean startsSession(Page page) {
+        return hasSessions
+                && page.form().type.equals("text/html")
+                && !page.caching().statesLifetime();
+    }
+
+    private boolean hasForm(Page page) {
+        return startsSession(page)
+                && !page.isFilm()
+                && page.number() < PAGES
+                && (page.number() + page.version()) % 3 == 0;
+    }
+
+    /** Returns whether the generic preset may share a page, whatever its headers say. */
+    boolean isGuestPage(Page page) {
+        return hasSessions
+                && page.form().type.equals("text/html")
+                && page.form() != Form.LINK_WITH_TOKEN
+                && !hasForm(page);
     }
 
     private static String wordOf(String mark) {

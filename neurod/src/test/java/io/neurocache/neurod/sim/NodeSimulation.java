@@ -114,7 +114,7 @@ final class NodeSimulation implements Edges {
         origin = new Origin(plan);
         traffic = new Traffic(this);
         zones = new SimZones(this);
-        visitors = hasLogins ? new SiteVisitors(this, /* hasOldPages= */ false) : null;
+        visitors = hasLogins ? new SiteVisitors(this, SiteVisitors.Settings.USUAL) : null;
         world().trace(plan.toString());
     }
 
@@ -134,6 +134,11 @@ final class NodeSimulation implements Edges {
     /** Runs a simulation with a second site, whose application has {@link SiteVisitors}. */
     static ServerSimulation.Outcome liveWithLogins(long seed, @Nullable Consumer<String> tracer) {
         return live(seed, true, new TreeMap<>(), UnaryOperator.identity(), tracer);
+    }
+
+    /** Works like {@link #liveWithLogins}, but gives the second site the generic preset. */
+    static void liveWithGenericPreset(long seed, @Nullable Consumer<String> tracer) {
+        live(seed, false, new TreeMap<>(), NodeSimulation::withGenericPreset, tracer);
     }
 
     /**
@@ -590,8 +595,13 @@ origins:
     }
 
     private NodeSimulation withPresetPages() {
-        visitors = new SiteVisitors(this, /* hasOldPages= */ true);
+        visitors = new SiteVisitors(this, SiteVisitors.Settings.LONG_LIVED);
         shop = new Shop(this);
+        return this;
+    }
+
+    private NodeSimulation withGenericPreset() {
+        visitors = new SiteVisitors(this, List.of(SiteVisitors.Settings.GENERIC));
         return this;
     }
 

@@ -137,7 +137,8 @@ final class PrivacyRules {
         if (status == 429 || status >= 500) {
             failed(request);
         }
-        if (isComplete(request) && !sourceOf(response).isPrivate()) {
+        boolean isGuestPage = status == 200 && application.isGuestPage(page);
+        if (isComplete(request) && (isGuestPage || !sourceOf(response).isPrivate())) {
             lookedCacheable.add(page.number());
         }
         if (status == 304 && page.isFilm() && revalidations.add(Application.visitOf(request))) {
@@ -186,7 +187,8 @@ final class PrivacyRules {
         boolean isFirstToGet =
                 deliveredSerials.add(String.valueOf(head.fields().first(Application.SERIAL)));
         Set<String> marks = new TreeSet<>(head.fields().all(Application.MARK));
-        for (int at = 0; at < body.length(); at += Application.WORD_BYTES) {
+        int marksEnd = Tokens.indexOf(body, '<', 0, body.length());
+        for (int at = 0; at < marksEnd; at += Application.WORD_BYTES) {
             marks.add(body.substring(at, at + Application.WORD_BYTES).strip());
         }
         for (String mark : marks) {
@@ -205,6 +207,15 @@ final class PrivacyRules {
         String mark = head.fields().first(Application.MARK);
         if (mark != null && application.source(mark).isPrivate() && !isFirstToGet) {
             world.violated("PrivateStaysPrivate", visit + " is the second to get " + head);
+        }
+        if (head.fields().contains("Set-Cookie") && !isFirstToGet) {
+            world.violated("PrivateStaysPrivate", visit + " shares the cookie of " + head);
+        }
+        boolean isFirewallPage = "no-store".equals(head.fields().first("Cache-Control"));
+        if (body.endsWith(Application.FORM)
+                && !isFirewallPage
+                && !head.fields().contains("Set-Cookie")) {
+            world.violated("FormsKeepTheirCookie", visit + " gets " + head);
         }
     }
 

@@ -19,6 +19,13 @@ class PrivacySimulationTest extends SimulationSeries {
         runSeries(seeds, TestSize.of(2, 12));
     }
 
+    @SeededTest
+    void theGenericPresetSharesOnlyTheNodesPages(Seeds seeds) {
+        seeds.forEach(
+                TestSize.of(2, 12),
+                seed -> NodeSimulation.liveWithGenericPreset(seed, tracer(seeds, seed)));
+    }
+
     /** In this run, a peer breaks off while it passes on a visitor's first visit. */
     @Test
     @Tag("long")

@@ -39,16 +39,20 @@ final class SiteVisitors {
     private static final Person SIGNED_IN = Person.signedIn("Authorization", "dave");
 
     /** The settings of the site. */
-    private enum Settings {
+    enum Settings {
         DEFAULT("stale-while-revalidate: auto", "sid"),
         TTL("ttl: 3s", "sid"),
         WORDPRESS("preset: wordpress", "wordpress_logged_in_1"),
         DJANGO("preset: django", "sessionid"),
         NEXTJS("preset: nextjs", "sid"),
-        GHOST("preset: ghost", "ghost-members-ssr");
+        GHOST("preset: ghost", "ghost-members-ssr"),
+        GENERIC("preset: generic", "sid");
 
         /** The settings of ordinary runs. Adding one would change the meaning of recorded seeds. */
         static final List<Settings> USUAL = List.of(DEFAULT, TTL, WORDPRESS, DJANGO, NEXTJS);
+
+        /** Under these settings, pages arrive so old that they are served while refreshed. */
+        static final List<Settings> LONG_LIVED = List.of(WORDPRESS, GHOST);
 
         final String yaml;
         final String sessionCookie;
@@ -92,18 +96,16 @@ final class SiteVisitors {
     /**
      * Creates the visitors of a site whose settings depend on the seed.
      *
-     * @param hasOldPages whether the site runs WordPress or Ghost, and its pages arrive with an age
-     *     at which they are served while they are refreshed
+     * @param choices the settings from which the seed chooses
      */
-    SiteVisitors(NodeSimulation simulation, boolean hasOldPages) {
-        this.hasOldPages = hasOldPages;
+    SiteVisitors(NodeSimulation simulation, List<Settings> choices) {
+        this.hasOldPages = choices.equals(Settings.LONG_LIVED);
         this.simulation = simulation;
         world = simulation.world();
         random = SimRandom.of(simulation.plan().seed(), STREAM);
-        List<Settings> choices =
-                hasOldPages ? List.of(Settings.WORDPRESS, Settings.GHOST) : Settings.USUAL;
         settings = choices.get(Math.floorMod(simulation.plan().seed() / 2, choices.size()));
-        application = new Application(random, simulation.plan().hasFilms());
+        application =
+                new Application(random, simulation.plan().hasFilms(), settings == Settings.GENERIC);
         firewall = new Firewall(simulation.plan().seed());
         rules = new PrivacyRules(world, application, settings == Settings.TTL);
         people =
@@ -280,6 +282,9 @@ final class SiteVisitors {
                 () -> whyNoHit(node, Form.STATIC_FILE, Caching.MODIFIED_EARLIER, ANONYMOUS, 2));
         insist("HitsOnTime", () -> whyNoHit(node, Form.STATIC_FILE, Caching.LONG, SIGNED_IN, 2));
 
+        if (settings == Settings.GENERIC) {
+            insist("HitsOnTime", () -> whyNoHit(node, Form.HTML, Caching.PRIVATE, ANONYMOUS, 2));
+        }
         Form form = random.chance(700) ? Form.HTML : Form.STATIC_FILE;
         Caching caching = random.nextBoolean() ? Caching.LONG : Caching.MODIFIED_EARLIER;
         String method = random.chance(300) ? "POST" : "GET";

@@ -8,6 +8,7 @@ import io.neurocache.edge.http.ResponseHead;
 import io.neurocache.edge.http.Tokens;
 import io.neurocache.edge.http.UpstreamFields;
 import io.neurocache.edge.http.rules.CacheKey;
+import io.neurocache.edge.http.rules.GuestPages;
 import io.neurocache.edge.http.rules.Sender;
 import io.neurocache.edge.http.rules.SharingRules;
 import io.neurocache.edge.http.rules.SharingTerms;
@@ -67,6 +68,7 @@ public final class KeyHints {
                     Reason.NOT_REUSABLE,
                     Reason.STATUS,
                     Reason.TOKEN,
+                    Reason.FORM,
                     Reason.SIGNED_IN,
                     Reason.AUTHORIZATION);
 
@@ -332,7 +334,7 @@ public final class KeyHints {
         // A rate limit needs time to recover, whereas an origin that fails should be spared soon.
         boolean isLasting = status == 429 || !StaleIfError.isServerTrouble(response);
         String answer = status < 300 ? "a response that cannot be cached" : "status " + status;
-        refused(replacement, answer, isLasting);
+        refused(replacement, GuestPages.hasForm(response.fields()) ? "" : answer, isLasting);
     }
 
     /** Records that the origin closed the connection instead of answering a replacement. */

@@ -8,8 +8,9 @@ import io.neurocache.edge.client.Purpose;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.rules.StaticFiles;
 import io.neurocache.edge.model.config.ApplicationMarks;
-import io.neurocache.edge.model.config.OriginGroup;
-import java.util.function.Function;
+import io.neurocache.edge.model.config.Route;
+import java.util.Objects;
+import java.util.function.BiFunction;
 
 /** Wraps each call that may get a page with marks in a {@link MarkCheckingCall}. */
 public final class MarkChecker implements CallWrapper {
@@ -17,21 +18,20 @@ public final class MarkChecker implements CallWrapper {
 
     @Override
     public OriginCall start(
-            OriginGroup group,
-            RequestHead request,
-            long bodyLength,
-            Caller caller,
+            Request request,
             OriginListener listener,
-            Function<OriginListener, OriginCall> send) {
-        ApplicationMarks marks = caller.marks();
-        if (marks == null || !appliesTo(request, bodyLength, caller.purpose())) {
-            return send.apply(listener);
+            BiFunction<Request, OriginListener, OriginCall> send) {
+        Caller caller = request.caller();
+        Route route = caller.route();
+        ApplicationMarks marks = route != null && route.isCached() ? route.marks() : null;
+        if (marks == null || !request.isPlainGet() || !appliesTo(caller.purpose())) {
+            return send.apply(request, listener);
         }
-        String site = group.site().name();
+        String site = request.group().site().name();
         boolean isForVisitor = caller.purpose() == Purpose.VISITOR;
-        boolean needsMarks = !isForVisitor && !mayLackMarks(site, request, caller);
+        boolean needsMarks = !isForVisitor && !mayLackMarks(site, request.head(), caller);
         var call = new MarkCheckingCall(marks, seen, site, isForVisitor, needsMarks, listener);
-        call.forwardTo(send.apply(call));
+        call.forwardTo(send.apply(request, call));
         return call;
     }
 
@@ -42,21 +42,16 @@ public final class MarkChecker implements CallWrapper {
      */
     private boolean mayLackMarks(String site, RequestHead request, Caller caller) {
         return caller.purpose() == Purpose.REPLACEMENT
-                && !caller.isRecognized()
+                && !Objects.requireNonNull(caller.route()).isRecognizedByMarks()
                 && !StaticFiles.hasExtension(request.target())
                 && seen.areAbsent(site);
     }
 
-    /** Returns whether a request may get a page, and is a visitor's or may be stored. */
-    private static boolean appliesTo(RequestHead request, long bodyLength, Purpose purpose) {
-        boolean matters =
-                switch (purpose) {
-                    case VISITOR, REPLACEMENT, REVALIDATION, AUTO_REVALIDATION -> true;
-                    default -> purpose.isPrefetch();
-                };
-        return matters
-                && request.method().equals("GET")
-                && bodyLength == 0
-                && !request.fields().contains("Upgrade");
+    /** Returns whether a request is a visitor's, or its response may be stored. */
+    private static boolean appliesTo(Purpose purpose) {
+        return switch (purpose) {
+            case VISITOR, REPLACEMENT, REVALIDATION, AUTO_REVALIDATION -> true;
+            default -> purpose.isPrefetch();
+        };
     }
 }

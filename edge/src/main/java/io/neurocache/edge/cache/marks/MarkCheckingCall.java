@@ -12,12 +12,8 @@ import io.neurocache.edge.http.rules.MediaTypes;
 import io.neurocache.edge.http.rules.Storability.Reason;
 import io.neurocache.edge.model.config.ApplicationMarks;
 import io.neurocache.edge.model.insight.OriginSample;
-import java.io.ByteArrayInputStream;
+import io.neurocache.edge.store.compression.GzipDecoder;
 import java.io.ByteArrayOutputStream;
-import java.io.IOException;
-import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
-import java.util.zip.GZIPInputStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -124,8 +120,7 @@ final class MarkCheckingCall extends ForwardingCall implements ForwardingListene
         page = null;
         byte[] start = arrived.start.toByteArray();
         Fields fields = arrived.head.fields();
-        byte[] text = fields.contains("Content-Encoding") ? decoded(start) : start;
-        boolean hasMarks = marks.areIn(fields, new String(text, StandardCharsets.ISO_8859_1));
+        boolean hasMarks = marks.areIn(fields, GzipDecoder.startOfText(fields, start, MAX_BYTES));
         seen.learn(site, isForVisitor, hasMarks);
         if (!needsMarks) {
             return;
@@ -136,17 +131,5 @@ final class MarkCheckingCall extends ForwardingCall implements ForwardingListene
         if (!isCanceled && start.length > 0) {
             next.data(Unpooled.wrappedBuffer(start));
         }
-    }
-
-    /** Decodes as much as possible of the start of a gzip stream, up to {@link #MAX_BYTES}. */
-    private static byte[] decoded(byte[] start) {
-        // Bytes that were not decoded stay zero, and so cannot be part of a mark.
-        byte[] text = new byte[MAX_BYTES];
-        try (InputStream in = new GZIPInputStream(new ByteArrayInputStream(start))) {
-            var _ = in.readNBytes(text, 0, text.length);
-        } catch (IOException _) {
-            // The stream is damaged or has been cut off, but its start may still have a mark.
-        }
-        return text;
     }
 }

@@ -64,6 +64,9 @@ public final class WritePurges implements ChangeDetector {
     private static final long MAX_WAIT_MILLIS = 5_000;
     private static final long MAX_POLL_MILLIS = 100;
 
+    /** The wait under {@link Effect#EXPIRE_FOR_GUESTS}, which is enough for a healthy cluster. */
+    private static final long BRIEF_WAIT_MILLIS = 250;
+
     /** The shortest average interval between changes that a signed-in visitor may sustain. */
     private static final Duration SUSTAINED_INTERVAL = Duration.ofMinutes(1);
 
@@ -134,14 +137,18 @@ public final class WritePurges implements ChangeDetector {
     public @Nullable Purges responded(
             Exchange exchange, CacheRequest request, @Nullable String body, ResponseHead response) {
         var write = new EditPattern.Write(exchange.request(), body, response);
-        List<PurgeTicket> tickets = startPurges(exchange, request, write);
-        return tickets.isEmpty() ? null : done -> await(exchange, tickets, done);
+        Effect effect = effectOf(exchange, request, write);
+        List<PurgeTicket> tickets = startPurges(exchange, request, response, effect);
+        long maxMillis = effect == Effect.EXPIRE_FOR_GUESTS ? BRIEF_WAIT_MILLIS : MAX_WAIT_MILLIS;
+        return tickets.isEmpty() ? null : done -> await(exchange, tickets, maxMillis, done);
     }
 
     /** Starts the purges that a write calls for, and returns those that its response waits for. */
     private List<PurgeTicket> startPurges(
-            Exchange exchange, CacheRequest request, EditPattern.Write write) {
-        ResponseHead response = write.response();
+            Exchange exchange,
+            CacheRequest request,
+            ResponseHead response,
+            @Nullable Effect effect) {
         RequestHead head = exchange.request();
         for (String target : Invalidation.targets(head, response)) {
             for (String name : routes.get().keysOf("//" + head.authority() + target)) {
@@ -151,12 +158,11 @@ public final class WritePurges implements ChangeDetector {
         if (!CacheKey.isPage(request.key()) || head.authority().isEmpty()) {
             return List.of();
         }
-        Effect effect = effectOf(exchange, request, write);
         List<String> paths =
                 switch (effect) {
                     case null -> Invalidation.announcedPaths(head, response);
                     case EXPIRE_SITE -> List.of("/*");
-                    case EXPIRE, EXPIRE_SOON, REFRESH_SOON -> List.of();
+                    case EXPIRE, EXPIRE_FOR_GUESTS, EXPIRE_SOON, REFRESH_SOON -> List.of();
                 };
         List<String> groups = new ArrayList<>(Invalidation.announcedGroups(head, response));
         if (effect != null && effect != Effect.EXPIRE_SITE) {
@@ -168,7 +174,7 @@ public final class WritePurges implements ChangeDetector {
         long now = clock.nanoTime();
 
         return changes(exchange, request, effect, paths, groups).stream()
-                .map(change -> purge(exchange, change, now))
+                .map(change -> purge(exchange, change, effect, now))
                 .toList();
     }
 
@@ -178,6 +184,7 @@ public final class WritePurges implements ChangeDetector {
         for (EditPattern edit : editPatterns(request)) {
             Effect effect = edit.effectOf(write);
             if (effect != null
+                    && (effect != Effect.EXPIRE_FOR_GUESTS || isSignedIn(exchange, request))
                     && !Invalidation.isCanonicalRedirect(
                             write.request(), exchange.visitor().scheme(), write.response())) {
                 return effect;
@@ -307,10 +314,11 @@ public final class WritePurges implements ChangeDetector {
         return authorities;
     }
 
-    private synchronized PurgeTicket purge(Exchange exchange, Change change, long nowNanos) {
+    private synchronized PurgeTicket purge(
+            Exchange exchange, Change change, @Nullable Effect effect, long nowNanos) {
         Repeats repeats = repeatsOf(change, nowNanos);
         if (repeats.delayed != null) {
-            return ticketForClient(change, repeats.delayed);
+            return ticketForClient(change, effect, repeats.delayed);
         }
         EventLoop loop = exchange.eventLoop();
         long delayNanos = repeats.backoff.reserve(nowNanos);
@@ -320,15 +328,17 @@ public final class WritePurges implements ChangeDetector {
         repeats.delayed = new PurgeTicket();
         Runnable later = () -> submitDelayed(loop, change, repeats);
         var _ = loop.schedule(later, delayNanos, TimeUnit.NANOSECONDS);
-        return ticketForClient(change, repeats.delayed);
+        return ticketForClient(change, effect, repeats.delayed);
     }
 
     /**
      * Returns the ticket that a client gets for a delayed purge. Anonymous visitors do not wait for
-     * such a purge, because every comment on a busy site would then take seconds.
+     * such a purge, because every comment on a busy site would then take seconds. Neither do
+     * writers whose purge is only for the sake of guests.
      */
-    private static PurgeTicket ticketForClient(Change change, PurgeTicket delayed) {
-        if (change.cause() != Invalidator.Cause.ANONYMOUS) {
+    private static PurgeTicket ticketForClient(
+            Change change, @Nullable Effect effect, PurgeTicket delayed) {
+        if (change.cause() != Invalidator.Cause.ANONYMOUS && effect != Effect.EXPIRE_FOR_GUESTS) {
             return delayed;
         }
         PurgeTicket ticket = new PurgeTicket();
@@ -359,14 +369,15 @@ public final class WritePurges implements ChangeDetector {
     }
 
     /**
-     * Waits up to five seconds for purges to complete. The purges continue after a timeout.
+     * Waits up to {@code maxMillis} for purges to complete. The purges continue after a timeout.
      *
      * @param done receives the outcome as a detail for {@code Cache-Status}. It is called later, on
      *     the exchange's event loop.
      * @return an action that cancels the wait, which must run on the same event loop
      */
-    private Runnable await(Exchange exchange, List<PurgeTicket> tickets, Consumer<String> done) {
-        Wait wait = new Wait(exchange, tickets, done);
+    private Runnable await(
+            Exchange exchange, List<PurgeTicket> tickets, long maxMillis, Consumer<String> done) {
+        Wait wait = new Wait(exchange, tickets, maxMillis, done);
         wait.schedule();
         return () -> wait.isCanceled = true;
     }
@@ -385,19 +396,21 @@ public final class WritePurges implements ChangeDetector {
     private final class Wait {
         private final Exchange exchange;
         private final List<PurgeTicket> tickets;
+        private final long maxMillis;
         private final Consumer<String> done;
         private long waitedMillis;
         private boolean isCanceled;
 
-        Wait(Exchange exchange, List<PurgeTicket> tickets, Consumer<String> done) {
+        Wait(Exchange exchange, List<PurgeTicket> tickets, long maxMillis, Consumer<String> done) {
             this.exchange = exchange;
             this.tickets = tickets;
+            this.maxMillis = maxMillis;
             this.done = done;
         }
 
         void schedule() {
             long millis = Math.clamp(waitedMillis / 4, 1, MAX_POLL_MILLIS);
-            millis = Math.min(millis, MAX_WAIT_MILLIS - waitedMillis);
+            millis = Math.min(millis, maxMillis - waitedMillis);
             waitedMillis += millis;
             var _ = exchange.eventLoop().schedule(this::poll, millis, TimeUnit.MILLISECONDS);
         }
@@ -406,14 +419,15 @@ public final class WritePurges implements ChangeDetector {
             if (isCanceled) {
                 return;
             }
-            if (waitedMillis < MAX_WAIT_MILLIS && has(PurgeTicket.State.WAITING)) {
+            if (waitedMillis < maxMillis && has(PurgeTicket.State.WAITING)) {
                 schedule();
             } else if (tickets.stream().allMatch(it -> it.state() == PurgeTicket.State.CONFIRMED)) {
                 done.accept("purged");
             } else {
-                // Anonymous visitors' purges are deferred on purpose, so the delay says nothing
-                // about the cluster's health.
-                if (has(PurgeTicket.State.FAILED) || !has(PurgeTicket.State.DEFERRED)) {
+                // Neither a purge that was deferred on purpose nor a brief wait says anything about
+                // the cluster's health.
+                if (has(PurgeTicket.State.FAILED)
+                        || (maxMillis == MAX_WAIT_MILLIS && !has(PurgeTicket.State.DEFERRED))) {
                     warn(exchange.request().authority(), clock.nanoTime());
                 }
                 done.accept(has(PurgeTicket.State.FAILED) ? "purge-failed" : "purge-pending");

@@ -97,7 +97,8 @@ public final class UpstreamSelector {
     private volatile BiFunction<FetchRequest, OriginListener, OriginListener> observer =
             (_, next) -> next;
 
-    private volatile CallWrapper callWrapper = (_, _, _, _, listener, send) -> send.apply(listener);
+    private volatile CallWrapper callWrapper =
+            (request, listener, send) -> send.apply(request, listener);
 
     private volatile ToIntFunction<String> sitePortOf = _ -> 0;
     private volatile IntConsumer onSitePort = _ -> {};
@@ -473,12 +474,9 @@ public final class UpstreamSelector {
             return new StaticSiteCall(this, loop, group, head, caller, listener).start();
         }
         return callWrapper.start(
-                group,
-                head,
-                bodyLength,
-                caller,
+                new CallWrapper.Request(loop, group, head, bodyLength, caller),
                 listener,
-                next -> send(loop, group, head, bodyLength, caller, next));
+                (sent, next) -> send(loop, group, sent.head(), bodyLength, caller, next));
     }
 
     /** Works like {@link #askOrigin}, but requests exactly the given target. */

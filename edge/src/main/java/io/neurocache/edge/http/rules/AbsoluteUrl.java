@@ -63,7 +63,7 @@ public record AbsoluteUrl(String scheme, String authority, String target) {
      * Resolves a URI reference against this URL (RFC 3986 §5). Returns null if the reference is
      * malformed or could be interpreted differently by different servers.
      */
-    @Nullable AbsoluteUrl resolve(String reference) {
+    public @Nullable AbsoluteUrl resolve(String reference) {
         Matcher url = REFERENCE.matcher(Tokens.trim(reference));
         if (!target.startsWith("/") || !url.lookingAt()) {
             return null;

@@ -150,7 +150,11 @@ public record Freshness(
     /** Computes the freshness of a response that was just received. */
     public static Freshness of(
             ResponseHead response, ResponseTimes responseTimes, StorePolicy policy) {
-        return of(response, CacheControl.ofResponse(response.fields()), responseTimes, policy);
+        return of(
+                response,
+                GuestPages.directivesOf(response.fields(), policy),
+                responseTimes,
+                policy);
     }
 
     /**

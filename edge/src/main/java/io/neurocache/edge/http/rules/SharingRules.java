@@ -96,6 +96,9 @@ public final class SharingRules {
     private static SharingTerms termsOf(
             String target, Storability.Store storable, ResponseTimes times, StorePolicy policy) {
         ResponseHead head = storable.head();
+        if (GuestPages.isGuestPage(head.fields(), policy)) {
+            return SharingTerms.STRICTEST;
+        }
         Freshness freshness = storable.freshness();
         CacheControl.Response directives = CacheControl.ofResponse(head.fields());
         Freshness ofOrigin = Freshness.of(head, directives, times, StorePolicy.DEFAULT);

@@ -122,10 +122,12 @@ public final class Storability {
         /** Ghost has sent a page without its posts, because a query was too slow. */
         DEGRADED("degraded", "X-Ghost-Degraded-Render"),
         /**
-         * The node's own request got a page without the marks of the site's application. The node
+         * The node's own request got a page that does not look like the application's. The node
          * adds this reason's header to such a page when it arrives.
          */
         UNMARKED("unmarked", "NeuroCache-Unmarked"),
+        /** The page would be one of the {@link GuestPages}, but may need its visitor's session. */
+        FORM("form", ""),
         /** The response exceeds the maximum object size. */
         TOO_LARGE("too-large", "Content-Length"),
         NO_ROOM("no-room", ""),
@@ -231,11 +233,14 @@ public final class Storability {
         if (policy.caching() == StorePolicy.Caching.OFF) {
             return new DoNotStore(Reason.CACHE_OFF);
         }
+        if (GuestPages.hasForm(received.fields())) {
+            return new DoNotStore(Reason.FORM);
+        }
         ResponseHead response =
                 received.withFields(
                         VaryKey.withKeyedNames(
                                 policy.keyFields().addToVary(received.fields()), request.fields()));
-        CacheControl.Response directives = CacheControl.ofResponse(response.fields());
+        CacheControl.Response directives = GuestPages.directivesOf(response.fields(), policy);
         Freshness freshness = Freshness.of(response, directives, responseTimes, policy);
         Reason reason = forbiddenByMessages(request, response, directives, freshness, policy);
 
@@ -263,7 +268,7 @@ public final class Storability {
     private static boolean allowsCookies(
             Fields request, Fields response, Freshness freshness, StorePolicy policy) {
         KeyFields key = policy.keyFields();
-        return switch (policy.setCookie()) {
+        return switch (policy.setCookieFor(response)) {
             case REFUSE -> false;
             case STORE_LANGUAGE -> KeyFields.setsOnlyLanguage(response);
             case STRIP -> !key.areChanged(request, response);
@@ -394,7 +399,7 @@ public final class Storability {
     private static Fields fieldsToStore(
             ResponseHead response, ResponseTimes responseTimes, StorePolicy policy) {
         Fields.Builder kept = HopByHop.endToEnd(response.fields()).toBuilder().remove("Age");
-        if (policy.setCookie() == StorePolicy.SetCookie.STRIP) {
+        if (policy.setCookieFor(response.fields()) == StorePolicy.SetCookie.STRIP) {
             kept.remove("Set-Cookie");
         }
         long now = responseTimes.wallMillis();

@@ -1,6 +1,7 @@
 package io.neurocache.edge.http.rules;
 
 import io.neurocache.base.staleness.ContentKind;
+import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.ResponseHead;
 import java.util.Map;
 import java.util.Set;
@@ -87,10 +88,23 @@ public record StorePolicy(
         return sender != Sender.SIGNED_IN || sharing == Sharing.AS_STATED;
     }
 
+    /** Returns whether the route stores {@link GuestPages}, which requires a lifetime for them. */
+    public boolean sharesGuestPages() {
+        return sharing == Sharing.GUEST_PAGES && caching != Caching.OFF && ttlSeconds > 0;
+    }
+
+    /** Returns how to handle the cookies of the response with these headers. */
+    SetCookie setCookieFor(Fields response) {
+        return GuestPages.isGuestPage(response, this) ? SetCookie.STRIP : setCookie;
+    }
+
     /** Returns whether {@link #ttlSeconds()} is the default lifetime for the given response. */
     boolean hasDefaultFor(ResponseHead response) {
         if (caching != Caching.DEFAULT_FOR_PAGES) {
             return ttlSeconds != ESTIMATED;
+        }
+        if (sharesGuestPages()) {
+            return GuestPages.isGuestPage(response.fields(), this);
         }
         String type = MediaTypes.of(response.fields());
         return response.status() == StatusCodes.OK
@@ -160,7 +174,12 @@ public record StorePolicy(
         /**
          * The origin is trusted, so any response with an explicit lifetime is served to everyone.
          */
-        AS_STATED
+        AS_STATED,
+        /**
+         * Works like {@link #SAFE}, but also stores {@link GuestPages} that the origin marks as
+         * private or sends with a cookie.
+         */
+        GUEST_PAGES
     }
 
     /** Determines how to handle a response that sets a cookie. */

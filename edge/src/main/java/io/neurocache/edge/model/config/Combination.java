@@ -218,10 +218,17 @@ final class Combination {
     /**
      * Returns these rules as they apply to the URL of a static file, where a preset's key cookies
      * are harmless. As part of the key, they would keep signed-in visitors from getting the stored
-     * file.
+     * file. A preset does not store a copy of a file for each language either.
      */
     Combination forFiles() {
-        return new Combination(matched, identityFields, /* isForFiles= */ true);
+        List<Matched> kept =
+                matched.stream().filter(each -> !isPresetForLanguages(each.rule)).toList();
+        return new Combination(kept, identityFields, /* isForFiles= */ true);
+    }
+
+    private static boolean isPresetForLanguages(Rule rule) {
+        return !rule.source().preset().isEmpty()
+                && rule.get(RouteKey.KEY_HEADERS, List.of()).contains("Accept-Language");
     }
 
     CookieFilter cookieFilter() {

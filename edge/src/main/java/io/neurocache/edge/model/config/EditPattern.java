@@ -70,6 +70,11 @@ public final class EditPattern {
          * refreshed.
          */
         REFRESH_SOON,
+        /**
+         * Works like {@link #EXPIRE}, but only if the writer is signed in. Such a visitor does not
+         * get the cached pages, so the response hardly waits for the purge.
+         */
+        EXPIRE_FOR_GUESTS,
         /** Expires the pages and the static files. */
         EXPIRE_SITE
     }

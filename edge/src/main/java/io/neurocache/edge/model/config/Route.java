@@ -327,6 +327,7 @@ public final class Route {
                                 : " " + keyFields.names() + keyFields.cookies())
                         + (followed.isEmpty() ? "" : " follows " + followed)
                         + (ignored.isEmpty() ? "" : " " + ignored)
+                        + Objects.toString(find(RouteKey.IGNORE_FORMS), "")
                         + Objects.toString(buildTag(), "")
                         + fileSettings()
                         + (storePolicy.caching() == Caching.DEFAULT_FOR_PAGES ? " guessed" : "")

@@ -274,6 +274,16 @@ public final class RouteKey<T> {
                     .scope(Scope.OWN_ORIGIN);
 
     /**
+     * The actions of the forms that work without a session. Under {@code sharing: guest-pages},
+     * such a form does not keep its page out of the cache.
+     */
+    public static final RouteKey<List<Glob>> IGNORE_FORMS =
+            list("ignore-forms", 64, Glob::of)
+                    .byDefault(List.of())
+                    .opensUnless(List::isEmpty)
+                    .scope(Scope.OWN_ORIGIN);
+
+    /**
      * The application's login cookies. Other cookies then count only if they look like a session or
      * are among the {@link LearnedCookies}.
      */

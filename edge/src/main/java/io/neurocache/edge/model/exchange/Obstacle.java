@@ -110,7 +110,7 @@ public record Obstacle(Kind kind, String name) {
         }
         String credential = Credentials.find(request);
         boolean loginsMatter =
-                route.storePolicy().sharing() == StorePolicy.Sharing.SAFE
+                route.storePolicy().sharing() != StorePolicy.Sharing.AS_STATED
                         ? reason != Storability.Reason.CHECKED
                                 && reason != Storability.Reason.OBSERVED
                         : reason == Storability.Reason.SIGNED_IN;

@@ -2,8 +2,15 @@ package io.neurocache.edge.store.compression;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
+import io.neurocache.edge.http.Fields;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 import java.util.zip.CRC32;
 import java.util.zip.DataFormatException;
+import java.util.zip.GZIPInputStream;
 import java.util.zip.Inflater;
 
 /**
@@ -31,6 +38,32 @@ public final class GzipDecoder implements AutoCloseable {
      * members.
      */
     private boolean isInMember;
+
+    /**
+     * Returns the start of a body as text, with one character for each byte. If the body is damaged
+     * or has been cut off, the result ends there.
+     *
+     * @param response the headers, which must name either gzip or no content coding
+     * @param maxChars the greatest length of the result
+     */
+    public static String startOfText(Fields response, byte[] body, int maxChars) {
+        if (!response.contains("Content-Encoding")) {
+            return new String(
+                    body, 0, Math.min(body.length, maxChars), StandardCharsets.ISO_8859_1);
+        }
+        var text = new ByteArrayOutputStream();
+        try (InputStream in = new GZIPInputStream(new ByteArrayInputStream(body))) {
+            byte[] part = new byte[8192];
+            for (int count;
+                    (count = in.read(part, 0, Math.min(part.length, maxChars - text.size())))
+                            > 0; ) {
+                text.write(part, 0, count);
+            }
+        } catch (IOException _) {
+            // The text so far is all that a browser would show too.
+        }
+        return text.toString(StandardCharsets.ISO_8859_1);
+    }
 
     /** Appends the next part of the stream, and releases the buffer. */
     public void add(ByteBuf part) {

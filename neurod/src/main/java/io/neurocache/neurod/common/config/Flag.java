@@ -18,6 +18,10 @@ enum Flag {
             "[HOST:]PORT",
             "Address to serve the sites on. Default: 127.0.0.1:8088, or ports 80 and 443 if the"
                     + " sites have host names."),
+    PRESET(
+            "NAME",
+            "Rules for the application. Use \"generic\" to cache any application's pages for"
+                    + " guests. By default, well-known applications are recognized."),
     DEFAULT_TTL(
             "DURATION",
             "How long to cache responses that do not specify a lifetime. By default, the lifetime"

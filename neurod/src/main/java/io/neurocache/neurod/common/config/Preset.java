@@ -61,7 +61,9 @@ public enum Preset {
      * The rules of {@link #WORDPRESS} for a site whose URLs determine the language, so that
      * Polylang's cookie need not be in the key.
      */
-    POLYLANG;
+    POLYLANG,
+    /** The rules for any other application. They apply only if the operator names them. */
+    GENERIC;
 
     /** The value of the {@code preset} key that enables recognition. It is the default. */
     static final String AUTO = "auto";
@@ -251,7 +253,7 @@ public enum Preset {
     }
 
     private static Definition readDefinition(YamlMapping mapping, String yaml) {
-        mapping.require("application", "summary", "recognize");
+        mapping.require("application", "summary");
         List<Signature> signatures = new ArrayList<>();
         mapping.forEach(
                 "recognize",

@@ -188,7 +188,13 @@ final class SettingsReader {
     private String originsText(CommandLineSites sites) {
         boolean isObserved = Boolean.TRUE.equals(value(Flag.OBSERVE, Units::parseOnOrOff));
         for (Flag option :
-                List.of(Flag.ACME, Flag.LISTEN, Flag.DEFAULT_TTL, Flag.NOT_FOUND, Flag.OBSERVE)) {
+                List.of(
+                        Flag.ACME,
+                        Flag.LISTEN,
+                        Flag.PRESET,
+                        Flag.DEFAULT_TTL,
+                        Flag.NOT_FOUND,
+                        Flag.OBSERVE)) {
             boolean isSet = option == Flag.OBSERVE ? isObserved : options.has(option);
             if (isSet && !options.hasSites()) {
                 reject(
@@ -203,6 +209,11 @@ final class SettingsReader {
             reject(Flag.ACME, "requires a host, as in shop.example=localhost:3000");
         }
         List<String> siteSettings = new ArrayList<>();
+        String preset =
+                value(Flag.PRESET, name -> Preset.parse(name).map(Preset::label).orElse(name));
+        if (preset != null) {
+            siteSettings.add("preset: " + preset);
+        }
         String ttl = value(Flag.DEFAULT_TTL, CommandLineSites::word);
         if (ttl != null) {
             siteSettings.add("default-ttl: " + ttl);

@@ -21,6 +21,8 @@ record Finding(
         ORIGIN_FAILING(Severity.ERROR, 1),
         ORIGIN_CLOCK(Severity.WARNING, 5),
         NODE_REFUSED(Severity.WARNING, 0),
+        FORM_REJECTED(Severity.WARNING, 0),
+        FORMS_EVERYWHERE(Severity.WARNING, 0),
         PURGE_REFUSED(Severity.WARNING, 0),
         TOO_MANY_COOKIES(Severity.WARNING, 0),
         PAGE_PERSONALIZED(Severity.WARNING, 0),

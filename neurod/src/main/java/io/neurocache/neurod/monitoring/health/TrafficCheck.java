@@ -9,6 +9,7 @@ import io.neurocache.edge.model.config.LearnedCookies;
 import io.neurocache.edge.model.config.Routes;
 import io.neurocache.edge.model.exchange.Outcome;
 import io.neurocache.edge.model.exchange.Visitor;
+import io.neurocache.edge.model.insight.FormProblems;
 import io.neurocache.edge.model.insight.OriginRefusals;
 import io.neurocache.edge.model.insight.PersonalizedPage;
 import io.neurocache.edge.model.insight.RouteTraffic;
@@ -28,8 +29,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A health check that detects a high error rate in responses to clients, failing origins, origins
- * that refuse the node or whose clock is off, refused purges, and cached pages that differ between
- * visitors.
+ * that refuse the node or whose clock is off, refused purges, problems with forms, and cached pages
+ * that differ between visitors.
  */
 final class TrafficCheck {
     /**
@@ -91,6 +92,7 @@ final class TrafficCheck {
         List<OriginRefusals.Refusal> refusals = edge.originRefusals();
         refusals.forEach(refusal -> findings.add(nodeRefused(refusal)));
         origins(findings, ended, refusals);
+        edge.formProblems().forEach(problem -> findings.add(describe(problem)));
         edge.personalizedPages().stream()
                 .collect(Collectors.groupingBy(PersonalizedPage::site))
                 .forEach((site, pages) -> findings.add(personalized(site, pages)));
@@ -114,6 +116,32 @@ final class TrafficCheck {
                         .formatted(HostMap.inWords(refusal.site()), address),
                 "The node got %s for %s. Exempt the address %s and the user agent NeuroCache from rate limits, bans and bot filters, but do not give them access to restricted pages. If only some visitors may see this URL, set cache: off for it instead."
                         .formatted(refusal.answer(), refusal.url(), address));
+    }
+
+    /** Describes a problem with a site's forms, and gives the command that solves it. */
+    static Finding describe(FormProblems.Problem problem) {
+        return switch (problem) {
+            case FormProblems.WriteRejected(String site, String page, int status) ->
+                    Kind.FORM_REJECTED.about(
+                            site,
+                            "The origin of %s rejected a guest's write with status %d, perhaps because the guest got %s from the cache, without a session cookie."
+                                    .formatted(
+                                            HostMap.inWords(site),
+                                            status,
+                                            page.isEmpty() ? "the page with the form" : page),
+                            "If guests should be able to write there, let that page pass through: neuroctl site set '%s' cache=off%s --path %s"
+                                    .formatted(
+                                            site,
+                                            page.equals("/") ? " exact=on" : "",
+                                            page.isEmpty() ? "PAGE" : page));
+            case FormProblems.FormsEverywhere(String site, String action) ->
+                    Kind.FORMS_EVERYWHERE.about(
+                            site,
+                            "Nearly every page of %s has a form that may need a session, so hardly any page is cached."
+                                    .formatted(HostMap.inWords(site)),
+                            "If the form needs a session, move it to a page of its own. If it does not, or guests never use it, run: neuroctl site set '%s' 'ignore-forms+=%s'"
+                                    .formatted(site, action.isEmpty() ? "/**" : action));
+        };
     }
 
     private static Finding tooManyCookies(String site) {

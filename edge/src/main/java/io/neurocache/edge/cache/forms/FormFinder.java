@@ -1,0 +1,182 @@
+package io.neurocache.edge.cache.forms;
+
+import io.neurocache.edge.http.Cookies;
+import io.neurocache.edge.http.Fields;
+import io.neurocache.edge.http.Tokens;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds the parts of an HTML page that would fail if its visitor got a copy without the page's
+ * cookies.
+ *
+ * <p>This is deliberately not an HTML parser. It also finds the forms in templates and in the
+ * strings of scripts, because a form that is found by mistake costs only a hit, whereas one that is
+ * missed breaks. It takes time in proportion to the length of the page.
+ */
+final class FormFinder {
+    private static final int MAX_ACTIONS = 1024;
+    private static final int MAX_COOKIES = 16;
+
+    /** A cookie with a shorter value is not a session, and may appear in a URL by chance. */
+    private static final int MIN_SESSION_CHARS = 16;
+
+    private static final Pattern TAG =
+            Pattern.compile("(?i)<(/form|form|input|button|select|textarea)(?![\\w-])");
+
+    /** Matches an attribute. Its quotes may be escaped, as they are in a script's string. */
+    private static final Pattern ATTRIBUTE =
+            Pattern.compile(
+                    "[\\s/]*+([^\\s/<>=]++)(?:\\s*+=\\s*+\\\\?(\"[^\"]*+\"|'[^']*+'|[^\\s<>]*+))?");
+
+    private static final Pattern QUOTES = Pattern.compile("[\"'\\\\]");
+
+    /** Matches the attributes with which htmx and Rails let any element send a write. */
+    private static final Pattern SCRIPTED_WRITE =
+            Pattern.compile(
+                    "-(?:(?<=hx-)(?:post|put|patch|delete)=\\\\?[\"']?([^\"'\\\\\\s>]*+)"
+                            + "|(?<=data-|turbo-)method=\\\\?[\"']?(?i:post|put|patch|delete))");
+
+    private static final Pattern TOKEN_NAME = Pattern.compile("(?i)csrf|xsrf|token");
+
+    private FormFinder() {}
+
+    /** The kinds of fields and buttons that decide whether a form can be submitted. */
+    private enum Control {
+        DISABLED,
+        /** A checkbox that is one of a list, as in the rows of a table. */
+        ROW_SELECTOR,
+        /** A hidden field, or any other checkbox. */
+        PASSIVE,
+        OTHER;
+
+        static Control of(String type, Map<String, String> attributes) {
+            if (attributes.containsKey("disabled")) {
+                return DISABLED;
+            }
+            return switch (type) {
+                case "checkbox" ->
+                        attributes.getOrDefault("name", "").endsWith("[]") ? ROW_SELECTOR : PASSIVE;
+                case "hidden" -> PASSIVE;
+                default -> OTHER;
+            };
+        }
+    }
+
+    /** What is known about a form, or about the controls between two forms. */
+    private static final class Form {
+        private final String action;
+        private final boolean isElement;
+        private boolean writes;
+        private boolean hasHiddenValue;
+        private final Set<Control> controls = EnumSet.noneOf(Control.class);
+
+        Form(@Nullable Map<String, String> attributes) {
+            isElement = attributes != null;
+            action =
+                    attributes == null
+                            ? ""
+                            : attributes.getOrDefault(
+                                    "action", attributes.getOrDefault("hx-post", ""));
+            writes = attributes != null && "post".equalsIgnoreCase(attributes.get("method"));
+        }
+
+        void add(String tag, Map<String, String> control) {
+            String type = Tokens.lower(control.getOrDefault("type", tag));
+            boolean isHiddenValue =
+                    type.equals("hidden") && !control.getOrDefault("value", "").isEmpty();
+            hasHiddenValue |= isHiddenValue;
+            controls.add(Control.of(type, control));
+            // A form that a script submits has no method, so its fields have to show its purpose.
+            writes |=
+                    type.equals("password")
+                            || "post".equalsIgnoreCase(control.get("formmethod"))
+                            || (isElement && Set.of("email", "file", "textarea").contains(type))
+                            || (isHiddenValue
+                                    && TOKEN_NAME.matcher(control.getOrDefault("name", "")).find());
+        }
+
+        boolean needsSession(boolean setsCookie) {
+            // A guest can submit neither a disabled button nor a selection that has no button.
+            boolean isInert =
+                    controls.equals(Set.of(Control.DISABLED))
+                            || (controls.contains(Control.ROW_SELECTOR)
+                                    && !controls.contains(Control.OTHER)
+                                    && !controls.contains(Control.DISABLED));
+            return writes && !isInert && (setsCookie || hasHiddenValue);
+        }
+    }
+
+    /**
+     * Returns the actions of the forms that may need the visitor's session, as they are written in
+     * the page. A form needs none if the page sets no cookie and the form has no hidden value. An
+     * empty action stands for the page itself, and also for any forms beyond the first thousand.
+     *
+     * @param html the decoded body, with one character for each byte
+     */
+    static List<String> actions(Fields response, String html) {
+        boolean setsCookie = response.contains("Set-Cookie");
+        List<String> actions = new ArrayList<>();
+        Matcher tag = TAG.matcher(html);
+        Matcher attribute = ATTRIBUTE.matcher(html);
+        var form = new Form(null);
+        for (int at = 0; actions.size() < MAX_ACTIONS && tag.find(at); ) {
+            Map<String, String> attributes = new HashMap<>();
+            at = readAttributes(attribute.region(tag.end(), html.length()), attributes);
+            String name = Tokens.lower(tag.group(1));
+            if (name.endsWith("form")) {
+                if (form.needsSession(setsCookie)) {
+                    actions.add(form.action);
+                }
+                form = new Form(name.equals("form") ? attributes : null);
+            } else {
+                form.add(name, attributes);
+            }
+        }
+        if (form.needsSession(setsCookie)) {
+            actions.add(form.action);
+        }
+        if (setsCookie) {
+            SCRIPTED_WRITE
+                    .matcher(html)
+                    .results()
+                    .limit(MAX_ACTIONS)
+                    .forEach(found -> actions.add(found.group(1) == null ? "" : found.group(1)));
+        }
+        if (actions.size() >= MAX_ACTIONS) {
+            actions.add("");
+        }
+        return actions;
+    }
+
+    /** Reads the attributes at the start of a matcher's region, and returns where they end. */
+    private static int readAttributes(Matcher attribute, Map<String, String> into) {
+        while (attribute.lookingAt()) {
+            String value = attribute.group(2);
+            into.putIfAbsent(
+                    Tokens.lower(attribute.group(1)),
+                    value == null ? "" : QUOTES.matcher(value).replaceAll("").strip());
+            attribute.region(attribute.end(), attribute.regionEnd());
+        }
+        return attribute.regionStart();
+    }
+
+    /**
+     * Returns whether a page has the value of one of its cookies in a URL. Servlet containers and
+     * PHP do that for visitors without cookies, so all readers of a copy would share one session.
+     */
+    static boolean hasSessionInUrl(Fields response, String html) {
+        return Cookies.setBy(response).stream()
+                .map(pair -> pair.substring(pair.indexOf('=') + 1))
+                .filter(value -> value.length() >= MIN_SESSION_CHARS)
+                .limit(MAX_COOKIES)
+                .anyMatch(value -> html.contains("=" + value.substring(0, MIN_SESSION_CHARS)));
+    }
+}

@@ -1,0 +1,71 @@
+package io.neurocache.edge.http.rules;
+
+import io.neurocache.edge.http.Fields;
+import io.neurocache.edge.http.ResponseHead;
+import java.util.Set;
+
+/**
+ * The rules of {@code sharing: guest-pages}, which caches the pages of an application that does not
+ * expect a cache.
+ *
+ * <p>A <i>guest page</i> is an HTML page with status 200 that works without its visitor's session.
+ * It gets the route's lifetime whatever its Cache-Control header says, and is stored without its
+ * cookies. Like any other guess, it is stored only from the node's own request, and is served only
+ * to anonymous visitors.
+ *
+ * <p>Only the body shows whether a page has a form that needs the session. The node that contacts
+ * the origin therefore reads the page first, and records the result in a header. That header is
+ * stored with the page, so that peers and revalidations come to the same decision. A page that
+ * lacks the header is not a guest page.
+ */
+public final class GuestPages {
+    /** The response header that says whether a page has a form, as a Boolean of RFC 9651. */
+    public static final String FIELD = "NeuroCache-Form";
+
+    private static final String YES = "?1";
+    private static final String NO = "?0";
+
+    /** Directives that say nothing. They are targeted, so that Expires is ignored as well. */
+    private static final CacheControl.Response SILENT =
+            CacheControl.ofResponse(Fields.of("CDN-Cache-Control", "none"));
+
+    private GuestPages() {}
+
+    /**
+     * Returns whether a response becomes a guest page unless it has a form. That is not the case if
+     * the origin has made the page cacheable itself, or has sent instructions for CDNs.
+     */
+    public static boolean isCandidate(ResponseHead response) {
+        Fields fields = response.fields();
+        return response.status() == StatusCodes.OK
+                && MediaTypes.isHtml(fields)
+                && CacheControl.decidingHeader(fields).equals("Cache-Control")
+                && (fields.contains("Set-Cookie")
+                        || !statesLifetime(CacheControl.ofResponse(fields)));
+    }
+
+    private static boolean statesLifetime(CacheControl.Response directives) {
+        return directives.allowsReuse(Set.of())
+                && Math.max(directives.maxAge(), directives.sharedMaxAge()) > 0;
+    }
+
+    /** Returns a copy of a page's head that records whether the page has a form. */
+    public static ResponseHead labeled(ResponseHead page, boolean hasForm) {
+        return page.withFields(page.fields().toBuilder().set(FIELD, hasForm ? YES : NO).build());
+    }
+
+    /** Returns whether the node has found a form in the response with these headers. */
+    public static boolean hasForm(Fields response) {
+        return YES.equals(response.first(FIELD));
+    }
+
+    static boolean isGuestPage(Fields response, StorePolicy policy) {
+        return policy.sharesGuestPages() && NO.equals(response.first(FIELD));
+    }
+
+    /** Returns the directives of a response that the cache obeys under the given policy. */
+    static CacheControl.Response directivesOf(Fields response, StorePolicy policy) {
+        CacheControl.Response sent = CacheControl.ofResponse(response);
+        return isGuestPage(response, policy) && !statesLifetime(sent) ? SILENT : sent;
+    }
+}

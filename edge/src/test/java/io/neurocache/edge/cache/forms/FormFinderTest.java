@@ -1,0 +1,74 @@
+package io.neurocache.edge.cache.forms;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.neurocache.edge.http.Fields;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class FormFinderTest {
+    private static final Fields SESSION = Fields.of("Set-Cookie", "id=0123456789abcdef01; Path=/");
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "<form method=\"post\" action=\"/a\"></form>",
+                "<FORM\nACTION=/a METHOD = 'Post'><button>Send</button>",
+                "<form @submit=\"x => y < 1\" action=/a method=post>",
+                "<script>show(\"<form action=\\\"/a\\\" method=\\\"post\\\">\")</script>",
+                "<form action=/a method=post><input type=checkbox name=ids[]><button disabled>",
+                "<form action=/a><button formmethod=post>",
+                "<form action=/a><input type=password></form>",
+                "<form action=/a><textarea></textarea></form>",
+                "<form action=/a><input type=hidden name=_token value=1></form>",
+                "<form action=/a method=post><input name=text><button disabled></form>",
+                "<form action=/search><input name=q></form><div data-hx-post='/a'>"
+            })
+    void findsAFormThatWrites(String html) {
+        assertThat(FormFinder.actions(SESSION, html)).containsExactly("/a");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"<input type=password>", "<a data-turbo-method=\"delete\">"})
+    void findsAWriteWithoutAFormElement(String html) {
+        assertThat(FormFinder.actions(SESSION, html)).containsExactly("");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "<form action=/search><input type=hidden name=sort value=new><input name=q></form>",
+                "<form method=post><button type=submit disabled>Star</button></form><button>",
+                "<form method=post><input type=hidden value=1><input type=checkbox"
+                        + " name=ids[]></form>",
+                "<meta name=csrf-token content=1><textarea readonly></textarea>",
+                "&lt;form method=post&gt; <form-field method=post>"
+            })
+    void ignoresWhatCannotWrite(String html) {
+        assertThat(FormFinder.actions(SESSION, html)).isEmpty();
+    }
+
+    @Test
+    void withoutACookieOnlyAHiddenValueTiesAFormToItsVisitor() {
+        String form = "<form method=post action=/a><input type=email>";
+        assertThat(FormFinder.actions(Fields.EMPTY, form)).isEmpty();
+        assertThat(FormFinder.actions(Fields.EMPTY, form + "<input type=hidden value=7>"))
+                .containsExactly("/a");
+    }
+
+    @Test
+    void aFloodOfFormsDoesNotHideTheLastOne() {
+        String html = "<form method=post action=/a>".repeat(2000) + "<form method=post action=/b>";
+        assertThat(FormFinder.actions(SESSION, html)).contains("").hasSizeLessThan(2000);
+    }
+
+    @ParameterizedTest
+    @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+    @ValueSource(strings = {"<form ", "<input a=\"", "<input a='\"", " ", "a "})
+    void brokenMarkupDoesNotTakeQuadraticTime(String part) {
+        String html = "<form " + part.repeat(1_000_000 / part.length());
+        assertThat(FormFinder.actions(SESSION, html)).isEmpty();
+    }
+}

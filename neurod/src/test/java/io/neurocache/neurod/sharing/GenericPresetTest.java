@@ -1,0 +1,305 @@
+package io.neurocache.neurod.sharing;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.neurocache.edge.model.config.Routes;
+import io.neurocache.edge.model.insight.FormProblems;
+import io.neurocache.edge.testing.FakeOrigin;
+import io.neurocache.edge.testing.VirtualEdge;
+import io.neurocache.neurod.common.config.OriginsFile;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.zip.GZIPOutputStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Tests the generic preset in front of an application that gives every visitor a session. */
+class GenericPresetTest {
+    private static final String HTML = "Content-Type: text/html";
+    private static final String COOKIE = "Set-Cookie: app=0123456789abcdef01";
+    private static final String PRIVATE = "Cache-Control: max-age=0, private, must-revalidate";
+    private static final String PAGE = FakeOrigin.lines(HTML, PRIVATE, COOKIE);
+    private static final String FORM = "<form method=post action=/subscribe><input name=a></form>";
+    private static final String[] MEMBER = {"Cookie", "app=member"};
+
+    @TempDir Path folder;
+
+    private volatile String toNode = response(200, PAGE, "node");
+    private volatile String toVisitor = response(200, PAGE, "visitor");
+    private volatile int writeStatus = 200;
+
+    /** How long the origin pauses where a response has a tilde. */
+    private volatile Duration pause = Duration.ZERO;
+
+    private final List<String> senders = new CopyOnWriteArrayList<>();
+    private final FakeOrigin origin =
+            FakeOrigin.inMemory(
+                    FakeOrigin.each((request, with) -> {
+                        if (request.line().startsWith("POST")) {
+                            with.send(response(writeStatus, PAGE, ""));
+                            return;
+                        }
+                        boolean isNode = "192.88.99.1".equals(request.field("X-Forwarded-For"));
+                        senders.add(isNode ? "node" : "visitor");
+                        String answer = isNode ? toNode : toVisitor;
+                        int tilde = Math.max(1, answer.indexOf('~'));
+                        with.send(answer.substring(0, tilde));
+                        with.pause(pause);
+                        with.send(answer.substring(tilde));
+                    }));
+    private VirtualEdge rig;
+
+    @BeforeEach
+    void start() throws Exception {
+        rig = VirtualEdge.start(folder, site(""));
+    }
+
+    @AfterEach
+    void stop() throws IOException {
+        try (origin) {
+            rig.close();
+        }
+    }
+
+    private Routes site(String keys) throws Exception {
+        String text =
+                "sites: [{ hosts: '*', origin: '%s', preset: generic, %s }]"
+                        .formatted(origin.address(), keys);
+        return OriginsFile.read(Files.writeString(folder.resolve("origins.yaml"), text)).routes();
+    }
+
+    private static String response(int status, String headers, String body) {
+        return FakeOrigin.lines(
+                "HTTP/1.1 " + status + " X", headers, "Content-Length: " + body.length(), "", body);
+    }
+
+    private void answer(int status, String headers, String body) {
+        toNode = response(status, headers, body);
+        toVisitor = toNode;
+    }
+
+    private String status(String path, String... headers) throws IOException {
+        return rig.get(path, headers).headers().firstValue("Cache-Status").orElseThrow();
+    }
+
+    private void assertVisitorsGetTheirCookie(String path) throws IOException {
+        for (int i = 0; i < 3; i++) {
+            assertThat(rig.get(path).headers().allValues("Set-Cookie")).hasSize(1);
+            assertThat(senders).last().isEqualTo("visitor");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "Server: plain",
+                "ETag: W/\"1\"",
+                PRIVATE + "\r\n" + COOKIE,
+                "Cache-Control: no-store, no-cache\r\nExpires: 0\r\nPragma: no-cache\r\n" + COOKIE,
+                "Cache-Control: public, max-age=60\r\n" + COOKIE
+            })
+    void guestsShareTheNodesPageForAMinuteWithoutItsCookie(String headers) throws IOException {
+        toNode = response(200, FakeOrigin.lines(HTML, headers), "node");
+        toVisitor = response(200, FakeOrigin.lines(HTML, headers), "visitor");
+        var first = rig.get("/p").headers();
+        assertThat(first.allValues("Set-Cookie")).hasSize(headers.contains(COOKIE) ? 1 : 0);
+        for (int i = 0; i < 2; i++) {
+            var later = rig.get("/p", "Cookie", "_ga=1");
+            assertThat(later.body()).isEqualTo("node");
+            assertThat(later.headers().allValues("Set-Cookie")).isEmpty();
+            assertThat(later.headers().allValues("Cache-Control"))
+                    .isEqualTo(first.allValues("Cache-Control"));
+        }
+        assertThat(senders).containsExactly("visitor", "node");
+        assertThat(rig.get("/p", MEMBER).body()).isEqualTo("visitor");
+        assertThat(rig.get("/p", "Authorization", "Bearer 1").body()).isEqualTo("visitor");
+
+        rig.pass(Duration.ofSeconds(61));
+        assertThat(status("/p")).contains("fwd=stale", "stored");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "/p, 200, Content-Type: application/json",
+        "/p, 200, 'Content-Type: text/csv\r\nNeuroCache-Form: ?0'",
+        "/p, 200, 'Content-Type: text/html\r\nCDN-Cache-Control: no-store'",
+        "/p, 200, 'Content-Type: text/html\r\nContent-Encoding: br'",
+        "/p, 301, Content-Type: text/html",
+        "/p, 404, Content-Type: text/html",
+        "/users/sign_in, 200, Content-Type: text/html",
+        "/reset?token=q8ZtK3vXw1LmB7pRs4YdN6hJ, 200, Content-Type: text/html"
+    })
+    void nothingElseIsOverridden(String path, int status, String headers) throws IOException {
+        answer(status, FakeOrigin.lines(headers, PRIVATE, COOKIE), "text");
+        assertVisitorsGetTheirCookie(path);
+        assertThat(senders).doesNotContain("node");
+    }
+
+    @Test
+    void theOperatorsLifetimeDoesNotStoreAVisitorsPage() throws Exception {
+        rig.edge().activate(site("default-ttl: 10m"));
+        rig.visitTwice("/p");
+        rig.pass(Duration.ofMinutes(9));
+        assertThat(rig.get("/p").body()).isEqualTo("node");
+        assertThat(senders).containsExactly("visitor", "node");
+    }
+
+    @Test
+    void aRevalidationDoesNotStoreTheCookieOfIts304() throws IOException {
+        answer(200, PAGE + "\r\nETag: \"1\"", "page");
+        rig.visitTwice("/p");
+        rig.pass(Duration.ofSeconds(61));
+        toNode = response(304, PAGE + "\r\nETag: \"1\"", "");
+        assertThat(rig.get("/p").headers().allValues("Set-Cookie")).isEmpty();
+        assertThat(status("/p")).contains("hit");
+    }
+
+    @Test
+    void anExpiredPageCoversAnOutageOnlyForGuests() throws IOException {
+        rig.visitTwice("/p");
+        rig.pass(Duration.ofMinutes(5));
+        answer(500, HTML, "error");
+        assertThat(rig.get("/p").body()).isEqualTo("node");
+        assertThat(rig.get("/p", MEMBER).body()).isEqualTo("error");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {FORM, "<a href='/next;jsessionid=0123456789abcdef01'>"})
+    void aPageThatNeedsItsSessionPassesThroughUntilItChanges(String body) throws IOException {
+        answer(200, PAGE, body);
+        assertVisitorsGetTheirCookie("/p");
+        assertThat(status("/p", "Accept-Encoding", "br, gzip")).endsWith("detail=form");
+        assertThat(origin.requests().getLast().field("Accept-Encoding")).isEqualTo("gzip");
+        assertThat(senders).doesNotContain("node");
+
+        answer(200, PAGE, "text");
+        rig.visitTwice("/p");
+        assertThat(status("/p")).contains("hit");
+    }
+
+    @Test
+    void aFormIsFoundAtTheEndOfACompressedPage() throws IOException {
+        var encoded = new ByteArrayOutputStream();
+        try (var gzip = new GZIPOutputStream(encoded)) {
+            gzip.write(("text ".repeat(100_000) + FORM).getBytes(ISO_8859_1));
+        }
+        answer(200, PAGE + "\r\nContent-Encoding: gzip", encoded.toString(ISO_8859_1));
+        assertThat(status("/p")).endsWith("detail=form");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, 1", "0, 6", "300000, 0", "2200000, 0"})
+    void aFormThatArrivesLateIsNotStoredAndNobodyIsBlamed(int bytes, int seconds)
+            throws IOException {
+        pause = Duration.ofSeconds(seconds);
+        answer(200, PAGE, "x".repeat(bytes) + "~" + FORM);
+        assertVisitorsGetTheirCookie("/p");
+        assertThat(senders).containsOnlyOnce("node");
+        assertThat(rig.edge().originRefusals()).isEmpty();
+    }
+
+    @Test
+    void aChallengeForTheNodeIsReportedInsteadOfStored() throws IOException {
+        toNode = response(200, HTML + "\r\nCache-Control: no-store", "Are you human?");
+        assertVisitorsGetTheirCookie("/p");
+        assertThat(rig.edge().originRefusals()).hasSize(1);
+    }
+
+    @Test
+    void otherLanguagesGetTheirOwnPagesButTheSameFiles() throws IOException {
+        rig.visitTwice("/p");
+        assertThat(status("/p", "Accept-Language", "en-GB,en;q=0.9")).contains("hit");
+        rig.visitTwice("/p", "Accept-Language", "de");
+        assertThat(origin.requests().getLast().field("Accept-Language")).isEqualTo("de");
+        assertThat(status("/p", "Accept-Language", "de")).contains("hit");
+        assertThat(status("/p", "Accept-Language", "es")).doesNotContain("hit");
+
+        answer(200, "Content-Type: text/css\r\nCache-Control: max-age=60", "a{}");
+        rig.get("/a.css");
+        assertThat(status("/a.css", "Accept-Language", "de")).contains("hit");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"app=member, 302, fwd=stale", "app=member, 422, hit", "_ga=1, 302, hit"})
+    void onlyAMembersSuccessfulWriteExpiresThePages(String cookie, int status, String expected)
+            throws IOException {
+        rig.visitTwice("/p");
+        writeStatus = status;
+        rig.send("POST", "/edit", "", "Cookie", cookie);
+        assertThat(status("/p")).contains(expected);
+    }
+
+    @Test
+    void aStreamOfWritesNeitherWaitsNorEmptiesTheCache() throws IOException {
+        rig.visitTwice("/p");
+        Instant start = rig.now();
+        for (int i = 0; i < 50; i++) {
+            rig.send("POST", "/edit", "", MEMBER);
+            rig.get("/p");
+        }
+        assertThat(Duration.between(start, rig.now())).isLessThan(Duration.ofSeconds(3));
+        assertThat(senders).hasSizeLessThan(15);
+
+        rig.pass(Duration.ofSeconds(4));
+        assertThat(status("/p")).contains("fwd=stale");
+    }
+
+    @Test
+    void aFormOnEveryPageIsReportedUntilItIsIgnored() throws Exception {
+        answer(200, PAGE, FORM);
+        for (int page = 0; page < 5; page++) {
+            assertThat(rig.edge().formProblems()).isEmpty();
+            rig.get("/p" + page);
+        }
+        assertThat(rig.edge().formProblems())
+                .containsExactly(new FormProblems.FormsEverywhere("*", "/subscribe"));
+
+        rig.edge().activate(site("ignore-forms: /subscribe"));
+        rig.pass(Duration.ofSeconds(1));
+        rig.visitTwice("/p0");
+        assertThat(status("/p0")).contains("hit");
+        assertThat(rig.edge().formProblems()).isEmpty();
+        answer(200, PAGE, FORM + "<form method=post>");
+        assertVisitorsGetTheirCookie("/contact");
+    }
+
+    @Test
+    void aRejectedWriteIsReportedOnlyIfItsPageLostACookie() throws IOException {
+        rig.visitTwice("/poll");
+        answer(200, PAGE, FORM);
+        rig.get("/contact");
+        writeStatus = 419;
+        rig.send("POST", "/vote", "");
+        rig.send("POST", "/vote", "", "Referer", "http://localhost/contact");
+        rig.send("POST", "/vote", "", "Referer", "http://localhost/poll", "Cookie", "app=1");
+        assertThat(rig.edge().formProblems()).isEmpty();
+
+        rig.send("POST", "/vote", "", "Referer", "http://localhost/poll");
+        assertThat(rig.edge().formProblems())
+                .containsExactly(new FormProblems.WriteRejected("*", "/poll", 419));
+        rig.pass(Duration.ofMinutes(61));
+        assertThat(rig.edge().formProblems()).isEmpty();
+    }
+
+    @Test
+    void inObserveModeEveryVisitorGetsTheApplicationsPage() throws Exception {
+        rig.edge().activate(site("observe: on"));
+        for (int i = 0; i < 4; i++) {
+            var page = rig.get("/p");
+            assertThat(page.body()).isEqualTo("visitor");
+            assertThat(page.headers().allValues("Set-Cookie")).hasSize(1);
+        }
+    }
+}
