@@ -410,10 +410,13 @@ final class Miss implements WaitingRequest, SlicedBody.Owner {
             attempts++;
             if (isGone) {
                 cancel();
-            } else if (stale != null && stale.object().isCurrent()) {
+            } else if (stale == null) {
+                finish(this::startUnreplaced);
+            } else if (stale.object().isCurrent()) {
                 fetch();
             } else {
-                finish(this::startUnreplaced);
+                // A soft purge replaces a copy with a marked one, which can still cover an outage.
+                finish(() -> lookAgain(attempts));
             }
         });
     }

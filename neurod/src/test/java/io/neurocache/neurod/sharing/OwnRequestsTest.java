@@ -47,6 +47,7 @@ class OwnRequestsTest {
 
     private volatile String toNode = response(200, PAGE, "node");
     private volatile String toVisitor = response(200, PAGE, "visitor");
+    private volatile Duration delay = Duration.ofMillis(10);
     private final List<String> senders = new CopyOnWriteArrayList<>();
     private final FakeOrigin origin =
             FakeOrigin.inMemory(
@@ -56,7 +57,7 @@ class OwnRequestsTest {
                                         || "NeuroCache".equals(request.field("User-Agent"));
                         senders.add(isNode ? "node" : "visitor");
                         String answer = isNode ? toNode : toVisitor;
-                        with.pause(Duration.ofMillis(10));
+                        with.pause(delay);
                         if (answer.isEmpty()) {
                             with.reset();
                         } else {
@@ -108,6 +109,20 @@ class OwnRequestsTest {
 
     private @Nullable String lastSent(String header) {
         return origin.requests().getLast().field(header);
+    }
+
+    @Test
+    void aCopyThatIsInvalidatedDuringTheNodesRequestStillCoversAnOutage() throws IOException {
+        visit(2, "/p");
+        rig.pass(Duration.ofHours(1));
+        toNode = response(503, PAGE, "error");
+        delay = Duration.ofSeconds(20);
+        var waiting = rig.begin("/p");
+        rig.pass(Duration.ofSeconds(1));
+        delay = Duration.ZERO;
+        rig.send("POST", "/p", "");
+        toVisitor = toNode;
+        assertThat(waiting.get().body()).isEqualTo("node");
     }
 
     @Test
