@@ -196,6 +196,11 @@ final class SimUpstreams implements OriginClient, PeerClient {
                 && info.asOfIndex() < simulation.lastPurgeIndex();
     }
 
+    /** Returns whether a peer reports that it got nothing from the origin that it can pass on. */
+    private static boolean isFailureOfPeer(ResponseHead head) {
+        return head.status() == 502 && PeerResponseInfo.of(head.fields()) == null;
+    }
+
     private static int member(PeerAddress address) {
         return Traffic.number(address.host());
     }
@@ -252,7 +257,7 @@ final class SimUpstreams implements OriginClient, PeerClient {
             hasHead = true;
             long bodyLength = length == null ? -1 : Long.parseLong(length);
             deliver(() -> {
-                if (isOvertakenCopy(head)) {
+                if (isOvertakenCopy(head) || isFailureOfPeer(head)) {
                     simulation.allowRetry(request);
                 }
                 listener.head(head, head.status() == 304 ? 0 : bodyLength);
