@@ -20,6 +20,8 @@ import org.jspecify.annotations.Nullable;
  *     body, even if this response is a 206. If the body is still arriving, the checksum is sent in
  *     a trailer of the same name.
  * @param changes what the responding node knows about how often the object changes
+ * @param isPersonal whether the headers come from a 304 that applies only to the current request.
+ *     Such a response has not passed the sharing rules, although its body comes from the cache.
  */
 public record PeerResponseInfo(
         int member,
@@ -27,7 +29,8 @@ public record PeerResponseInfo(
         boolean isFetched,
         boolean isUpload,
         OptionalInt checksum,
-        ChangeRecord changes) {
+        ChangeRecord changes,
+        boolean isPersonal) {
     /** The {@code asOfIndex} of an object that was fetched for the current request. */
     public static final long NOW = -1;
 
@@ -37,7 +40,7 @@ public record PeerResponseInfo(
      */
     public static PeerResponseInfo relayedBy(int member) {
         return new PeerResponseInfo(
-                member, NOW, true, false, OptionalInt.empty(), ChangeRecord.NONE);
+                member, NOW, true, false, OptionalInt.empty(), ChangeRecord.NONE, false);
     }
 
     /**
@@ -45,7 +48,8 @@ public record PeerResponseInfo(
      * response.
      */
     public PeerResponseInfo passedOnBy(int other) {
-        return new PeerResponseInfo(other, asOfIndex, isFetched, isUpload, checksum, changes);
+        return new PeerResponseInfo(
+                other, asOfIndex, isFetched, isUpload, checksum, changes, isPersonal);
     }
 
     /** Parses the header from a response, or returns null if it is missing or invalid. */
@@ -74,7 +78,8 @@ public record PeerResponseInfo(
                         : OptionalInt.empty(),
                 members.get("changes") instanceof StringItem(String text)
                         ? ChangeRecord.ofHex(text)
-                        : ChangeRecord.NONE);
+                        : ChangeRecord.NONE,
+                StructuredDictionary.TRUE.equals(members.get("personal")));
     }
 
     public String fieldValue() {
@@ -83,6 +88,7 @@ public record PeerResponseInfo(
                 + (asOfIndex == NOW ? "" : ", born=" + asOfIndex)
                 + (isFetched ? ", fetched" : "")
                 + (isUpload ? ", upload" : "")
+                + (isPersonal ? ", personal" : "")
                 + (checksum.isPresent()
                         ? ", crc=" + Integer.toUnsignedString(checksum.getAsInt())
                         : "")

@@ -47,7 +47,8 @@ class PeerFieldsTest {
     void responseFieldsSurviveARoundTrip() {
         PeerResponseInfo now = PeerResponseInfo.relayedBy(1);
         PeerResponseInfo put =
-                new PeerResponseInfo(3, 0, false, true, OptionalInt.of(-1), ChangeRecord.NONE);
+                new PeerResponseInfo(
+                        3, 0, false, true, OptionalInt.of(-1), ChangeRecord.NONE, false);
         assertEquals("member=1, fetched", now.fieldValue());
         assertEquals("member=3, born=0, upload, crc=4294967295", put.fieldValue());
         assertEquals(now, PeerResponseInfo.of(field(now.fieldValue())));

@@ -57,6 +57,7 @@ class PeerCopiesSimulationTest {
     private NodeSimulation nodes;
     private boolean hasLifetime;
     private boolean hasLength;
+    private boolean echoesCookies;
     private int fetches;
     private int lastPage;
 
@@ -95,6 +96,23 @@ class PeerCopiesSimulationTest {
                     Objects.requireNonNull(nodes.edge(OWNER)).stopAdmitting();
                     assertThat(firstOfThree("GET").body()).isEqualTo(BODY);
                     assertThat(core(OWNER).counters().notAdmitted.sum()).isEqualTo(2);
+                });
+    }
+
+    @SeededTest
+    void aNodeDoesNotStoreWhatTheOwnerHasValidatedForOneVisitor(Seeds seeds) {
+        echoesCookies = true;
+        simulate(
+                seeds,
+                () -> {
+                    String path = newPath();
+                    send(OWNER, request("GET", path));
+                    assertThat(send(OWNER, request("GET", path)).getFirst().cacheStatus())
+                            .contains("stored");
+
+                    Reply reply = send(ENTRY, request("GET", path, "Cookie", "_ga=1")).getFirst();
+                    assertThat(reply.body()).isEqualTo(BODY);
+                    assertThat(reply.cacheStatus()).endsWith("detail=first-visit");
                 });
     }
 
@@ -274,12 +292,7 @@ class PeerCopiesSimulationTest {
                         simulation ->
                                 nodes =
                                         NodeSimulation.scripted(simulation, seed, directory)
-                                                .withSites(
-                                                        SITES,
-                                                        request ->
-                                                                request.target().startsWith("/film")
-                                                                        ? respondWithFilm(request)
-                                                                        : respond())
+                                                .withSites(SITES, this::respond)
                                                 .withoutStartupReads())) {
             cluster = started;
             cluster.runFor(5);
@@ -288,7 +301,22 @@ class PeerCopiesSimulationTest {
         NodeSimulation.unchecked(() -> ServerSimulation.delete(directory));
     }
 
-    private Origin.Response respond() {
+    /** Responds with a file that is never fresh, and repeats the request's cookie in a header. */
+    private static Origin.Response respondWithEcho(RequestHead request) {
+        String cookie = String.valueOf(request.fields().first("Cookie"));
+        Fields fields = Fields.of("ETag", "\"same\"", "X-Cookie", cookie);
+        return request.fields().contains("If-None-Match")
+                ? new Origin.Response(new ResponseHead(304, fields), "")
+                : new Origin.Response(new ResponseHead(200, fields), BODY);
+    }
+
+    private Origin.Response respond(RequestHead request) {
+        if (request.target().startsWith("/film")) {
+            return respondWithFilm(request);
+        }
+        if (echoesCookies) {
+            return respondWithEcho(request);
+        }
         fetches++;
         Fields fields =
                 Fields.of(

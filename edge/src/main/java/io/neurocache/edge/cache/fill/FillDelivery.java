@@ -123,8 +123,10 @@ record FillDelivery(
      */
     void serve(Validation validated, ResponseSource source) {
         boolean isCurrent = purgeGuard.isCurrent();
+        var sharing =
+                validated.isRenewed() ? CacheStatus.Sharing.NONE : CacheStatus.Sharing.PERSONAL;
         waiting.takeAll(
-                initiator -> serve(initiator, validated, source, CacheStatus.Sharing.NONE),
+                initiator -> serve(initiator, validated, source, sharing),
                 joined -> {
                     if (isCurrent && validated.isServableTo(joined, freshnessTime(joined))) {
                         serve(joined, validated, source, CacheStatus.Sharing.COLLAPSED);

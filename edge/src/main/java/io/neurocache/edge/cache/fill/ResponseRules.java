@@ -63,7 +63,7 @@ final class ResponseRules {
             Coverage coverage) {
         /** Returns whether the response is a copy that a peer has stored. */
         boolean isCopy() {
-            return peer != null && peer.asOfIndex() != PeerResponseInfo.NOW;
+            return peer != null && peer.asOfIndex() != PeerResponseInfo.NOW && !peer.isPersonal();
         }
 
         /** Returns whose request the origin has answered. */

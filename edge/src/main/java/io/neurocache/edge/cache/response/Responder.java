@@ -186,7 +186,9 @@ public final class Responder {
                             && fetch.sharing() != CacheStatus.Sharing.COLLAPSED,
                     head.isUpload(),
                     selected.body().checksum(),
-                    head.changes());
+                    head.changes(),
+                    status instanceof CacheStatus.Forwarded validation
+                            && validation.sharing() == CacheStatus.Sharing.PERSONAL);
         }
 
         private void send(long now) {

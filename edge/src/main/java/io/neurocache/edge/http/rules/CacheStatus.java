@@ -51,7 +51,7 @@ public sealed interface CacheStatus {
             return "NeuroCache; fwd="
                     + token(reason)
                     + (status == NO_STATUS ? "" : "; fwd-status=" + status)
-                    + (sharing == Sharing.NONE ? "" : "; " + token(sharing))
+                    + sharing.parameter()
                     + parameter(detail);
         }
     }
@@ -71,7 +71,7 @@ public sealed interface CacheStatus {
         @Override
         public String fieldValue() {
             return "NeuroCache; fwd=partial"
-                    + (slice.sharing() == Sharing.NONE ? "" : "; " + token(slice.sharing()))
+                    + slice.sharing().parameter()
                     + "; ttl="
                     + metadata.ttlSeconds()
                     + parameter(metadata.detail().isEmpty() ? slice.detail() : metadata.detail());
@@ -98,13 +98,19 @@ public sealed interface CacheStatus {
     /** Describes whether a forwarded response is shared with other requests. */
     enum Sharing {
         NONE,
+        /** The origin confirmed a stored body for this request only. Only peers are told so. */
+        PERSONAL,
         /** The response was stored in the cache (RFC 9211 §2.5). */
         STORED,
         /**
          * The request was collapsed with another request and received the same response (RFC 9211
          * §2.6).
          */
-        COLLAPSED
+        COLLAPSED;
+
+        private String parameter() {
+            return this == NONE || this == PERSONAL ? "" : "; " + token(this);
+        }
     }
 
     private static String token(Enum<?> constant) {

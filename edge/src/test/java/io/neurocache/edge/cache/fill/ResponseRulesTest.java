@@ -221,7 +221,8 @@ class ResponseRulesTest {
                             false,
                             given.contains(Given.UPLOAD),
                             OptionalInt.empty(),
-                            ChangeRecord.NONE);
+                            ChangeRecord.NONE,
+                            false);
             return new ResponseRules.Received(
                     new ResponseHead(status, fields.build()),
                     given.contains(Given.LARGE) ? 1 << 30 : 100,
