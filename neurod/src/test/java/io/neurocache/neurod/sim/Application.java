@@ -221,6 +221,10 @@ final class Application {
                         fields);
     }
 
+    boolean hasSessions() {
+        return hasSessions;
+    }
+
     private boolean startsSession(Page page) {
         return hasSessions
                 && page.form().type.equals("text/html")

@@ -162,13 +162,21 @@ final class PrivacyRules {
                 || Application.hasCredentials(fields)
                 || fields.contains(Application.VISIT)
                 || fields.findName(line -> TRACE_OF_VISITOR.matcher(line.value()).find()) != null
-                || (fields.contains("Accept-Language") && !translated.contains(page.number()))) {
+                || hasUnkeyedLanguage(page, fields)) {
             world.violated("OwnRequestsAreAnonymous", request + " asks for " + page);
         }
         if (page.form() == Page.Form.LINK_WITH_TOKEN
                 && !onceGivenLifetime.contains(page.number())) {
             world.violated("NoGuessForTokens", request + " asks for " + page);
         }
+    }
+
+    /** The generic preset puts every language other than English into the key. */
+    private boolean hasUnkeyedLanguage(Page page, Fields request) {
+        String language = request.first("Accept-Language");
+        return language != null
+                && !translated.contains(page.number())
+                && (language.equals("en") || !application.hasSessions());
     }
 
     private boolean hasLifetime(Page page) {
