@@ -17,11 +17,14 @@ class Django(CheckedApplication):
     # The Python package in sites/django that has the settings and the installer.
     project = "blog"
 
-    def start(self):
-        variables = {
+    def variables(self):
+        return {
             "PYTHONPATH": SUITE / "sites/django", "PYTHONDONTWRITEBYTECODE": "1",
             "DJANGO_SETTINGS_MODULE": f"{self.project}.settings", "DATA": self.directory, "SECRET_KEY": PASSWORD,
         }
+
+    def start(self):
+        variables = self.variables()
         if self.is_new:
             run("/usr/bin/python3", "-m", f"{self.project}.install", USER, PASSWORD, env=variables)
         self.serve(

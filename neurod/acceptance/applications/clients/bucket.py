@@ -75,7 +75,12 @@ def serve(log, options="", **variables):
 
 
 def publish(directory, edition):
-    """Builds and uploads the site. Each edition has one page that the others lack."""
+    build(directory, edition)
+    run("aws", "s3", "sync", "--delete", "dist", ORIGIN, cwd=directory, env=AWS)
+
+
+def build(directory, edition):
+    """Builds the site in `dist`. Each edition has one page that the others lack."""
     source = directory / "docs"
     shutil.rmtree(source, ignore_errors=True)
     source.mkdir()
@@ -85,7 +90,6 @@ def publish(directory, edition):
     settings = {"site_name": "Manual", "site_dir": "dist", "extra_css": ["app.css"], "extra_javascript": ["app.js"]}
     (directory / "mkdocs.yml").write_text(json.dumps(settings))
     run("mkdocs", "build", cwd=directory)
-    run("aws", "s3", "sync", "--delete", "dist", ORIGIN, cwd=directory, env=AWS)
 
 
 def expect_page(directory, path, *texts):

@@ -6,6 +6,7 @@ SECRET_KEY = os.environ["SECRET_KEY"]
 ALLOWED_HOSTS = ["*"]
 ROOT_URLCONF = "blog.urls"
 STATIC_URL = "/static/"
+STATIC_ROOT = os.environ["DATA"] + "/static"
 MEDIA_URL = "/media/"
 MEDIA_ROOT = os.environ["DATA"] + "/media"
 DATABASES = {"default": {"ENGINE": "django.db.backends.sqlite3", "NAME": os.environ["DATA"] + "/blog.sqlite3"}}
@@ -16,6 +17,7 @@ INSTALLED_APPS = [
     "django.contrib.contenttypes",
     "django.contrib.sessions",
     "django.contrib.messages",
+    "django.contrib.staticfiles",
     "blog",
 ]
 MIDDLEWARE = [

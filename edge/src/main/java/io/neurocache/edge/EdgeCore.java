@@ -32,6 +32,7 @@ import io.neurocache.edge.client.OriginClient;
 import io.neurocache.edge.client.OriginListener;
 import io.neurocache.edge.client.PeerAddress;
 import io.neurocache.edge.client.PeerClient;
+import io.neurocache.edge.client.files.DirectoryClient;
 import io.neurocache.edge.handler.EdgeHandler;
 import io.neurocache.edge.handler.RouteGate;
 import io.neurocache.edge.handler.access.AccessControl;
@@ -217,7 +218,11 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
                         safeObservers.cache());
         keyRules = new KeyRuleFile(Path.of(storage.slab().home() + ".keys"));
         responses = new SyntheticResponses(clock::millis);
-        upstreams = new UpstreamSelector(context, outside.origins(), outside.peers());
+        upstreams =
+                new UpstreamSelector(
+                        context,
+                        new DirectoryClient(outside.origins(), environment),
+                        outside.peers());
         formProblems = new FormProblems(clock::nanoTime);
         upstreams.wrapOriginCalls(new MarkChecker().around(new FormChecker(formProblems)));
         store.limitCopies(upstreams::isOwnedByPeer);

@@ -2,6 +2,7 @@ package io.neurocache.edge.client;
 
 import io.netty.channel.EventLoop;
 import io.neurocache.edge.http.RequestHead;
+import io.neurocache.edge.http.address.OriginAddress;
 import io.neurocache.edge.model.config.OriginGroup;
 import java.util.List;
 
@@ -62,4 +63,9 @@ public interface OriginClient {
 
     /** Logs a failure that the caller has found in a response, at a limited rate. */
     default void log(OriginFailure failure) {}
+
+    /** Returns the live statistics of an address. By default, they are not kept. */
+    default OriginStats stats(OriginAddress address) {
+        return new OriginStats();
+    }
 }

@@ -132,9 +132,11 @@ public final class RouteGate implements AutoCloseable {
             exchange.changeResponse(status -> {
                 FieldChanges ofRoute = route.responseFields(status).expand(values);
                 FieldChanges changes = isPrivate ? ofRoute.and(UNCACHEABLE) : ofRoute;
-                // Keep the sandbox policy of an uploaded object even if the route sets its own
+                // Keep the sandbox policy of an upload even if the route sets its own
                 // Content-Security-Policy. Browsers enforce every policy that they receive.
-                return isPage ? changes : changes.keeping("Content-Security-Policy");
+                return isPage && !route.isDirectory()
+                        ? changes
+                        : changes.keeping("Content-Security-Policy");
             });
         }
     }

@@ -411,7 +411,16 @@ final class NotStored {
 
     private static Diagnosis failing(OriginError error, UrlReport report) {
         String cause = error.upstream() + ": " + error.detail();
-        String curl = curlArguments(error, report.route(), report.request().target());
+        Route route = report.route();
+        if (route != null && route.isDirectory()) {
+            return Code.ORIGIN_FAILED.of(
+                    cause + ".",
+                    new Change(
+                            "On this node's host, check that the directory can be read:",
+                            "ls -lL " + quoted(error.upstream()),
+                            Target.SHELL));
+        }
+        String curl = curlArguments(error, route, report.request().target());
         if (error.stage() == OriginError.Stage.BODY) {
             String advice =
                     "Check the origin's log, then run this command on the node's host"

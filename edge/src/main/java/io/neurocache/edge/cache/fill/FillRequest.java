@@ -180,7 +180,7 @@ public record FillRequest(
             StorePolicy storePolicy,
             @Nullable ClientRequest unfiltered) {
         Route route = client.route();
-        if (Slice.isKey(client.key()) || (own != null && route != null && route.isBucket())) {
+        if (Slice.isKey(client.key()) || (own != null && route != null && route.hasFileOrigin())) {
             return Sender.IRRELEVANT;
         }
         if (own != null) {

@@ -445,8 +445,8 @@ public final class PassThrough implements OriginListener {
 
         fields.add(CacheStatus.NAME, status.fieldValue());
         Fields all = fields.build();
-        // Only a bucket's response can be for the URL in the key instead of the visitor's URL.
-        boolean isForKey = call instanceof UpstreamCall && request.isForBucket();
+        // Only a file's response can be for the URL in the key instead of the visitor's URL.
+        boolean isForKey = call instanceof UpstreamCall && request.hasFileOrigin();
         return new ResponseHead(
                 fromOrigin.status(), isForKey ? request.toVisitor(fromOrigin.status(), all) : all);
     }

@@ -147,10 +147,10 @@ public record CacheRequest(
                 == null) {
             return fields;
         }
-        boolean isBucket = route.isBucket();
+        boolean hasFileOrigin = route.hasFileOrigin();
         return fields.without(line ->
                 (UpstreamFields.namesAndroidApp(line)
-                                || (isBucket
+                                || (hasFileOrigin
                                         && line.is(FieldKind.KEYED)
                                         && !line.isNamed(KeyedFields.ORIGIN)))
                         && !Tokens.isAmong(line.name(), route.selectingHeaders()));
@@ -291,13 +291,13 @@ public record CacheRequest(
     }
 
     /**
-     * Returns whether the request has credentials that count. A bucket never sees them, so they do
-     * not count there.
+     * Returns whether the request has credentials that count. A bucket or directory never sees
+     * them, so they do not count there.
      */
     public boolean isSignedIn() {
         return Credentials.find(head.fields()) != null
                 && Credentials.find(unkeyedFields()) != null
-                && !isForBucket();
+                && !hasFileOrigin();
     }
 
     /** Returns the kind of visitor who sent this request. */
@@ -320,8 +320,8 @@ public record CacheRequest(
                 storePolicy());
     }
 
-    public boolean isForBucket() {
-        return route != null && route.isBucket();
+    public boolean hasFileOrigin() {
+        return route != null && route.hasFileOrigin();
     }
 
     /**
@@ -330,7 +330,7 @@ public record CacheRequest(
      */
     public boolean mayGet(StoredHead stored) {
         SharingTerms terms = stored.terms();
-        if (isForBucket() || stored.isUpload()) {
+        if (hasFileOrigin() || stored.isUpload()) {
             return true;
         }
         Fields fields = head.fields();
@@ -367,16 +367,16 @@ public record CacheRequest(
      * response.
      */
     public CacheRequest forSlicesOf(StoredHead stored) {
-        boolean isAllowed = stored.terms().allowStoringFrom(sender()) && !isForBucket();
+        boolean isAllowed = stored.terms().allowStoringFrom(sender()) && !hasFileOrigin();
         return route == null || isAllowed || isOnlyIfCached() ? this : asOwn(Purpose.SLICE, stored);
     }
 
     /**
      * Returns the request with which to pass the rest of a sliced response through. It is the
-     * visitor's, unless the origin is a bucket.
+     * visitor's, unless the origin is a bucket or a directory.
      */
     public CacheRequest forRemainderOf(StoredHead stored) {
-        return (isForBucket() ? forSlicesOf(stored) : this).inCodingOf(stored.fields());
+        return (hasFileOrigin() ? forSlicesOf(stored) : this).inCodingOf(stored.fields());
     }
 
     /**

@@ -69,7 +69,7 @@ public final class FetchPlanner {
             return null;
         }
         Outlook outlook = outlook(request, stale);
-        if (request.isForBucket()) {
+        if (request.hasFileOrigin()) {
             return request.asOwn(
                     (outlook == null ? Outlook.NEW_BUCKET_OBJECT : outlook)
                             .request(Purpose.REPLACEMENT));

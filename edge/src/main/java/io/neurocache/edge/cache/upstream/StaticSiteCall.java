@@ -22,8 +22,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A request to an origin that only stores files, such as a bucket. The listener sees the single
- * response that a web server would send, which takes up to one request for each {@link Step}.
+ * A request to an origin that only stores files, such as a bucket or a directory. The listener sees
+ * the single response that a web server would send, which takes up to one request for each {@link
+ * Step}.
  *
  * <p>Status 403 counts as a missing file, because Amazon S3 sends it instead of 404 to clients that
  * may not list the bucket. A bucket's error documents never reach the listener, because they can

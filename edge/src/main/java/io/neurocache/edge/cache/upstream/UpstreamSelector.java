@@ -255,6 +255,7 @@ public final class UpstreamSelector {
     /**
      * Selects the peers to try for an object. Only peers in this zone and in the shield zone (which
      * contacts the origin for all zones) are used, so a request never travels away from the origin.
+     * A directory has no peers, because each node reads its own disk.
      *
      * @param first the first hop that the fetch may use
      * @param stored the response that this node is validating, or null if there is none
@@ -265,6 +266,7 @@ public final class UpstreamSelector {
         List<Step> steps = new ArrayList<>();
         if (first == Hop.ORIGIN
                 || route == null
+                || route.isDirectory()
                 || client.head().authority().isEmpty()
                 || edges.others().isEmpty()) {
             return new FetchPath(steps);
@@ -428,7 +430,8 @@ public final class UpstreamSelector {
         List<Upstream> sources = new ArrayList<>();
         RequestHead toPeers = fetch.toPeers();
         OriginGroup group = fetch.origins();
-        if (toPeers != null) {
+        Route route = fetch.route();
+        if (toPeers != null && (route == null || !route.isDirectory())) {
             for (Step step : fetch.path().steps()) {
                 PeerRequestInfo info =
                         new PeerRequestInfo(
@@ -470,7 +473,7 @@ public final class UpstreamSelector {
                         && head.isRead()
                         && bodyLength == 0
                         && !head.fields().contains("Upgrade");
-        if (isStatic || group.rules().s3() != null) {
+        if (isStatic || group.rules().s3() != null || group.directory() != null) {
             return new StaticSiteCall(this, loop, group, head, caller, listener).start();
         }
         return callWrapper.start(

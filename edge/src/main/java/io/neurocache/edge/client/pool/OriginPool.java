@@ -212,6 +212,7 @@ public final class OriginPool implements OriginClient, AutoCloseable {
      * Returns the live statistics for an address, which are empty if the address has not been used
      * yet.
      */
+    @Override
     public OriginStats stats(OriginAddress address) {
         return load(address).stats;
     }

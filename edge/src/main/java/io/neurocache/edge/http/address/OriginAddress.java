@@ -3,10 +3,11 @@ package io.neurocache.edge.http.address;
 import io.neurocache.base.Check;
 import java.util.Locale;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
- * The address of an origin server. It is either a scheme, host and port with an optional base path,
- * or a Unix socket. A server on a Unix socket is addressed as {@code http://localhost}.
+ * The address of an origin server. It is a scheme, host and port with an optional base path, a Unix
+ * socket or a directory. A server on a Unix socket is addressed as {@code http://localhost}.
  *
  * @param tls whether the scheme is https
  * @param host the host in lower case, without brackets around an IPv6 address
@@ -14,8 +15,15 @@ import java.util.regex.Pattern;
  * @param path a base path such as {@code /base} that is prepended to every request path, or an
  *     empty string
  * @param socket the absolute path of the Unix socket, or an empty string for a TCP origin
+ * @param directory the directory that the node reads itself, or null if the origin is a server
  */
-public record OriginAddress(boolean tls, String host, int port, String path, String socket) {
+public record OriginAddress(
+        boolean tls,
+        String host,
+        int port,
+        String path,
+        String socket,
+        @Nullable Directory directory) {
     private static final String UNIX = "unix:";
 
     /** The maximum length of a Unix socket path that works on all operating systems. */
@@ -49,7 +57,12 @@ public record OriginAddress(boolean tls, String host, int port, String path, Str
      * @throws IllegalArgumentException if the host, port or base path is invalid
      */
     public OriginAddress(boolean tls, String host, int port, String path) {
-        this(tls, host, port, path, "");
+        this(tls, host, port, path, "", null);
+    }
+
+    /** Returns the address of a directory. */
+    public static OriginAddress of(Directory directory) {
+        return new OriginAddress(false, "localhost", HTTP_PORT, "", "", directory);
     }
 
     /**
@@ -67,7 +80,7 @@ public record OriginAddress(boolean tls, String host, int port, String path, Str
                     socket.length() <= MAX_SOCKET_CHARS && SOCKET.matcher(socket).matches(),
                     "a Unix socket requires an absolute path of up to 103 characters, such as"
                             + " unix:/run/app.sock");
-            return new OriginAddress(false, "localhost", HTTP_PORT, "", socket);
+            return new OriginAddress(false, "localhost", HTTP_PORT, "", socket, null);
         }
         if (url.matches(":?\\d+")) {
             return parse("localhost:" + url.replace(":", ""));
@@ -80,7 +93,7 @@ public record OriginAddress(boolean tls, String host, int port, String path, Str
         Check.argument(
                 scheme.equals("http") || scheme.equals("https"),
                 "an origin must be http://HOST[:PORT][/PATH], https://HOST[:PORT][/PATH],"
-                        + " HOST:PORT, s3://BUCKET[/FOLDER] or unix:/PATH");
+                        + " HOST:PORT, s3://BUCKET[/FOLDER], unix:/PATH or ./DIRECTORY");
         String rest = url.substring(schemeEnd + "://".length());
         Check.argument(
                 !rest.startsWith(UNIX + "/"),
@@ -105,12 +118,16 @@ public record OriginAddress(boolean tls, String host, int port, String path, Str
         return new OriginAddress(tls, server.host(), server.port(), path);
     }
 
+    public boolean isDirectory() {
+        return directory != null;
+    }
+
     public boolean isSocket() {
         return !socket.isEmpty();
     }
 
     public OriginAddress withoutPath() {
-        return new OriginAddress(tls, host, port, "", socket);
+        return new OriginAddress(tls, host, port, "", socket, directory);
     }
 
     /**
@@ -123,15 +140,18 @@ public record OriginAddress(boolean tls, String host, int port, String path, Str
     }
 
     /**
-     * Returns {@code host:port} for a TCP origin or {@code unix:/path} for a socket. An IPv6
-     * address is enclosed in brackets.
+     * Returns {@code host:port} for a TCP origin, {@code unix:/path} for a socket, or the path of a
+     * directory. An IPv6 address is enclosed in brackets.
      */
     public String hostAndPort() {
-        return isSocket() ? UNIX + socket : HostPort.format(host, port);
+        return isSocket() || isDirectory() ? toString() : HostPort.format(host, port);
     }
 
     @Override
     public String toString() {
+        if (directory != null) {
+            return directory.path();
+        }
         return isSocket() ? UNIX + socket : (tls ? "https://" : "http://") + authority() + path;
     }
 }

@@ -17,7 +17,7 @@ public final class SurrogateControl {
     public static final String NAME = "Surrogate-Control";
 
     /** The name by which a directive addresses this cache, as in {@code max-age=60;neurocache}. */
-    private static final String DEVICE = "neurocache";
+    public static final String DEVICE = "neurocache";
 
     private static final Pattern EXTENDED_LIFETIME = Pattern.compile("max-age=(\\d++)\\+(\\d++)");
 

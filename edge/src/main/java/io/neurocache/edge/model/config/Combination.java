@@ -83,16 +83,28 @@ final class Combination {
 
     /**
      * Combines the given rules like the constructor, but leaves out the rules for a recognized
-     * application if the request goes to an origin other than the site's own.
+     * application if the request goes to an origin other than the site's own. No preset applies to
+     * a directory.
      */
     static Combination of(List<Matched> matched, List<String> identityFields) {
         Combination all = new Combination(matched, identityFields);
-        List<OriginAddress> ofSite = Site.origins(matched.stream().map(Matched::rule).toList());
+        if (all.isForDirectory()) {
+            return new Combination(
+                    matched.stream().filter(each -> each.rule.source().preset().isEmpty()).toList(),
+                    identityFields);
+        }
         List<Matched> configured =
                 matched.stream().filter(each -> !each.rule.source().isRecognized()).toList();
-        return ofSite.equals(all.find(RouteKey.ORIGIN))
-                ? all
-                : new Combination(configured, identityFields);
+        return all.hasOriginOfSite() ? all : new Combination(configured, identityFields);
+    }
+
+    boolean hasOriginOfSite() {
+        return Site.origins(matched.stream().map(Matched::rule).toList())
+                .equals(find(RouteKey.ORIGIN));
+    }
+
+    boolean isForDirectory() {
+        return ofOrigin != null && ofOrigin.directory() != null;
     }
 
     /**
@@ -196,7 +208,10 @@ final class Combination {
 
     <T> @Nullable T find(RouteKey<T> key) {
         List<T> values = all(key);
-        return values.isEmpty() ? null : values.getFirst();
+        if (values.isEmpty()) {
+            return isForDirectory() ? DirectorySettings.find(key) : null;
+        }
+        return values.getFirst();
     }
 
     /**
@@ -334,6 +349,7 @@ final class Combination {
 
     private boolean sets(Matched each, RouteKey<?> key) {
         return each.rule.has(key)
+                && !(isForDirectory() && DirectorySettings.ignores(key))
                 && each.match.isAtLeast(each.rule.needs(key))
                 && (refusal == null || !key.isDestination() || each.equals(refusal))
                 && switch (key.scope()) {

@@ -4,9 +4,11 @@ import io.neurocache.base.Check;
 import io.neurocache.base.FetchCost;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.Tokens;
+import io.neurocache.edge.http.address.Directory;
 import io.neurocache.edge.http.address.OriginAddress;
 import java.time.Duration;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A group of interchangeable origin servers, together with the settings for connecting to them.
@@ -36,6 +38,13 @@ public record OriginGroup(
         Check.argument(
                 rules.weights().isEmpty() || rules.weights().size() == addresses.size(),
                 "there must be one weight for each address");
+    }
+
+    /**
+     * Returns the directory that is this group's only origin, or null if it consists of servers.
+     */
+    public @Nullable Directory directory() {
+        return addresses.getFirst().directory();
     }
 
     /**

@@ -64,6 +64,7 @@ public final class Route {
     private final int series;
     private final List<OriginAddress> origins;
     private final @Nullable OriginGroup originGroup;
+    private final StaticSite staticSite;
     private final AccessRules access;
     private final long maxUploadBytes;
     private final StorePolicy storePolicy;
@@ -112,6 +113,7 @@ public final class Route {
      */
     Route(Combination rules, @Nullable Rule named, List<String> hosts, LocalState local) {
         values = RouteKey.all().stream().map(rules::find).toArray();
+        this.rules = rules;
         this.hosts = hosts;
         site = hosts.isEmpty() ? HostMap.ANY : hosts.getFirst();
         applied = rules.applied();
@@ -134,6 +136,7 @@ public final class Route {
         name = Objects.requireNonNullElse(find(RouteKey.NAME), host + slash + pattern);
         series = hasDestination() ? local.series().applyAsInt(name) : 0;
         requestFields = rules.requestFields();
+        staticSite = get(RouteKey.NOT_FOUND, defaultStaticSite());
         originGroup =
                 origins.isEmpty()
                         ? null
@@ -150,12 +153,13 @@ public final class Route {
         storePolicy = newStorePolicy(rules.keyFields(), /* hasSecret= */ false);
         keyNormalizer =
                 new KeyNormalizer(
-                        get(RouteKey.IGNORE_QUERY, isBucket() ? KeyNormalizer.TRACKING : List.of()),
+                        get(
+                                RouteKey.IGNORE_QUERY,
+                                hasFileOrigin() ? KeyNormalizer.TRACKING : List.of()),
                         get(RouteKey.SORT_QUERY),
                         get(RouteKey.SHARE_HOSTS));
         cookieFilter = rules.cookieFilter();
         isSetByOrigin = cookie -> local.cookies().mayHaveSet(site, cookie);
-        this.rules = rules;
         personalVariables =
                 requestFields.variables(_ -> true).filter(RequestValues::isPersonal).toList();
         List<String> distinctions = rules.distinctions();
@@ -342,6 +346,7 @@ public final class Route {
     private String fileSettings() {
         S3Access access = find(RouteKey.S3);
         return (staticSite().isOn() ? " " + staticSite() : "")
+                + (isDirectory() && staticSite.mayHoldUploads() ? " sandboxed" : "")
                 + (access != null && access.isPublic() ? " unsigned" : "");
     }
 
@@ -350,9 +355,26 @@ public final class Route {
         return find(RouteKey.S3) != null;
     }
 
-    /** Returns the page for missing files, which by default only a bucket has. */
+    /** Returns whether the origin is a directory on this node's host. */
+    public boolean isDirectory() {
+        return !origins.isEmpty() && origins.getFirst().isDirectory();
+    }
+
+    /** Returns whether the origin is a bucket or a directory, which treats all visitors alike. */
+    public boolean hasFileOrigin() {
+        return isBucket() || isDirectory();
+    }
+
+    /** Returns the page for missing files, which by default only a bucket or a directory has. */
     public StaticSite staticSite() {
-        return get(RouteKey.NOT_FOUND, isBucket() ? StaticSite.OF_BUCKET : StaticSite.OFF);
+        return staticSite;
+    }
+
+    private StaticSite defaultStaticSite() {
+        if (isDirectory() && !rules.hasOriginOfSite()) {
+            return StaticSite.WITH_UPLOADS;
+        }
+        return hasFileOrigin() ? StaticSite.DEFAULT : StaticSite.OFF;
     }
 
     /**

@@ -2,6 +2,8 @@ package io.neurocache.edge.model.config;
 
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.UrlPath;
+import io.neurocache.edge.http.address.Directory;
+import io.neurocache.edge.http.address.OriginAddress;
 import io.neurocache.edge.http.glob.Glob;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -142,6 +144,17 @@ public final class Rule {
             }
         }
         return new Rule(pattern, conditions, source, more, isExact);
+    }
+
+    /** Returns the directory that this rule names as its origin, or null if it names none. */
+    public @Nullable Directory directory() {
+        List<OriginAddress> origins = get(RouteKey.ORIGIN, List.of());
+        return origins.isEmpty() ? null : origins.getFirst().directory();
+    }
+
+    /** Returns whether this rule names a bucket or a directory as its origin. */
+    public boolean hasFileOrigin() {
+        return has(RouteKey.S3) || directory() != null;
     }
 
     public Glob pattern() {

@@ -279,7 +279,7 @@ final class RuleList {
         StringBuilder text = new StringBuilder();
         for (Rule rule : rules) {
             List<RouteKey<?>> keys = OF_CACHE_KEY.stream().filter(rule::has).toList();
-            text.append(keys.isEmpty() && !rule.has(RouteKey.S3) ? "" : rule.describe(keys));
+            text.append(keys.isEmpty() && !rule.hasFileOrigin() ? "" : rule.describe(keys));
         }
         String version = HexFormat.of().formatHex(Sha256.of(text.toString()), 0, Long.BYTES);
         return combinations(rules.stream().map(List::of).toList()).stream()
@@ -296,7 +296,7 @@ final class RuleList {
         List<KeyNormalizer> normalizers = new ArrayList<>();
         var ignored = new LinkedHashSet<>(allValues(lists, RouteKey.IGNORE_QUERY));
         if (ignored.contains(List.of())
-                && lists.stream().flatMap(List::stream).anyMatch(rule -> rule.has(RouteKey.S3))) {
+                && lists.stream().flatMap(List::stream).anyMatch(rule -> rule.hasFileOrigin())) {
             ignored.add(KeyNormalizer.TRACKING);
         }
         for (var parameters : ignored) {

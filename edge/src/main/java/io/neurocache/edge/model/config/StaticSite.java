@@ -14,15 +14,19 @@ import java.util.regex.Pattern;
  *
  * @param notFoundPath the path of that page on the origin, without the origin's base path
  * @param notFoundStatus 404 for an error page, or 200 for a single-page application
+ * @param mayHoldUploads whether the documents in a directory must be kept from running scripts
  */
-public record StaticSite(String notFoundPath, int notFoundStatus) {
+public record StaticSite(String notFoundPath, int notFoundStatus, boolean mayHoldUploads) {
     /** The setting of a route that is not a static site. */
-    public static final StaticSite OFF = new StaticSite("", 404);
+    public static final StaticSite OFF = new StaticSite("", 404, true);
 
     /** The name of the file that is served for a path that ends in a slash. */
     public static final String INDEX = "index.html";
 
-    static final StaticSite OF_BUCKET = new StaticSite("/404.html", 404);
+    static final StaticSite DEFAULT = new StaticSite("/404.html", 404, false);
+
+    /** The default for a directory that serves only part of a site, as for /media. */
+    static final StaticSite WITH_UPLOADS = new StaticSite(DEFAULT.notFoundPath, 404, true);
 
     private static final Pattern SYNTAX =
             Pattern.compile("((?:/(?!\\.)[\\w.~-]++)++)(?: +(200|404))?");
@@ -41,7 +45,7 @@ public record StaticSite(String notFoundPath, int notFoundStatus) {
                 parts.matches(),
                 "must be an error page such as /404.html, an application's page such as"
                         + " \"/index.html 200\", or off");
-        return new StaticSite(parts.group(1), "200".equals(parts.group(2)) ? 200 : 404);
+        return new StaticSite(parts.group(1), "200".equals(parts.group(2)) ? 200 : 404, false);
     }
 
     public boolean isOn() {

@@ -1,5 +1,6 @@
 package io.neurocache.edge.model.environment;
 
+import java.util.concurrent.Executor;
 import java.util.random.RandomGenerator;
 
 /**
@@ -31,6 +32,15 @@ public interface EdgeEnvironment {
      * responsible for closing the worker.
      */
     default Worker lowPriorityWorker(String name) {
+        return worker(name);
+    }
+
+    /**
+     * Creates an executor for tasks that may block forever. Its threads end when they are idle, so
+     * it is not closed, and a hanging task does not delay the node's shutdown. The caller must
+     * limit the number of queued tasks.
+     */
+    default Executor blockingPool(String name, int maxThreads) {
         return worker(name);
     }
 }

@@ -8,7 +8,9 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.UUID;
+import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadLocalRandom;
@@ -101,6 +103,20 @@ enum SystemEnvironment implements EdgeEnvironment, EdgeClock {
     @Override
     public Worker lowPriorityWorker(String name) {
         return new ThreadWorker(name, SystemEnvironment::lowerPriority);
+    }
+
+    @Override
+    public Executor blockingPool(String name, int maxThreads) {
+        var pool =
+                new ThreadPoolExecutor(
+                        maxThreads,
+                        maxThreads,
+                        ThreadWorker.IDLE_SECONDS,
+                        TimeUnit.SECONDS,
+                        new LinkedBlockingQueue<>(),
+                        Thread.ofPlatform().name(name).daemon().factory());
+        pool.allowCoreThreadTimeOut(true);
+        return pool;
     }
 
     /**

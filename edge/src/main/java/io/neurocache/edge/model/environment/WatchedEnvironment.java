@@ -3,6 +3,7 @@ package io.neurocache.edge.model.environment;
 import io.neurocache.base.Heartbeat;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.random.RandomGenerator;
 
@@ -48,6 +49,11 @@ public final class WatchedEnvironment implements EdgeEnvironment {
     @Override
     public Worker lowPriorityWorker(String name) {
         return watch(name, environment.lowPriorityWorker(name));
+    }
+
+    @Override
+    public Executor blockingPool(String name, int maxThreads) {
+        return environment.blockingPool(name, maxThreads);
     }
 
     private Worker watch(String name, Worker worker) {

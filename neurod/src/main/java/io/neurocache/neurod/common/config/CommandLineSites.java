@@ -1,14 +1,17 @@
 package io.neurocache.neurod.common.config;
 
 import io.neurocache.base.Check;
+import io.neurocache.edge.http.address.Directory;
 import io.neurocache.edge.http.address.HostMap;
 import io.neurocache.edge.http.address.HostPort;
 import io.neurocache.edge.http.address.OriginAddress;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,7 +29,7 @@ final class CommandLineSites {
 
     CommandLineSites(List<String> arguments, ConfigErrors errors) {
         for (String argument : arguments) {
-            String[] parts = argument.split("=", 2);
+            String[] parts = argument.split("=", Directory.isPath(argument) ? 1 : 2);
             try {
                 Check.argument(
                         !argument.matches("(?i)[^=]*\\.ya?ml"),
@@ -34,7 +37,10 @@ final class CommandLineSites {
                                 + " --origins, or a file of nodes with --config");
                 String host = parts.length == 1 ? HostMap.ANY : SitesReader.host(parts[0]);
                 String text = parts[parts.length - 1];
-                OriginAddress origin = Buckets.OF_PROCESS.address(text, null);
+                OriginAddress origin =
+                        Directory.isPath(text)
+                                ? directory(text)
+                                : Buckets.OF_PROCESS.address(text, null);
                 addresses.add(origin);
                 byHost.computeIfAbsent(host, _ -> new ArrayList<>())
                         .add(Buckets.isS3Url(text) ? text : origin.toString());
@@ -42,6 +48,19 @@ final class CommandLineSites {
                 errors.add(ConfigErrors.quoted(argument), String.valueOf(e.getMessage()));
             }
         }
+    }
+
+    private static OriginAddress directory(String text) {
+        Path path = Values.path(text).toAbsolutePath().normalize();
+        Check.argument(Files.isDirectory(path), "there is no directory " + path);
+        Check.argument(
+                path.toString().matches("[^\"\\\\$\\p{Cc}]*"),
+                "the path must not contain \", \\, $ or control characters");
+        return OriginAddress.of(new Directory(path.toString(), List.of()));
+    }
+
+    List<Directory> directories() {
+        return addresses.stream().map(OriginAddress::directory).filter(Objects::nonNull).toList();
     }
 
     /**

@@ -29,7 +29,7 @@ enum Flag {
     NOT_FOUND(
             "PAGE",
             "Page to serve in place of a missing file. Use \"/index.html 200\" for a single-page"
-                    + " application. Default for buckets: /404.html."),
+                    + " application. Default for files: /404.html."),
     OBSERVE(
             "",
             "Send every request to the origin, and report what the cache would have saved and which"

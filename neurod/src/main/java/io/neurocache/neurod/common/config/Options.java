@@ -55,6 +55,7 @@ public final class Options {
                         + " 127.0.0.1:8088",
                 "  neurod shop.example=localhost:3000 --acme you@example.com",
                 "                                        serve it with HTTPS",
+                "  neurod ./public                       serve the files in a directory",
                 "  neurod docs.example=s3://bucket/site  serve a static site from a bucket",
                 "  neurod localhost:3000 --observe       preview caching without serving cached"
                         + " pages",

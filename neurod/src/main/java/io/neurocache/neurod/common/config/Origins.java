@@ -2,7 +2,6 @@ package io.neurocache.neurod.common.config;
 
 import io.neurocache.edge.http.address.HostMap;
 import io.neurocache.edge.model.config.Listener;
-import io.neurocache.edge.model.config.RouteKey;
 import io.neurocache.edge.model.config.Routes;
 import io.neurocache.edge.model.config.Site;
 import io.neurocache.edge.model.config.Units;
@@ -70,13 +69,13 @@ public record Origins(
     /**
      * Returns whether the node should try to recognize a site's application. Sites with a wildcard
      * such as *.example.com are excluded, because each host may run a different application. So are
-     * buckets, which run none.
+     * buckets and directories, which run none.
      */
     private boolean isRecognizable(Site site) {
         return recognizable.containsAll(site.hosts())
                 && !site.origins().isEmpty()
                 && site.rules().stream()
-                        .noneMatch(rule -> rule.source().isSite() && rule.has(RouteKey.S3))
+                        .noneMatch(rule -> rule.source().isSite() && rule.hasFileOrigin())
                 && site.hosts().stream().noneMatch(host -> host.startsWith("*."));
     }
 

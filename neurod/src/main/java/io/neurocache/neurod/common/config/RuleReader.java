@@ -138,6 +138,7 @@ final class RuleReader {
                             .formatted(origins.size()));
         }
         rejectIneffectiveKeys(mapping, rule);
+        Directories.checkKeys(mapping, rule);
         RateLimit limit = rule.find(RouteKey.RATE_LIMIT);
         if (limit != null) {
             var own = new RateLimit(limit.requests(), limit.period(), ++rateLimitCount);

@@ -75,6 +75,7 @@ final class RuleWarnings {
             warnings.add(
                     "the \"headers\" setting cannot remove Vary because other caches depend on it");
         }
+        Directories.warning(rule).ifPresent(warnings::add);
         return warnings;
     }
 

@@ -169,6 +169,7 @@ public record Settings(
         String name = OriginsFile.SHARED.toString();
         Origins parsed = OriginsFile.parseShared(text, sharedFiles, errors);
 
+        Directories.checkSecrets(this, parsed, errors);
         errors.rename(name, CLUSTER_ORIGINS);
         errors.throwIfAny();
         return parsed;
@@ -181,11 +182,15 @@ public record Settings(
      * @throws ConfigException if the file is unreadable or invalid
      */
     public Origins readOrigins() throws ConfigException {
-        if (!usesClusterOrigins()) {
-            return originsFile == null ? origins : OriginsFile.read(originsFile);
+        if (originsFile == null && !usesClusterOrigins()) {
+            return origins;
         }
         ConfigErrors errors = ConfigErrors.forUse();
-        Origins read = OriginsFile.readShared(clusterOrigins(), sharedFiles, errors);
+        Origins read =
+                originsFile == null
+                        ? OriginsFile.readShared(clusterOrigins(), sharedFiles, errors)
+                        : OriginsFile.read(originsFile);
+        Directories.checkSecrets(this, read, errors);
         errors.throwIfAny();
         return read;
     }

@@ -84,7 +84,11 @@ final class SettingsReader {
         ConfigErrors originsErrors =
                 isShared && !options.isCheck() ? ConfigErrors.forUse() : errors;
         int before = originsErrors.count();
-        SharedFiles sharedFiles = value(Flag.FILE_DIRS, SharedFiles::parse, SharedFiles.DEFAULT);
+        SharedFiles sharedFiles =
+                new SharedFiles(
+                        value(Flag.FILE_DIRS, SharedFiles::parse, SharedFiles.DEFAULT)
+                                .directories(),
+                        sites.directories());
         Origins parsed =
                 isShared
                         ? OriginsFile.readShared(clusterOrigins, sharedFiles, originsErrors)
@@ -132,6 +136,7 @@ final class SettingsReader {
                         join,
                         options);
 
+        Directories.checkSecrets(settings, origins, errors);
         errors.throwIfAny();
         return settings;
     }

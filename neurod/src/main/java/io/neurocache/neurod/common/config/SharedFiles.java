@@ -1,6 +1,7 @@
 package io.neurocache.neurod.common.config;
 
 import io.neurocache.base.Check;
+import io.neurocache.edge.http.address.Directory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,9 +15,14 @@ import java.util.stream.Stream;
  * is therefore limited to directories that this host's operator has set aside for this purpose.
  *
  * @param directories the permitted directories, as absolute and normalized paths
+ * @param arguments the directories that the command line names as origins
  */
-public record SharedFiles(List<Path> directories) {
+public record SharedFiles(List<Path> directories, List<Directory> arguments) {
     static final SharedFiles DEFAULT = new SharedFiles(List.of(Path.of("/etc/neurocache")));
+
+    SharedFiles(List<Path> directories) {
+        this(directories, List.of());
+    }
 
     /** Parses a comma-separated list of directories. */
     static SharedFiles parse(String text) {
@@ -50,6 +56,29 @@ public record SharedFiles(List<Path> directories) {
                         + this
                         + "; copy the file, or restart neurod with that directory in --file-dirs");
         return path;
+    }
+
+    /**
+     * Returns a directory that may be served to visitors. The permitted directories in /etc hold
+     * keys, so only their subdirectory {@code www} qualifies.
+     *
+     * @throws IllegalArgumentException if the directory is not permitted
+     */
+    Directory origin(Path named) {
+        var own = new Directory(named.normalize().toString(), List.of());
+        if (arguments.contains(own)) {
+            return own;
+        }
+        List<Path> bounds =
+                directories.stream()
+                        .map(each ->
+                                each.startsWith("/etc") && !each.endsWith("www")
+                                        ? each.resolve("www")
+                                        : each)
+                        .toList();
+        return new Directory(
+                new SharedFiles(bounds).check(named).toString(),
+                bounds.stream().map(Path::toString).toList());
     }
 
     /** Resolves the symbolic links in the longest existing prefix of an absolute path. */

@@ -3,6 +3,7 @@ package io.neurocache.neurod.common.config;
 import io.neurocache.base.Check;
 import io.neurocache.base.Suggestion;
 import io.neurocache.base.x509.Certificates;
+import io.neurocache.edge.http.address.Directory;
 import io.neurocache.edge.http.address.OriginAddress;
 import io.neurocache.edge.model.config.ErrorPage;
 import io.neurocache.edge.model.config.Mapping;
@@ -409,10 +410,23 @@ final class YamlMapping implements Mapping {
 
     @Override
     public List<OriginAddress> origins(String key) {
-        return list(
-                key,
-                RouteKey.MAX_ORIGINS,
-                text -> Buckets.OF_PROCESS.address(text, Buckets.region(this)));
+        List<OriginAddress> origins = list(key, RouteKey.MAX_ORIGINS, this::origin);
+        if (origins.size() > 1 && origins.stream().anyMatch(OriginAddress::isDirectory)) {
+            addAtValue(
+                    key,
+                    "a directory cannot be one of several origins; give it a route of its own");
+        }
+        return origins;
+    }
+
+    private OriginAddress origin(String text) {
+        if (!Directory.isPath(text)) {
+            return Buckets.OF_PROCESS.address(text, Buckets.region(this));
+        }
+        return OriginAddress.of(
+                sharedFiles == null
+                        ? new Directory(path(text).toString(), List.of())
+                        : sharedFiles.origin(Values.path(text)));
     }
 
     @Override

@@ -1,0 +1,36 @@
+package io.neurocache.edge.http.address;
+
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * A directory on the node's own host that serves as an origin.
+ *
+ * @param path the absolute path. Its symbolic links are resolved for each request, because a
+ *     deployment may point them elsewhere.
+ * @param bounds the directories in one of which the resolved path must lie, or an empty list if the
+ *     host's operator has named the directory
+ */
+public record Directory(String path, List<String> bounds) {
+    public Directory {
+        bounds = List.copyOf(bounds);
+    }
+
+    /**
+     * Returns whether an origin is written as a path, such as {@code /srv/www} or {@code ./public}.
+     */
+    public static boolean isPath(String origin) {
+        return origin.matches("\\.\\.?(/.*)?|/(?!/).*");
+    }
+
+    /** Returns whether a path inside a directory has a hidden part, and must not be served. */
+    public static boolean isHidden(String relativePath) {
+        return Stream.of(relativePath.split("/", -1))
+                .anyMatch(name -> name.startsWith(".") && !name.equals(".well-known"));
+    }
+
+    /** Returns whether the directory was chosen over the network, in the shared configuration. */
+    public boolean isConfined() {
+        return !bounds.isEmpty();
+    }
+}

@@ -1,0 +1,245 @@
+package io.neurocache.neurod.sharing;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.neurocache.edge.model.config.Limits;
+import io.neurocache.edge.model.config.Routes;
+import io.neurocache.edge.testing.VirtualEdge;
+import io.neurocache.neurod.common.config.OriginsFile;
+import java.io.IOException;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Tests what visitors get from a directory. */
+class DirectorySiteTest {
+    private static final String BESIDE_APPLICATION =
+            "origin: 'localhost:1', routes: [{ path: '/static/**', origin: ./current, rewrite:"
+                    + " '/**' }]";
+    private static final String POLICY = "Content-Security-Policy";
+    private static final int LARGE_BYTES = (8 << 20) + 1;
+
+    @TempDir Path folder;
+    private VirtualEdge rig;
+
+    @BeforeEach
+    void start() throws Exception {
+        Files.createSymbolicLink(
+                folder.resolve("current"), Files.createDirectory(folder.resolve("one")));
+        write("index.html", "home");
+        write("docs/index.html", "docs");
+        write("404.html", "sorry");
+        write("a.css", "first");
+        rig = VirtualEdge.start(folder, site("origin: ./current"), Limits.DEFAULTS, 64 << 20);
+    }
+
+    @AfterEach
+    void stop() throws IOException {
+        rig.close();
+    }
+
+    private Routes site(String keys) throws Exception {
+        String text = "sites: [{ hosts: '*', %s }]".formatted(keys);
+        return OriginsFile.read(Files.writeString(folder.resolve("origins.yaml"), text)).routes();
+    }
+
+    private Path write(String name, String text) throws IOException {
+        Path file = folder.resolve("one").resolve(name).normalize();
+        Files.createDirectories(file.getParent());
+        return Files.writeString(file, text);
+    }
+
+    /** Returns the status, followed by the location or the body. */
+    private String get(String target, String... headers) throws IOException {
+        HttpResponse<String> response = rig.get(target, headers);
+        return response.statusCode()
+                + " "
+                + response.headers().firstValue("Location").orElse(response.body().strip());
+    }
+
+    private String header(String name, String target, String... headers) throws IOException {
+        return String.join(", ", rig.get(target, headers).headers().allValues(name));
+    }
+
+    private void expire() {
+        rig.pass(Duration.ofMillis(1001));
+    }
+
+    @Test
+    void servesIndexPagesRedirectsAndTheErrorPage() throws IOException {
+        write("post.html", "post");
+        write("bare/a b+c.txt", "spaced");
+        write("empty", "");
+        assertThat(
+                        List.of(
+                                get("/"),
+                                get("/docs/"),
+                                get("/docs?a=b"),
+                                get("/post"),
+                                get("/bare/a%20b+c.txt"),
+                                get("/empty")))
+                .containsExactly(
+                        "200 home", "200 docs", "301 /docs/?a=b", "200 post", "200 spaced", "200 ");
+        for (String target :
+                List.of("/none", "/bare", "/bare/", "/a.css/", "/a.css/b", "/" + "x".repeat(300))) {
+            assertThat(get(target)).as(target).isEqualTo("404 sorry");
+        }
+        assertThat(rig.send("PUT", "/a.css", "defaced").statusCode()).isEqualTo(405);
+        assertThat(rig.send("OPTIONS", "/a.css", "").statusCode()).isEqualTo(204);
+    }
+
+    @Test
+    void filesHaveTypesValidatorsRangesAndCompression() throws IOException {
+        assertThat(get("/a.css", "Range", "bytes=1-2")).isEqualTo("206 ir");
+        assertThat(header("Content-Type", "/a.css")).isEqualTo("text/css; charset=utf-8");
+        assertThat(header("Cache-Control", "/a.css")).isEqualTo("no-cache");
+        assertThat(header("Surrogate-Control", "/a.css")).isEmpty();
+        String tag = header("ETag", "/a.css");
+        expire();
+        assertThat(get("/a.css", "If-None-Match", tag)).isEqualTo("304 ");
+        write("long.js", "code();".repeat(1000));
+        get("/long.js", "Accept-Encoding", "gzip");
+        expire();
+        assertThat(header("Content-Encoding", "/long.js", "Accept-Encoding", "gzip"))
+                .isEqualTo("gzip");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "",
+                "preset: wordpress",
+                "preset: nextjs",
+                "ttl: 1h, error-ttl: 1h, stale-while-revalidate: 1h",
+                "min-ttl: 1h, key-cookies: sessionid"
+            })
+    void changesAppearWhateverTheSiteSets(String settings) throws Exception {
+        rig.edge().activate(site(BESIDE_APPLICATION + ", " + settings));
+        assertThat(
+                        List.of(
+                                get("/static/a.css"),
+                                get("/static/new"),
+                                get("/static/docs"),
+                                get("/static/")))
+                .containsExactly("200 first", "404 sorry", "301 /static/docs/", "200 home");
+        assertThat(
+                        header(
+                                "Cache-Status",
+                                "/static/",
+                                "Cookie",
+                                "sessionid=1; wordpress_logged_in_1=a"))
+                .contains("hit");
+
+        write("a.css", "second");
+        write("new", "new");
+        Files.delete(folder.resolve("one/docs/index.html"));
+        Files.delete(folder.resolve("one/index.html"));
+        expire();
+        assertThat(
+                        List.of(
+                                get("/static/a.css"),
+                                get("/static/new"),
+                                get("/static/docs"),
+                                get("/static/")))
+                .containsExactly("200 second", "200 new", "404 sorry", "404 sorry");
+    }
+
+    @Test
+    void followsALinkToAReleaseWithTheSameSizesAndTimes() throws IOException {
+        get("/a.css");
+        Path next = write("../two/a.css", "later");
+        Files.setLastModifiedTime(next, Files.getLastModifiedTime(folder.resolve("one/a.css")));
+        Files.delete(folder.resolve("current"));
+        Files.createSymbolicLink(folder.resolve("current"), next.getParent());
+        expire();
+        assertThat(get("/a.css")).isEqualTo("200 later");
+
+        Files.delete(folder.resolve("current"));
+        expire();
+        assertThat(get("/a.css")).isEqualTo("404 Not found.");
+    }
+
+    @Test
+    void aLargeFileIsNotStored() throws IOException {
+        write("big.zip", "x".repeat(LARGE_BYTES - 3) + "end");
+        assertThat(get("/big.zip", "Range", "bytes=-3")).isEqualTo("206 end");
+        assertThat(rig.get("/big.zip").body().length()).isEqualTo(LARGE_BYTES);
+        assertThat(get("/big.zip", "Range", "bytes=99999999-")).startsWith("416");
+        assertThat(get("/big.zip", "If-Match", "\"other\"")).startsWith("412");
+        assertThat(rig.send("HEAD", "/big.zip", "").headers().firstValueAsLong("Content-Length"))
+                .hasValue(LARGE_BYTES);
+        assertThat(rig.edge().objectCount()).isZero();
+    }
+
+    @Test
+    void documentsBesideAnApplicationRunNoScripts() throws Exception {
+        write("a.SVG", "<svg/>");
+        write("a.unknown", "<script>");
+        assertThat(header(POLICY, "/")).isEmpty();
+
+        rig.edge()
+                .activate(site(BESIDE_APPLICATION + ", headers: { " + POLICY + ": 'img-src *' }"));
+        for (String name : List.of("", "index", "index.htm%6c", "a.SVG", "missing")) {
+            assertThat(header(POLICY, "/static/" + name)).as(name).contains("sandbox", "img-src");
+        }
+        assertThat(header("Content-Type", "/static/a.unknown"))
+                .isEqualTo("application/octet-stream");
+        assertThat(header("X-Content-Type-Options", "/static/a.unknown")).isEqualTo("nosniff");
+
+        rig.edge()
+                .activate(
+                        site(
+                                BESIDE_APPLICATION.replace(
+                                        "rewrite", "not-found: /404.html, rewrite")));
+        assertThat(header(POLICY, "/static/")).isEmpty();
+    }
+
+    @Test
+    void aRestrictionCoversEverySpellingOfAFile() throws Exception {
+        rig.edge()
+                .activate(
+                        site(
+                                "origin: ./current, routes: [{ path: /docs/index.html, allow:"
+                                        + " 10.0.0.1 }]"));
+        for (String target :
+                List.of(
+                        "/docs/",
+                        "/docs/index",
+                        "/docs%2findex",
+                        "/docs%2f",
+                        "/%64ocs/",
+                        "/docs//index.html")) {
+            assertThat(get(target)).as(target).startsWith("40");
+        }
+    }
+
+    @Test
+    void aHangingDiskTimesOutAndThenFailsFast() throws IOException {
+        get("/a.css");
+        rig.holdWorkers("edge-files");
+        var waiting = IntStream.range(0, 8).mapToObj(i -> rig.begin("/" + i)).toList();
+        assertThat(get("/a.css")).isEqualTo("200 first");
+        rig.pass(Duration.ofSeconds(31));
+        for (var call : waiting) {
+            assertThat(call.get().statusCode()).isIn(503, 504);
+        }
+        Instant before = rig.now();
+        assertThat(get("/")).startsWith("503");
+        assertThat(get("/a.css")).isEqualTo("200 first");
+        assertThat(rig.now()).isBefore(before.plusSeconds(1));
+
+        rig.releaseWorkers();
+        rig.settle();
+        assertThat(get("/")).isEqualTo("200 home");
+    }
+}
