@@ -94,7 +94,7 @@ public enum FieldKind {
      */
     SELECTOR(
             """
-            HX-* Next-Router-* RSC Turbo-Frame X-Inertia X-Nextjs-Data X-PJAX
+            HX-* Next-Router-* RSC Turbo-Frame X-Inertia* X-Nextjs-Data X-PJAX
             X-Requested-With API-Key APIKey X-Access-Token X-API-Key X-Auth-Token
             """),
 

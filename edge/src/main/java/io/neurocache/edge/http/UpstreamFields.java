@@ -68,7 +68,8 @@ public final class UpstreamFields {
         return request.findName(line ->
                 line.is(FieldKind.SELECTOR)
                         && isShared(line)
-                        && !vary.contains(Tokens.lower(line.name())));
+                        && !vary.contains(Tokens.lower(line.name()))
+                        && !SelectorFamily.isIgnored(Tokens.lower(line.name()), vary));
     }
 
     /**

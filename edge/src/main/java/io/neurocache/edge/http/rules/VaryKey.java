@@ -5,6 +5,7 @@ import io.neurocache.base.Sha256;
 import io.neurocache.edge.http.FieldKind;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.KeyedFields;
+import io.neurocache.edge.http.SelectorFamily;
 import io.neurocache.edge.http.Tokens;
 import io.neurocache.edge.http.UpstreamFields;
 import java.util.ArrayList;
@@ -125,6 +126,7 @@ public record VaryKey(List<String> names, List<String> values, boolean allowsAny
         // Ignore headers that the node removes or derives from the cache key, because the origin
         // sees the same value in every request for that key.
         names.removeIf(name -> !UpstreamFields.mayBeShared(name) && !isUnmatchable(name));
+        SelectorFamily.addImplied(names);
         if (response.contains("Content-Encoding")) {
             names.add(ACCEPT_ENCODING);
         }
