@@ -134,7 +134,7 @@ def check_deployment(directory, node):
     expect_status("/first", 301)
     expect_status("/second", 404)
     publish(directory, "second")
-    output = node.shell(f"neuroctl cache purge --yes --prefix {SITE}/")
+    output = node.shell(f"neuroctl cache purge --pages {SITE}/")
     expect("purged on all" in output, output)
     expect_status("/first", 404)
     expect_status("/second", 301)

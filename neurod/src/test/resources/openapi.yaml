@@ -17,10 +17,11 @@ paths:
         json:
           type: object
           additionalProperties: false
-          oneOf: [{ required: [keys] }, { required: [prefix] }, { required: [tags] }, { required: [all] }]
+          oneOf: [{ required: [keys] }, { required: [prefix] }, { required: [pages] }, { required: [tags] }, { required: [all] }]
           properties:
             keys: { type: array, items: { type: string }, minItems: 1, maxItems: 1000 }
             prefix: { type: string }
+            pages: { type: string, description: The URL of a site whose pages are purged. Its static files are kept. }
             tags: { type: array, items: { type: string, maxLength: 256 }, minItems: 1, maxItems: 1000 }
             all: { const: true }
             soft: { type: boolean, description: Marks the objects as stale instead of removing them. }

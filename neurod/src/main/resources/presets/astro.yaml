@@ -1,7 +1,7 @@
 application: Astro
 summary: >-
   Prerendered pages and pages without a lifetime are cached for 10 seconds for anonymous visitors.
-  Actions and server islands bypass the cache. The node polls the home page, and purges the site
+  Actions and server islands bypass the cache. The node polls the home page, and purges the pages
   after a deployment.
 # The development server, whose pages must not be cached, adds Vite's script to every page.
 recognize:

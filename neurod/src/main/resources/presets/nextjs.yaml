@@ -2,7 +2,7 @@ application: Next.js
 summary: >-
   Static pages are cached for 10 seconds for anonymous visitors, and served for 20 more while they
   are refreshed. /_next/static/ is cached for everyone. The node polls the home page, and purges the
-  site after a deployment.
+  pages after a deployment.
 recognize:
   - headers: { X-Powered-By: '^Next\.js' }
   - headers: { X-Nextjs-Cache: '.' }

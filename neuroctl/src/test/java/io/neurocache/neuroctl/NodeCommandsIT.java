@@ -369,6 +369,14 @@ class NodeCommandsIT {
     }
 
     @Test
+    void purgingPagesNeedsNoConfirmation() {
+        pages.put("/purge", "{\"index\":17}");
+        assertEquals(2, run("cache", "purge", "--pages", "a.example", "--dry-run"));
+        assertEquals(0, run("cache", "purge", "--pages", "a.example"));
+        assertEquals("{\"soft\":false,\"pages\":\"a.example\"}", bodies.getLast());
+    }
+
+    @Test
     void purgingAPrefixShowsTheCountAndNeedsConfirmation() {
         pages.put("/purge", "{\"index\":17}");
         pages.put("/admin/purge", "{\"objects\":1,\"complete\":true}");

@@ -27,7 +27,7 @@ import picocli.CommandLine.Parameters;
         name = "cache purge",
         aliases = "purge",
         header = "Purge cached objects on all nodes. Exits with 8 if a node may still serve them.",
-        customSynopsis = "KEY... | --tag T... | --prefix P | --all [--soft] [--wait] [--dry-run]",
+        customSynopsis = "KEY... | --tag T... | --prefix P | --pages URL | --all [OPTIONS]",
         footer = {
             "neuroctl cache purge https://example.com/logo.png",
             "neuroctl cache purge --tag release-7 --tag release-8",
@@ -54,6 +54,13 @@ public final class CachePurgeCommand implements Action.OnEdge {
             hideParamSyntax = true,
             description = "Purge all objects with this key prefix. Asks for confirmation.")
     List<String> prefixes = List.of();
+
+    @Option(
+            names = "--pages",
+            paramLabel = "URL",
+            hideParamSyntax = true,
+            description = "Purge a site's pages, but keep its static files for open tabs.")
+    List<String> sites = List.of();
 
     @Option(names = "--all", description = "Purge all objects. Asks for confirmation.")
     boolean isAll;
@@ -115,12 +122,14 @@ public final class CachePurgeCommand implements Action.OnEdge {
         request.put("keys", keys.isEmpty() ? null : keys);
         request.put("tags", tags.isEmpty() ? null : tags);
         request.put("prefix", prefixes.isEmpty() ? null : prefixes.getFirst());
+        request.put("pages", sites.isEmpty() ? null : sites.getFirst());
         request.put("all", isAll ? true : null);
         request.values().removeIf(Objects::isNull);
         int targets = request.size() - 1;
-        if (targets != 1 || prefixes.size() > 1) {
+        if (targets != 1 || prefixes.size() + sites.size() > 1) {
             throw CommandException.usage(
-                    "cache purge requires exactly one of KEY..., --tag T, --prefix P or --all");
+                    "cache purge requires exactly one of KEY..., --tag T, --prefix P, --pages URL"
+                            + " or --all");
         }
         return request;
     }
@@ -159,9 +168,9 @@ public final class CachePurgeCommand implements Action.OnEdge {
     }
 
     private Count count(Io io) throws IOException {
-        if (!tags.isEmpty()) {
+        if (!tags.isEmpty() || !sites.isEmpty()) {
             throw CommandException.usage(
-                    "objects cannot be counted by tag",
+                    "objects cannot be counted by tag or with --pages",
                     "to purge the objects, run the command without --dry-run");
         }
         String parameter = isAll ? "all" : keys.isEmpty() ? "prefix" : "key";

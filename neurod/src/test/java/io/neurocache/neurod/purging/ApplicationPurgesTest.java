@@ -6,6 +6,7 @@ import io.neurocache.edge.model.coherence.Cluster;
 import io.neurocache.edge.model.coherence.Purge;
 import io.neurocache.edge.model.config.Routes;
 import io.neurocache.edge.testing.Call;
+import io.neurocache.edge.testing.EdgeRig;
 import io.neurocache.edge.testing.FakeCluster;
 import io.neurocache.edge.testing.FakeOrigin;
 import io.neurocache.edge.testing.VirtualEdge;
@@ -335,6 +336,55 @@ class ApplicationPurgesTest {
         assertThat(purges).as("purges in the last 20 minutes").isBetween(3, 5);
         rig.pass(Duration.ofMinutes(5));
         assertThat(post()).isEqualTo(content);
+    }
+
+    private int purgePages(String site) throws IOException {
+        return rig.send(
+                        "POST",
+                        "/purge",
+                        "{\"pages\":\"" + site + "\"}",
+                        "Authorization",
+                        "Bearer " + EdgeRig.TOKEN)
+                .statusCode();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "false, https://www.example.com/",
+        "true, https://www.example.com",
+        "false, www.example.com",
+        "false, ''"
+    })
+    void aDeploymentKeepsTheScriptsOfOpenTabs(boolean sharesHosts, String purged) throws Exception {
+        start(WATCHED + ", share-hosts: " + sharesHosts);
+        reply =
+                response(
+                        200,
+                        "Cache-Control: max-age=3600 ++ Content-Type: text/javascript",
+                        "code");
+        rig.get("/a1.js");
+        rig.ask("GET", "www.example.com", "/a1.js");
+        rig.pass(Duration.ofSeconds(20));
+        assertThat(rig.ask("GET", "www.example.com", "/post")).endsWith("old");
+
+        reply = response(404, "Content-Type: text/plain", "gone");
+        if (purged.isEmpty()) {
+            home = () -> page("build-b");
+            rig.pass(Duration.ofSeconds(7));
+        } else {
+            assertThat(purgePages(purged)).isEqualTo(200);
+        }
+        assertThat(rig.ask("GET", "www.example.com", "/post")).endsWith("new");
+        assertThat(rig.ask("GET", "www.example.com", "/a1.js")).endsWith("code");
+        assertThat(rig.ask("GET", "other.example.com", "/post")).endsWith("old");
+    }
+
+    @Test
+    void pagesArePurgedOnlyForAWholeHost() throws Exception {
+        start("");
+        for (String name : List.of("https://www.example.com/blog/", "https://*", "/cache/a")) {
+            assertThat(purgePages(name)).as(name).isEqualTo(400);
+        }
     }
 
     @Test

@@ -322,23 +322,25 @@ public record FillRequest(
      * cache groups, the application's build and the default site.
      */
     long[] withSiteTags(Fields response, long[] hashes) {
+        // A 304 usually has no Content-Type, and must not turn a file into a page.
+        boolean isFile =
+                response.contains("Content-Type")
+                        ? StaticFiles.isStatic(key(), response)
+                        : StaticFiles.hasExtension(key());
+        boolean isPage = !isFile && !Slice.isKey(key());
         List<String> tags = new ArrayList<>();
         if (CacheKey.isPage(key())) {
             for (String group : CacheGroups.of(response)) {
                 tags.add(CacheGroups.tag(CacheKey.authority(key()), group));
             }
-            // A 304 usually has no Content-Type, and must not turn a file into a page.
-            boolean isFile =
-                    response.contains("Content-Type")
-                            ? StaticFiles.isStatic(key(), response)
-                            : StaticFiles.hasExtension(key());
-            if (!isFile && !Slice.isKey(key())) {
+            if (isPage) {
                 tags.add(CacheGroups.tag(CacheKey.authority(key()), CacheGroups.PAGES));
             }
         }
         Route route = client.route();
         String buildTag = route == null ? null : route.buildTag();
-        if (buildTag != null) {
+        // Tabs that stay open across a deployment still need the old build's files.
+        if (buildTag != null && isPage) {
             tags.add(buildTag);
         }
         if (route != null) {

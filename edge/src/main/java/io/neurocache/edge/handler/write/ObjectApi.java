@@ -233,7 +233,7 @@ public final class ObjectApi {
         List<String> all = new ArrayList<>();
         long chars = 0;
         for (String name : purge.names()) {
-            for (String completed : complete(parser, purge.target(), name)) {
+            for (String completed : complete(parser, purge, name)) {
                 chars += NAME_OVERHEAD_CHARS + completed.length();
                 if (completed.length() > MAX_NAME_CHARS || chars > MAX_COMPLETED_CHARS) {
                     return null;
@@ -241,14 +241,14 @@ public final class ObjectApi {
                 all.add(completed);
             }
         }
-        return new PurgeBody(purge.target(), all, purge.isSoft());
+        return new PurgeBody(purge.isOfPages() ? Target.TAGS : purge.target(), all, purge.isSoft());
     }
 
-    private static List<String> complete(NameParser parser, Target target, String name) {
+    private static List<String> complete(NameParser parser, PurgeBody purge, String name) {
         try {
-            return switch (target) {
+            return switch (purge.target()) {
                 case KEYS -> parser.parse(name);
-                case PREFIX -> parser.parsePrefix(name);
+                case PREFIX -> purge.isOfPages() ? parser.pageTags(name) : parser.parsePrefix(name);
                 case TAGS, ALL -> List.of(name);
             };
         } catch (IllegalArgumentException e) {

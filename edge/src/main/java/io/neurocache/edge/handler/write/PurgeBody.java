@@ -21,11 +21,13 @@ import java.util.List;
 
 /**
  * The parsed body of {@code POST /purge}. The body is a JSON object with exactly one of the fields
- * {@code keys}, {@code prefix}, {@code tags} and {@code all}, plus an optional {@code soft} flag.
+ * {@code keys}, {@code prefix}, {@code pages}, {@code tags} and {@code all}, plus an optional
+ * {@code soft} flag.
  *
  * @param names the keys, prefixes or tags to purge. The parser does not normalize them.
+ * @param isOfPages whether the prefix names a site whose static files are kept
  */
-record PurgeBody(Target target, List<String> names, boolean isSoft) {
+record PurgeBody(Target target, List<String> names, boolean isSoft, boolean isOfPages) {
     /**
      * The maximum number of JSON tokens. The limit bounds the memory used by the parsed tree but
      * leaves enough room to detect a list that has one name too many.
@@ -51,9 +53,13 @@ record PurgeBody(Target target, List<String> names, boolean isSoft) {
                     .enable(DeserializationFeature.FAIL_ON_READING_DUP_TREE_KEY)
                     .build();
 
-    private static final String TARGETS = "\"keys\", \"prefix\", \"tags\" or \"all\"";
+    private static final String TARGETS = "\"keys\", \"prefix\", \"pages\", \"tags\" or \"all\"";
 
     private static final String TOO_MANY = "has more than " + Purge.MAX_NAMES + " strings";
+
+    PurgeBody(Target target, List<String> names, boolean isSoft) {
+        this(target, names, isSoft, /* isOfPages= */ false);
+    }
 
     /**
      * Parses a UTF-8 request body.
@@ -69,10 +75,13 @@ record PurgeBody(Target target, List<String> names, boolean isSoft) {
             switch (field) {
                 case "keys" -> found.add(new PurgeBody(Target.KEYS, list(field, value), isSoft));
                 case "tags" -> found.add(new PurgeBody(Target.TAGS, list(field, value), isSoft));
-                case "prefix" ->
+                case "prefix", "pages" ->
                         found.add(
                                 new PurgeBody(
-                                        Target.PREFIX, List.of(string(field, value)), isSoft));
+                                        Target.PREFIX,
+                                        List.of(string(field, value)),
+                                        isSoft,
+                                        field.equals("pages")));
                 case "all" -> {
                     check(bool(field, value), field, "must be true or omitted");
                     found.add(new PurgeBody(Target.ALL, List.of(), isSoft));
@@ -128,7 +137,7 @@ record PurgeBody(Target target, List<String> names, boolean isSoft) {
     }
 
     private static String string(String field, JsonNode value) {
-        boolean isList = !field.equals("prefix");
+        boolean isList = field.equals("keys") || field.equals("tags");
         check(value.isTextual(), field, isList ? "must contain strings" : "must be a string");
         String text = value.textValue();
         check(!text.isEmpty(), field, isList ? "contains an empty string" : "is empty");

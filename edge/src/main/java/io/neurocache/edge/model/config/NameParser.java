@@ -7,6 +7,7 @@ import io.neurocache.edge.http.Tokens;
 import io.neurocache.edge.http.UrlEncodings;
 import io.neurocache.edge.http.UrlPath;
 import io.neurocache.edge.http.address.HostMap;
+import io.neurocache.edge.http.rules.CacheGroups;
 import io.neurocache.edge.http.rules.CacheKey;
 import java.net.IDN;
 import java.util.ArrayList;
@@ -124,6 +125,26 @@ public record NameParser(Routes routes, List<Integer> ports, boolean areSitePort
         return HOST.matcher(start).matches() && routes.serves(start)
                 ? Stream.concat(parse(start + "/").stream(), names.stream()).distinct().toList()
                 : names;
+    }
+
+    /**
+     * Returns the tags of everything but the static files on a host, which is named by its home
+     * page.
+     *
+     * @throws IllegalArgumentException if the name is not that of a site's home page
+     */
+    public List<String> pageTags(String home) {
+        List<String> tags =
+                parsePrefix(home).stream()
+                        .filter(url -> CacheKey.isPage(url) && CacheKey.target(url).equals("/"))
+                        .flatMap(url -> routes.prefixesOf(url).stream())
+                        .map(url -> CacheGroups.tag(CacheKey.authority(url), CacheGroups.PAGES))
+                        .distinct()
+                        .toList();
+        Check.argument(
+                !tags.isEmpty(),
+                "enter the URL of a site without a path, such as https://example.com/");
+        return tags;
     }
 
     /**

@@ -218,7 +218,7 @@ public final class RouteKey<T> {
 
     /**
      * The page to poll in order to detect a new build of the application. A new build purges the
-     * responses of every route that has this setting.
+     * pages of every route that has this setting.
      */
     public static final RouteKey<BuildMarker> PURGE_ON_BUILD =
             RouteKey.<BuildMarker>of("purge-on-build", BuildMarker::read).scope(Scope.OWN_ORIGIN);

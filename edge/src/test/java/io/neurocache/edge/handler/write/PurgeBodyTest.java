@@ -73,7 +73,8 @@ class PurgeBodyTest {
             delimiter = '|',
             quoteCharacter = '\0',
             value = {
-                "|The body must be a JSON object with \"keys\", \"prefix\", \"tags\" or \"all\".",
+                "|The body must be a JSON object with \"keys\", \"prefix\", \"pages\", \"tags\" or"
+                        + " \"all\".",
                 "[]|The body must be a JSON object",
                 "\"all\"|The body must be a JSON object",
                 "{}|Nothing to purge",

@@ -83,7 +83,10 @@ final class PurgeFuzzTest {
                 switch (purge.target()) {
                     case KEYS -> Map.of("keys", purge.names());
                     case TAGS -> Map.of("tags", purge.names());
-                    case PREFIX -> Map.of("prefix", purge.names().getFirst());
+                    case PREFIX ->
+                            Map.of(
+                                    purge.isOfPages() ? "pages" : "prefix",
+                                    purge.names().getFirst());
                     case ALL -> Map.of("all", true);
                 };
         assertThat(understood).isEqualTo(sent);
