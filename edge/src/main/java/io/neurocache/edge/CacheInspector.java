@@ -263,7 +263,7 @@ public final class CacheInspector {
     private UrlReport report(Routes routes, String name) {
         if (!CacheKey.isPage(name)) {
             var head = new RequestHead("GET", "http", "", "/" + name, Fields.EMPTY);
-            return report(CacheRequest.ofKey(routes, head, name, 0), null);
+            return report(CacheRequest.ofKey(routes, head, null, name, 0), null);
         }
         Site site = routes.sites().find(CacheKey.authority(name));
         return report(CacheRequest.ofUrl(routes, name, Fields.EMPTY), site);

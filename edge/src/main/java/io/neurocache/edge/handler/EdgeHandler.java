@@ -307,7 +307,12 @@ public final class EdgeHandler implements ExchangeHandler {
     private void readObject(Exchange exchange, String key) {
         Routes active = routes.get();
         CacheRequest routed =
-                CacheRequest.ofKey(active, exchange.request(), key, fills.lastNumber());
+                CacheRequest.ofKey(
+                        active,
+                        exchange.request(),
+                        exchange.visitor().address(),
+                        key,
+                        fills.lastNumber());
         Route route = routed.route();
         exchange.routed(route, routed.key());
         boolean isPrivate = active.areUploadsPrivate() && routed.peer() == null;
@@ -349,7 +354,7 @@ public final class EdgeHandler implements ExchangeHandler {
      */
     private void handleUploadStep(Exchange exchange, String key, UploadStep step) {
         CacheRequest cacheRequest =
-                CacheRequest.ofKey(Routes.NONE, exchange.request(), key, fills.lastNumber());
+                CacheRequest.ofKey(Routes.NONE, exchange.request(), null, key, fills.lastNumber());
         switch (step.kind()) {
             case READ -> cache.serve(exchange, cacheRequest);
             case READ_STAGED -> cache.serveStaged(exchange, cacheRequest, step.version());
@@ -431,7 +436,14 @@ public final class EdgeHandler implements ExchangeHandler {
         }
         String scheme = exchange.visitor().scheme();
         CacheRequest cacheRequest =
-                CacheRequest.ofPage(active, request, scheme, path, fills.lastNumber(), peer);
+                CacheRequest.ofPage(
+                        active,
+                        request,
+                        exchange.visitor().address(),
+                        scheme,
+                        path,
+                        fills.lastNumber(),
+                        peer);
         exchange.routed(cacheRequest.route(), cacheRequest.key());
         Route route = cacheRequest.route();
         if (upstreams.requests().hasLooped(request)) {
@@ -466,7 +478,12 @@ public final class EdgeHandler implements ExchangeHandler {
     void purgeBeforeRedirect(Exchange exchange, Runnable redirect) {
         RequestHead request = exchange.request();
         Routes active = routes.get();
-        Route route = active.match(request.authority(), UrlPath.of(request.target()), request);
+        Route route =
+                active.match(
+                        request.authority(),
+                        UrlPath.of(request.target()),
+                        request,
+                        exchange.visitor().address());
         if (route != null && ApplicationPurges.isPurgeByGet(exchange, route)) {
             purges.purgeByGet(exchange, active, redirect);
         } else {
@@ -484,6 +501,7 @@ public final class EdgeHandler implements ExchangeHandler {
                 CacheRequest.ofPage(
                         active,
                         request,
+                        exchange.visitor().address(),
                         exchange.visitor().scheme(),
                         UrlPath.of(request.target()),
                         fills.lastNumber(),

@@ -151,7 +151,8 @@ class FieldRulesTest {
         start(RouteKey.REQUEST_HEADERS, Map.of("+X-A", "edge", "+X-B", "edge"));
         RequestHead head = new RequestHead("GET", "http", "a", "/p", Fields.of("X-A", "own"));
         ClientRequest client =
-                CacheRequest.ofPage(rig.edge().routes(), head, "http", UrlPath.of("/p"), 0, null)
+                CacheRequest.ofPage(
+                                rig.edge().routes(), head, null, "http", UrlPath.of("/p"), 0, null)
                         .client(Visitor.none("http"));
         UpstreamRequestBuilder requests = new UpstreamRequestBuilder(() -> "cluster");
 

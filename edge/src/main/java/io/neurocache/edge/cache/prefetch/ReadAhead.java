@@ -136,11 +136,13 @@ public final class ReadAhead {
                         ? CacheRequest.ofPage(
                                 routes.get(),
                                 sent,
+                                exchange.visitor().address(),
                                 exchange.visitor().scheme(),
                                 UrlPath.of(target),
                                 0,
                                 null)
-                        : CacheRequest.ofKey(routes.get(), sent, name, 0);
+                        : CacheRequest.ofKey(
+                                routes.get(), sent, exchange.visitor().address(), name, 0);
         Route route = other.route();
         if (route == null
                 || !route.readsAhead()

@@ -267,7 +267,7 @@ public final class Refresher implements CacheRefresher, FillOutcome.Observer {
         if (!CacheKey.isPage(key)) {
             var head =
                     new RequestHead("GET", "http", NO_SITE, CacheRequest.CACHE_PATH + key, fields);
-            return CacheRequest.ofKey(routes.get(), head, key, 0);
+            return CacheRequest.ofKey(routes.get(), head, null, key, 0);
         }
         return CacheKey.schemeLength(key) == 0 || CacheKey.authority(key).isEmpty()
                 ? null

@@ -36,6 +36,7 @@ import io.neurocache.edge.model.config.UrlMap;
 import io.neurocache.edge.model.environment.SteadyClock;
 import io.neurocache.edge.model.exchange.Visitor;
 import io.neurocache.edge.store.StoredHead;
+import java.net.InetAddress;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -82,12 +83,13 @@ public record CacheRequest(
     public static CacheRequest ofPage(
             Routes routes,
             RequestHead request,
+            @Nullable InetAddress client,
             String scheme,
             UrlPath path,
             long fillsAtArrival,
             @Nullable PeerRequestInfo peer) {
         String authority = request.authority();
-        Route route = routes.match(authority, path, request);
+        Route route = routes.match(authority, path, request, client);
         String target = route == null ? request.target() : route.unsigned(request.target());
         return new CacheRequest(
                 shared(request, scheme, route),
@@ -107,7 +109,7 @@ public record CacheRequest(
         var head =
                 new RequestHead(
                         "GET", scheme, CacheKey.authority(url), CacheKey.target(url), fields);
-        return ofPage(routes, head, scheme, UrlPath.of(head.target()), 0, null);
+        return ofPage(routes, head, null, scheme, UrlPath.of(head.target()), 0, null);
     }
 
     /**
@@ -115,8 +117,12 @@ public record CacheRequest(
      * so the {@code Host} header affects neither the choice of route nor the request to the origin.
      */
     public static CacheRequest ofKey(
-            Routes routes, RequestHead request, String name, long fillsAtArrival) {
-        Route route = routes.match("", UrlPath.of("/" + name), request);
+            Routes routes,
+            RequestHead request,
+            @Nullable InetAddress client,
+            String name,
+            long fillsAtArrival) {
+        Route route = routes.match("", UrlPath.of("/" + name), request, client);
         String key = route == null ? name : route.unsigned(name);
         return new CacheRequest(
                 shared(request, request.scheme(), route),

@@ -77,7 +77,7 @@ final class PurgeScope {
      * they cannot purge pages that are cached under a public host name.
      */
     boolean isOneLocalPage() {
-        Route route = routes.match(host, path, request);
+        Route route = routes.match(host, path, request, client);
         boolean isOneUrl =
                 TABLE.ofRequestLine(request) == Role.URL
                         && TABLE.hasValue(request, Role.EXACT)
@@ -267,12 +267,12 @@ final class PurgeScope {
     }
 
     private boolean hasOrigin(String name) {
-        Route route = routes.match(name, path, request);
+        Route route = routes.match(name, path, request, client);
         return route != null && !route.origins().isEmpty();
     }
 
     private boolean permits(String name) {
-        return isOperator || listsClient(routes.match(name, path, request));
+        return isOperator || listsClient(routes.match(name, path, request, client));
     }
 
     private boolean listsClient(@Nullable Route route) {

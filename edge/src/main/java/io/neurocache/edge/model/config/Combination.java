@@ -351,7 +351,7 @@ final class Combination {
         return each.rule.has(key)
                 && !(isForDirectory() && DirectorySettings.ignores(key))
                 && each.match.isAtLeast(each.rule.needs(key))
-                && (refusal == null || !key.isDestination() || each.equals(refusal))
+                && (!key.isDestination() || mayRespond(each, key))
                 && switch (key.scope()) {
                     case ANY -> true;
                     case OWN_ORIGIN ->
@@ -359,6 +359,18 @@ final class Combination {
                     case OWN_ORIGIN_EVEN_FOR_SITE -> !namesOtherOrigin(each.rule);
                     case BESIDE_ORIGIN -> each.rule.equals(ofOrigin);
                 };
+    }
+
+    /**
+     * Returns whether a rule's destination is neither overridden by a refusal nor lifted. A lifted
+     * response or redirect must not hide the origin of a later rule.
+     */
+    private boolean mayRespond(Matched rule, RouteKey<?> destination) {
+        return refusal != null
+                ? rule.equals(refusal)
+                : matched.subList(0, matched.indexOf(rule)).stream()
+                        .noneMatch(each ->
+                                each.match == Match.CERTAIN && each.rule.lifts(destination));
     }
 
     /**

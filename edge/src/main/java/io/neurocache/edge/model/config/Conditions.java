@@ -4,12 +4,15 @@ import io.neurocache.base.Check;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.Tokens;
+import io.neurocache.edge.http.address.AddressRange;
 import io.neurocache.edge.http.address.HostMap;
 import io.neurocache.edge.http.glob.Glob;
+import java.net.InetAddress;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The conditions, other than the path, that a request must meet to match a rule. All of the
@@ -25,7 +28,7 @@ public record Conditions(String host, List<Condition> list) {
      */
     public interface Condition {
         /** Returns the degree of certainty with which the request meets this condition. */
-        Match match(RequestHead request);
+        Match match(RequestHead request, @Nullable InetAddress client);
     }
 
     /** Returns a condition that requires the given host, ignoring case and port. */
@@ -49,6 +52,13 @@ public record Conditions(String host, List<Condition> list) {
      */
     public static Conditions of(NamedPattern.Place place, String pattern) {
         return new Conditions("", List.of(NamedPattern.parse(place, pattern)));
+    }
+
+    /** Returns a condition that requires a client in one of the ranges, unless there are none. */
+    public static Conditions ofClients(List<AddressRange> ranges) {
+        return ranges.isEmpty()
+                ? NONE
+                : new Conditions("", List.of(new Clients(List.copyOf(ranges))));
     }
 
     /**
@@ -102,7 +112,7 @@ public record Conditions(String host, List<Condition> list) {
      *     /cache/. Such objects do not belong to a host, but they are still subject to the
      *     restrictions of the host that the request names.
      */
-    Match match(String authority, RequestHead request) {
+    Match match(String authority, RequestHead request, @Nullable InetAddress client) {
         Match match =
                 allowHost(authority)
                         ? Match.CERTAIN
@@ -110,7 +120,7 @@ public record Conditions(String host, List<Condition> list) {
                                 ? Match.POSSIBLE
                                 : Match.NONE;
         for (int index = 0; index < list.size() && match != Match.NONE; index++) {
-            match = match.and(list.get(index).match(request));
+            match = match.and(list.get(index).match(request, client));
         }
         return match;
     }
@@ -146,6 +156,23 @@ public record Conditions(String host, List<Condition> list) {
                 .collect(Collectors.joining(", "));
     }
 
+    /** A condition on the client's address, which a request without a client never meets. */
+    private record Clients(List<AddressRange> ranges) implements Condition {
+        @Override
+        public Match match(RequestHead request, @Nullable InetAddress client) {
+            return client != null && AddressRange.anyContains(ranges, client)
+                    ? Match.CERTAIN
+                    : Match.NONE;
+        }
+
+        @Override
+        public String toString() {
+            return ranges.stream()
+                    .map(Object::toString)
+                    .collect(Collectors.joining(" ", "client ", ""));
+        }
+    }
+
     /**
      * A condition on the request method. It takes into account that many frameworks ignore the
      * method's case, or let a header or query parameter override the method.
@@ -158,7 +185,7 @@ public record Conditions(String host, List<Condition> list) {
                 NamedPattern.parse(NamedPattern.Place.QUERY, "_method");
 
         @Override
-        public Match match(RequestHead request) {
+        public Match match(RequestHead request, @Nullable InetAddress client) {
             String method = request.method();
             boolean mayBeAny = isOverridden(request);
             if (has(method)) {

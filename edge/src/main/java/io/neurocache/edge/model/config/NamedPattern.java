@@ -7,6 +7,7 @@ import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.Tokens;
 import io.neurocache.edge.http.UrlPath;
 import io.neurocache.edge.http.glob.Glob;
+import java.net.InetAddress;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -65,6 +66,11 @@ public record NamedPattern(Place place, Glob name, @Nullable Glob value)
     }
 
     @Override
+    public Match match(RequestHead request, @Nullable InetAddress client) {
+        return match(request);
+    }
+
+    /** Returns the degree of certainty with which a request has a matching name and value. */
     public Match match(RequestHead request) {
         int found = 0;
         if (place == Place.QUERY) {

@@ -331,9 +331,16 @@ public final class Routes {
      * @param host the value of the Host header, with or without a port. It is empty if the header
      *     is missing or the request is for an object under /cache/.
      * @param path the request path, or the key of an object under /cache/
+     * @param client the client's address, or null if the node has made the request up
      */
+    public @Nullable Route match(
+            String host, UrlPath path, RequestHead request, @Nullable InetAddress client) {
+        return of(host).match(host, path, request, client);
+    }
+
+    /** Returns the route for a request that meets no {@code client} condition. */
     public @Nullable Route match(String host, UrlPath path, RequestHead request) {
-        return of(host).match(host, path, request);
+        return match(host, path, request, null);
     }
 
     /**
@@ -366,7 +373,7 @@ public final class Routes {
      */
     public boolean permitsDestination(Route route, RequestHead request, InetAddress client) {
         if (!request.fields().contains("Destination")
-                || COPY_OR_MOVE.match("", request) == Match.NONE) {
+                || COPY_OR_MOVE.match("", request, client) == Match.NONE) {
             return true;
         }
         List<String> urls = request.fields().all("Destination");
@@ -383,10 +390,11 @@ public final class Routes {
                 all.stream()
                         .filter(each ->
                                 Stream.of(from, to)
-                                        .anyMatch(path -> each.rule.isBelow(host, path, request)))
+                                        .anyMatch(path ->
+                                                each.rule.isBelow(host, path, request, client)))
                         .filter(each -> of(host).rules.contains(each.rule))
                         .map(Listed::route);
-        Route written = match(host, to, request);
+        Route written = match(host, to, request, client);
         return written != null
                 && Stream.concat(Stream.of(written), below)
                         .allMatch(each ->

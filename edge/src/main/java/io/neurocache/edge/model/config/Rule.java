@@ -5,6 +5,7 @@ import io.neurocache.edge.http.UrlPath;
 import io.neurocache.edge.http.address.Directory;
 import io.neurocache.edge.http.address.OriginAddress;
 import io.neurocache.edge.http.glob.Glob;
+import java.net.InetAddress;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -232,12 +233,12 @@ public final class Rule {
      *
      * @param host the normalized host, or an empty string for an object under /cache/
      */
-    Match match(String host, UrlPath path, RequestHead request) {
+    Match match(String host, UrlPath path, RequestHead request, @Nullable InetAddress client) {
         Match ofPath = matchPath(path);
         if (ofPath == Match.NONE) {
             return Match.NONE;
         }
-        Match match = ofPath.and(conditions.match(host, request));
+        Match match = ofPath.and(conditions.match(host, request, client));
         if (redirect != null && redirect.change().leadsBack(request.authority(), path.target())) {
             // Skip a redirect that would loop, but keep the rule's restrictions.
             match = match.and(Match.POSSIBLE);
@@ -249,11 +250,12 @@ public final class Rule {
      * Returns whether this rule restricts a path inside the given directory without matching the
      * directory itself.
      */
-    boolean isBelow(String host, UrlPath folder, RequestHead request) {
+    boolean isBelow(
+            String host, UrlPath folder, RequestHead request, @Nullable InetAddress client) {
         return restricts
                 && matchPath(folder) == Match.NONE
                 && pattern.matchesAsFolder(folder)
-                && conditions.match(host, request) != Match.NONE;
+                && conditions.match(host, request, client) != Match.NONE;
     }
 
     private Match matchPath(UrlPath path) {

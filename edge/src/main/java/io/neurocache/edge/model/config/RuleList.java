@@ -8,6 +8,7 @@ import io.neurocache.edge.http.address.OriginAddress;
 import io.neurocache.edge.http.glob.Glob;
 import io.neurocache.edge.http.rules.StaticFiles;
 import io.neurocache.edge.model.config.Combination.Matched;
+import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -118,9 +119,10 @@ final class RuleList {
      * Returns the route for a request, or null if no matching rule provides an origin, redirect or
      * fixed response.
      */
-    @Nullable Route match(String requested, UrlPath path, RequestHead request) {
+    @Nullable Route match(
+            String requested, UrlPath path, RequestHead request, @Nullable InetAddress client) {
         String authority = namesHosts ? HostMap.normalized(requested) : requested;
-        Route route = matchWithRewrite(authority, path, request);
+        Route route = matchWithRewrite(authority, path, request, client);
         if (route == null || !route.staticSite().isOn()) {
             return route;
         }
@@ -128,12 +130,14 @@ final class RuleList {
         if (alias.equals(path.target())) {
             return route;
         }
-        Route direct = matchWithRewrite(authority, UrlPath.of(alias), request.withTarget(alias));
-        return withRestrictionsOf(direct, route, authority, path, request);
+        Route direct =
+                matchWithRewrite(authority, UrlPath.of(alias), request.withTarget(alias), client);
+        return withRestrictionsOf(direct, route, authority, path, request, client);
     }
 
-    private @Nullable Route matchWithRewrite(String authority, UrlPath path, RequestHead request) {
-        Route route = match(authority, path, request, List.of());
+    private @Nullable Route matchWithRewrite(
+            String authority, UrlPath path, RequestHead request, @Nullable InetAddress client) {
+        Route route = match(authority, path, request, client, List.of());
         if (route == null) {
             return null;
         }
@@ -153,9 +157,10 @@ final class RuleList {
                                 authority,
                                 UrlPath.of(target),
                                 request.withTarget(target),
+                                client,
                                 List.of())
                         : null;
-        return withRestrictionsOf(direct, route, authority, path, request);
+        return withRestrictionsOf(direct, route, authority, path, request, client);
     }
 
     /**
@@ -167,19 +172,21 @@ final class RuleList {
             Route route,
             String authority,
             UrlPath path,
-            RequestHead request) {
+            RequestHead request,
+            @Nullable InetAddress client) {
         if (direct == null || direct.restrictions().isEmpty()) {
             return route;
         }
         // If a rule rejects the rewritten path but not the original path, the rewrite must not
         // bypass that rule.
         Rule refusal = direct.refusal();
-        return refusal != null && refusal.match(authority, path, request) == Match.NONE
+        return refusal != null && refusal.match(authority, path, request, client) == Match.NONE
                 ? direct
                 : match(
                         authority,
                         path,
                         request,
+                        client,
                         Stream.concat(direct.restrictions().stream(), route.restrictions().stream())
                                 .toList());
     }
@@ -189,11 +196,15 @@ final class RuleList {
      * matches even if they do not match.
      */
     private @Nullable Route match(
-            String authority, UrlPath path, RequestHead request, List<Rule> possible) {
+            String authority,
+            UrlPath path,
+            RequestHead request,
+            @Nullable InetAddress client,
+            List<Rule> possible) {
         Node node = root;
         for (int index = 0; index < rules.size(); index++) {
             Rule rule = rules.get(index);
-            Match match = rule.match(authority, path, request);
+            Match match = rule.match(authority, path, request, client);
             if (match != Match.NONE) {
                 node = child(node, rule, match);
             } else if (possible.contains(rule)) {

@@ -50,7 +50,7 @@ public record SignedUrls(List<String> keys) {
      * @param nowMillis the current time in milliseconds since the epoch
      */
     public boolean permit(RequestHead request, long nowMillis) {
-        if (READ.match("", request) != Match.CERTAIN) {
+        if (READ.match("", request, null) != Match.CERTAIN) {
             return false;
         }
         String target = request.target();

@@ -32,7 +32,8 @@ final class EquivalentUrlsTest {
         return rule.match(
                 "example.com",
                 UrlPath.of(target),
-                new RequestHead(method, "https", "example.com", target, Fields.of(fields)));
+                new RequestHead(method, "https", "example.com", target, Fields.of(fields)),
+                null);
     }
 
     @ParameterizedTest

@@ -1,5 +1,6 @@
 package io.neurocache.neurod.common.config;
 
+import io.neurocache.edge.http.address.AddressRange;
 import io.neurocache.edge.http.address.OriginAddress;
 import io.neurocache.edge.http.glob.Glob;
 import io.neurocache.edge.model.config.AccessRules.RateLimit;
@@ -24,9 +25,10 @@ final class RuleReader {
     static final Glob EVERYTHING = Glob.of("**");
 
     static final List<String> CONDITION_KEYS =
-            List.of("host", "method", "header", "cookie", "query");
+            List.of("host", "method", "header", "cookie", "query", "client");
 
     private static final int MAX_PATHS = 64;
+    private static final int MAX_CLIENTS = 1000;
 
     private int rateLimitCount;
 
@@ -110,7 +112,10 @@ final class RuleReader {
         String host = mapping.string("host", OriginsFile::host);
         Conditions conditions =
                 (host == null ? Conditions.NONE : Conditions.ofHost(host))
-                        .and(Conditions.ofMethods(mapping.strings("method", Conditions::method)));
+                        .and(Conditions.ofMethods(mapping.strings("method", Conditions::method)))
+                        .and(
+                                Conditions.ofClients(
+                                        mapping.list("client", MAX_CLIENTS, AddressRange::parse)));
         for (NamedPattern.Place place : NamedPattern.Place.values()) {
             Function<String, Conditions> parser = text -> Conditions.of(place, text);
             conditions =

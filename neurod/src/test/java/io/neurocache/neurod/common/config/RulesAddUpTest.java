@@ -360,7 +360,8 @@ final class RulesAddUpTest {
                         "sites: { '*': { origin: 'http://app', routes: [{ path: '/admin/**', allow:"
                                 + " 10.0.0.1 }] } }");
         Route route =
-                CacheRequest.ofKey(routes, request("/cache//x/admin/a"), "/x/admin/a", 0).route();
+                CacheRequest.ofKey(routes, request("/cache//x/admin/a"), null, "/x/admin/a", 0)
+                        .route();
 
         assertFalse(Objects.requireNonNull(route).access().permits(OUTSIDE));
     }
