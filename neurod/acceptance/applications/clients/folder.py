@@ -28,6 +28,7 @@ def check(directory, logs, record):
     release(directory, "first")
     with Node(logs / "node.log") as node:
         node.start_service(f"neurod {current}")
+        record("the greeting finds the home page", lambda: node.expect_output("Served from the disk"))
         record("Chromium opens pages, folders and the 404 page", lambda: check_pages(directory))
         record("hidden files, outside links and FIFOs get 404", lambda: check_confinement(current))
         record("a switched link and rsync deploy without a purge", lambda: check_deployments(directory))

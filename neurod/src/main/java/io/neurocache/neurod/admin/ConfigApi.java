@@ -301,7 +301,6 @@ record ConfigApi(
         try {
             return settings.parseClusterOrigins(text).routes().originGroups().stream()
                     .flatMap(group -> group.addresses().stream())
-                    .filter(origin -> !origin.isDirectory())
                     .map(OriginAddress::withoutPath)
                     .distinct()
                     .toList();

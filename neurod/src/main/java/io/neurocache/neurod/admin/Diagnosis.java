@@ -107,6 +107,8 @@ public record Diagnosis(
     enum Code {
         REDIRECT(Verdict.NOT_CACHED, Decider.ROUTE, "", "Redirected"),
         RESPOND(Verdict.NOT_CACHED, Decider.ROUTE, "", "Fixed response"),
+        DIRECTORY(Verdict.CACHED, Decider.ROUTE, "", "Served from a directory"),
+        NO_FILE(Verdict.FAILING, Decider.ORIGIN, "", "No such file"),
         FORWARD_AUTH(Verdict.NOT_CACHED, Decider.ROUTE, "", "For one user"),
         NO_ROUTE(Verdict.FAILING, Decider.ROUTE, "", "Not found"),
         PUT(Verdict.CACHED, Decider.REQUEST, "", "Served from cache"),
@@ -187,6 +189,9 @@ public record Diagnosis(
         if (route != null && route.origins().isEmpty()) {
             String text = "The route responds with " + route.get(RouteKey.RESPOND) + NOT_ASKED;
             return Code.RESPOND.of(text, Change.NOTHING);
+        }
+        if (route != null && route.isDirectory()) {
+            return ofDirectory(report);
         }
         if (route != null && !route.access().identityFields().isEmpty()) {
             String text =
@@ -295,6 +300,26 @@ public record Diagnosis(
      * Returns the diagnosis for a URL whose route permits caching, so that the outcome depends on
      * the origin's response.
      */
+    /**
+     * Gives no advice about caching, because a directory has no application that it could spare.
+     */
+    private static Diagnosis ofDirectory(UrlReport report) {
+        Diagnosis failure = NotStored.explain(report);
+        if (failure.code.equals(label(Code.ORIGIN_FAILED))) {
+            return failure;
+        }
+        OriginResponse response = report.history().response();
+        if (response != null && response.status() == 404) {
+            return Code.NO_FILE.of(
+                    "At the last request, the file was missing, hidden, unreadable or outside the"
+                            + " directory.",
+                    Change.of("Check the file, the route's rewrite and the node's log."));
+        }
+        return Code.DIRECTORY.of(
+                "The node reads the file from its disk, and notices a change within two seconds.",
+                Change.NOTHING);
+    }
+
     private static Diagnosis ofResponse(UrlReport report, long now) {
         StoredCopy copy = report.copy();
         if (copy != null) {

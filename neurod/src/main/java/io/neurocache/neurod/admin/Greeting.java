@@ -8,6 +8,7 @@ import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.Tokens;
 import io.neurocache.edge.http.address.HostPort;
 import io.neurocache.edge.model.config.Route;
+import io.neurocache.edge.model.config.StaticSite;
 import io.neurocache.edge.model.exchange.Outcome;
 import io.neurocache.edge.model.exchange.SelectedVariant;
 import io.neurocache.edge.model.insight.OriginResponse;
@@ -16,6 +17,8 @@ import io.neurocache.neurod.cluster.recognition.Applications;
 import io.neurocache.neurod.common.config.Origins;
 import io.neurocache.neurod.common.config.Preset;
 import java.io.PrintStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -112,6 +115,12 @@ public record Greeting(Edge edge, OperatorHandler handler, Origins origins, Prin
         if (route != null && route.isObserved()) {
             return "Observed. Every request goes to the origin. Once the site has had visitors, a"
                     + " report appears here and in the dashboard.";
+        }
+        if (route != null && route.isDirectory()) {
+            Path index = Path.of(route.origins().getFirst().toString(), StaticSite.INDEX);
+            return Files.isReadable(index)
+                    ? "Served from the disk. Changed files appear within two seconds."
+                    : "Not found, because " + index + " is missing or unreadable.";
         }
         OriginResponse response = report.history().response();
         if (report.copy() == null && response != null && response.status() != 200) {

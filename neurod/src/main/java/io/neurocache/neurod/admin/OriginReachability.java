@@ -6,6 +6,8 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnixDomainSocketAddress;
 import java.nio.channels.SocketChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -73,6 +75,12 @@ final class OriginReachability {
      * @throws IOException if the host is unknown or the Unix socket cannot be opened
      */
     private static String connect(OriginAddress origin) throws IOException {
+        if (origin.isDirectory()) {
+            Path path = Path.of(origin.toString());
+            return Files.isDirectory(path) && Files.isReadable(path)
+                    ? ""
+                    : "it is not a directory that the node can read";
+        }
         if (origin.isSocket()) {
             SocketChannel.open(UnixDomainSocketAddress.of(origin.socket())).close();
             return "";

@@ -2,9 +2,12 @@ package io.neurocache.neurod.sharing;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.neurocache.edge.http.Fields;
+import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.model.config.Limits;
 import io.neurocache.edge.model.config.Routes;
 import io.neurocache.edge.testing.VirtualEdge;
+import io.neurocache.neurod.admin.Diagnosis;
 import io.neurocache.neurod.common.config.OriginsFile;
 import java.io.IOException;
 import java.net.http.HttpResponse;
@@ -13,6 +16,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -120,6 +124,8 @@ class DirectorySiteTest {
                 "",
                 "preset: wordpress",
                 "preset: nextjs",
+                "preset: generic",
+                "sharing: guest-pages",
                 "ttl: 1h, error-ttl: 1h, stale-while-revalidate: 1h",
                 "min-ttl: 1h, key-cookies: sessionid"
             })
@@ -167,6 +173,17 @@ class DirectorySiteTest {
         Files.delete(folder.resolve("current"));
         expire();
         assertThat(get("/a.css")).isEqualTo("404 Not found.");
+    }
+
+    @Test
+    void explanationsGiveNoAdviceAboutLifetimes() throws IOException {
+        var question = new RequestHead("GET", "http", "", "/", Fields.EMPTY);
+        for (var expected : Map.of("/a.css", "directory", "/none", "no-file").entrySet()) {
+            get(expected.getKey());
+            var report = rig.edge().explain("http://127.0.0.1:8080" + expected.getKey(), question);
+            assertThat(Diagnosis.of(report, rig.now().toEpochMilli()).code())
+                    .isEqualTo(expected.getValue());
+        }
     }
 
     @Test

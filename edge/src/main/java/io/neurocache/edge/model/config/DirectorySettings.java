@@ -28,6 +28,7 @@ public final class DirectorySettings {
                     RouteKey.MIN_TTL,
                     RouteKey.MAX_TTL,
                     RouteKey.IGNORE_CACHE_CONTROL,
+                    RouteKey.SHARING,
                     RouteKey.KEY_COOKIES,
                     RouteKey.KEY_HEADERS,
                     RouteKey.EXTRA_PREFETCH,

@@ -2,6 +2,7 @@ package io.neurocache.neurod.monitoring.traffic;
 
 import io.neurocache.base.Crawlers;
 import io.neurocache.edge.http.Fields;
+import io.neurocache.edge.model.config.Route;
 import io.neurocache.edge.model.exchange.Outcome;
 import io.neurocache.edge.model.exchange.RequestRecord;
 import io.neurocache.neurod.monitoring.traffic.SampledRequest.Kind;
@@ -37,7 +38,12 @@ public enum PageView {
         // A stale response has a miss reason if it was served only after the origin had failed.
         boolean isFallback = record.source() == Outcome.STALE && record.missReason() != null;
         boolean isCached = Kind.of(record.source(), record.status()) == Kind.CACHE;
-        return isCached && !isFallback ? CACHED : WAITED;
+        Route route = record.route();
+        boolean isFromDisk =
+                route != null
+                        && route.isDirectory()
+                        && (record.status() == 200 || record.status() == 304);
+        return (isCached || isFromDisk) && !isFallback ? CACHED : WAITED;
     }
 
     /**

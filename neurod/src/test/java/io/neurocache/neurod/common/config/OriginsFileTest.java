@@ -192,7 +192,7 @@ final class OriginsFileTest {
                                 + " } (character 2)",
                         "origins.yaml:5:13: origin \"ftp://a.example\": an origin must be"
                             + " http://HOST[:PORT][/PATH], https://HOST[:PORT][/PATH], HOST:PORT,"
-                            + " s3://BUCKET[/FOLDER] or unix:/PATH",
+                            + " s3://BUCKET[/FOLDER], unix:/PATH or ./DIRECTORY",
                         "origins.yaml:6:13: health \"ping\": must be a path of visible ASCII"
                                 + " characters, such as /ping",
                         "origins.yaml:7:18: default-ttl \"10\": must be a whole number with a unit,"

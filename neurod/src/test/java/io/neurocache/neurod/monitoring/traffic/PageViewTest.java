@@ -7,12 +7,15 @@ import static io.neurocache.neurod.monitoring.traffic.PageView.WAITED;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.neurocache.edge.EdgeObservers;
+import io.neurocache.edge.http.address.Directory;
+import io.neurocache.edge.http.address.OriginAddress;
 import io.neurocache.edge.testing.Call;
 import io.neurocache.edge.testing.EdgeRig;
 import io.neurocache.edge.testing.FakeOrigin;
 import io.neurocache.edge.testing.Unobserved;
 import io.neurocache.edge.testing.VirtualEdge;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -85,6 +88,17 @@ class PageViewTest {
     private void visit(String... more) throws IOException {
         open("GET", more).get();
         node.pass(Duration.ofSeconds(1));
+    }
+
+    @Test
+    void aPageFromADirectoryDoesNotWait() throws IOException {
+        Files.writeString(folder.resolve("page.html"), "body");
+        node.edge()
+                .activate(
+                        EdgeRig.routes(
+                                OriginAddress.of(new Directory(folder.toString(), List.of()))));
+        visit();
+        assertThat(views).containsExactly(CACHED);
     }
 
     @Test
