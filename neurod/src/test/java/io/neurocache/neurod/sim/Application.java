@@ -239,7 +239,7 @@ final class Application {
     }
 
     /** Returns whether the generic preset may share a page, whatever its headers say. */
-    boolean isGuestPage(Page page) {
+    private boolean isGuestPage(Page page) {
         return hasSessions
                 && page.form().type.equals("text/html")
                 && page.form() != Form.LINK_WITH_TOKEN

@@ -137,7 +137,11 @@ final class PrivacyRules {
         if (status == 429 || status >= 500) {
             failed(request);
         }
-        boolean isGuestPage = status == 200 && application.isGuestPage(page);
+        // Under the generic preset, any page looks cacheable if its form is slow to arrive.
+        boolean isGuestPage =
+                application.hasSessions()
+                        && status == 200
+                        && "text/html".equals(response.fields().first("Content-Type"));
         if (isComplete(request) && (isGuestPage || !sourceOf(response).isPrivate())) {
             lookedCacheable.add(page.number());
         }
