@@ -108,7 +108,8 @@ class GenericPresetTest {
                 "ETag: W/\"1\"",
                 PRIVATE + "\r\n" + COOKIE,
                 "Cache-Control: no-store, no-cache\r\nExpires: 0\r\nPragma: no-cache\r\n" + COOKIE,
-                "Cache-Control: public, max-age=60\r\n" + COOKIE
+                "Cache-Control: public, max-age=86400\r\n" + COOKIE,
+                "Cache-Control: s-maxage=31536000\r\nX-Nextjs-Cache: HIT"
             })
     void guestsShareTheNodesPageForAMinuteWithoutItsCookie(String headers) throws IOException {
         toNode = response(200, FakeOrigin.lines(HTML, headers), "node");
@@ -193,14 +194,14 @@ class GenericPresetTest {
     void aFormIsFoundAtTheEndOfACompressedPage() throws IOException {
         var encoded = new ByteArrayOutputStream();
         try (var gzip = new GZIPOutputStream(encoded)) {
-            gzip.write(("text ".repeat(100_000) + FORM).getBytes(ISO_8859_1));
+            gzip.write(("text ".repeat(20_000) + FORM).getBytes(ISO_8859_1));
         }
         answer(200, PAGE + "\r\nContent-Encoding: gzip", encoded.toString(ISO_8859_1));
         assertThat(status("/p")).endsWith("detail=form");
     }
 
     @ParameterizedTest
-    @CsvSource({"0, 1", "0, 6", "300000, 0", "2200000, 0"})
+    @CsvSource({"0, 1", "0, 21", "300000, 0", "2200000, 0"})
     void aFormThatArrivesLateIsNotStoredAndNobodyIsBlamed(int bytes, int seconds)
             throws IOException {
         pause = Duration.ofSeconds(seconds);
@@ -208,6 +209,22 @@ class GenericPresetTest {
         assertVisitorsGetTheirCookie("/p");
         assertThat(senders).containsOnlyOnce("node");
         assertThat(rig.edge().originRefusals()).isEmpty();
+    }
+
+    @Test
+    void aLanguageCookieIsStoredWithThePage() throws IOException {
+        answer(200, PAGE + "\r\nSet-Cookie: lang=en; Path=/", "page");
+        rig.visitTwice("/p");
+        assertThat(rig.get("/p").headers().allValues("Set-Cookie"))
+                .containsExactly("lang=en; Path=/");
+        assertThat(senders).containsExactly("visitor", "node");
+    }
+
+    @Test
+    void aLoginFormCannotBeIgnored() throws Exception {
+        rig.edge().activate(site("ignore-forms: '/**'"));
+        answer(200, PAGE, "<form method=post><input type=password>");
+        assertVisitorsGetTheirCookie("/session/new");
     }
 
     @Test
@@ -286,7 +303,7 @@ class GenericPresetTest {
         rig.send("POST", "/vote", "", "Referer", "http://localhost/poll", "Cookie", "app=1");
         assertThat(rig.edge().formProblems()).isEmpty();
 
-        rig.send("POST", "/vote", "", "Referer", "http://localhost/poll");
+        rig.send("POST", "/vote", "", "Referer", "http://localhost/poll?utm_source=a");
         assertThat(rig.edge().formProblems())
                 .containsExactly(new FormProblems.WriteRejected("*", "/poll", 419));
         rig.pass(Duration.ofMinutes(61));

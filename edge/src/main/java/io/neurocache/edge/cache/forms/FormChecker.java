@@ -42,13 +42,16 @@ public final class FormChecker implements CallWrapper {
     /** The size of the largest page that is read, both before and after it is decoded. */
     private static final int MAX_PAGE_BYTES = 2 << 20;
 
+    /** The same limit for the part of a visitor's page that is read. */
+    private static final int MAX_START_BYTES = 128 << 10;
+
     /** The statuses with which popular frameworks reject a write that lacks its CSRF token. */
     private static final Set<Integer> REJECTIONS = Set.of(400, 403, 419, 422);
 
     private final HoldingCall.Limits forNode =
-            new HoldingCall.Limits(MAX_PAGE_BYTES, Duration.ofSeconds(5), new Semaphore(12 << 20));
+            new HoldingCall.Limits(MAX_PAGE_BYTES, Duration.ofSeconds(20), new Semaphore(12 << 20));
     private final HoldingCall.Limits forVisitors =
-            new HoldingCall.Limits(256 << 10, Duration.ofMillis(100), new Semaphore(4 << 20));
+            new HoldingCall.Limits(MAX_START_BYTES, Duration.ofMillis(100), new Semaphore(4 << 20));
 
     /** Whether the last visitor of each page got {@code no-store}. It is guarded by itself. */
     private final LruTable<Boolean> noStoreByKey = new LruTable<>(2 << 20);
@@ -119,7 +122,8 @@ public final class FormChecker implements CallWrapper {
                 return head.withFields(
                         fields.toBuilder().set(Reason.UNMARKED.field(), "?1").build());
             }
-            String html = GzipDecoder.startOfText(fields, body, MAX_PAGE_BYTES);
+            String html =
+                    GzipDecoder.startOfText(fields, body, isOwn ? MAX_PAGE_BYTES : MAX_START_BYTES);
             boolean isUnread = !isComplete || html.length() == MAX_PAGE_BYTES;
             return GuestPages.labeled(head, (isOwn && isUnread) || needsSession(fields, html));
         }
@@ -140,15 +144,21 @@ public final class FormChecker implements CallWrapper {
         }
 
         private boolean needsSession(Fields response, String html) {
-            List<Glob> ignored = route.get(RouteKey.IGNORE_FORMS);
             List<String> actions =
                     FormFinder.actions(response, html).stream()
                             .distinct()
-                            .map(this::pathOf)
-                            .filter(path -> !Glob.anyMatches(ignored, UrlPath.of(path).literal()))
+                            .map(action ->
+                                    action.equals(FormFinder.ESSENTIAL) ? action : pathOf(action))
+                            .filter(path -> !isIgnored(path))
                             .toList();
             problems.pageRead(route.site(), url.target(), actions, response.contains("Set-Cookie"));
-            return !actions.isEmpty() || FormFinder.hasSessionInUrl(response, html);
+            return !actions.isEmpty();
+        }
+
+        private boolean isIgnored(String path) {
+            return !path.equals(FormFinder.ESSENTIAL)
+                    && Glob.anyMatches(
+                            route.get(RouteKey.IGNORE_FORMS), UrlPath.of(path).literal());
         }
 
         /** Returns the path of a form's action, or the page's own if the action is not valid. */

@@ -11,7 +11,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Finds the parts of an HTML page that would fail if its visitor got a copy without the page's
@@ -22,10 +21,13 @@ import org.jspecify.annotations.Nullable;
  * missed breaks. It takes time in proportion to the length of the page.
  */
 final class FormFinder {
+    /** Takes the place of an action that no setting may ignore, such as that of a login form. */
+    static final String ESSENTIAL = "'essential'";
+
     private static final int MAX_ACTIONS = 1024;
     private static final int MAX_COOKIES = 16;
 
-    /** A cookie with a shorter value is not a session, and may appear in a URL by chance. */
+    /** A cookie with a shorter value is not a session, and may appear in a page by chance. */
     private static final int MIN_SESSION_CHARS = 16;
 
     private static final Pattern TAG =
@@ -44,6 +46,14 @@ final class FormFinder {
                     "-(?:(?<=hx-)(?:post|put|patch|delete)=\\\\?[\"']?([^\"'\\\\\\s>]*+)"
                             + "|(?<=data-|turbo-)method=\\\\?[\"']?(?i:post|put|patch|delete))");
 
+    /**
+     * The signs of a Livewire or LiveView component, of an OAuth link, and of a page that reloads
+     * itself to test its cookie. Each of them needs the session without having a form.
+     */
+    private static final List<String> SESSION_MARKUP =
+            List.of(" wire:", "data-phx-session", "client_id=", "http-equiv=\"refresh\"");
+
+    private static final Pattern CSRF_NAME = Pattern.compile("(?i)csrf|xsrf");
     private static final Pattern TOKEN_NAME = Pattern.compile("(?i)csrf|xsrf|token");
 
     private FormFinder() {}
@@ -72,26 +82,25 @@ final class FormFinder {
 
     /** What is known about a form, or about the controls between two forms. */
     private static final class Form {
-        private final String action;
+        private String action;
         private final boolean isElement;
         private boolean writes;
         private boolean hasHiddenValue;
         private final Set<Control> controls = EnumSet.noneOf(Control.class);
 
-        Form(@Nullable Map<String, String> attributes) {
-            isElement = attributes != null;
-            action =
-                    attributes == null
-                            ? ""
-                            : attributes.getOrDefault(
-                                    "action", attributes.getOrDefault("hx-post", ""));
-            writes = attributes != null && "post".equalsIgnoreCase(attributes.get("method"));
+        Form(Map<String, String> attributes, boolean isElement) {
+            this.isElement = isElement;
+            action = attributes.getOrDefault("action", attributes.getOrDefault("hx-post", ""));
+            writes = "post".equalsIgnoreCase(attributes.get("method"));
         }
 
         void add(String tag, Map<String, String> control) {
             String type = Tokens.lower(control.getOrDefault("type", tag));
             boolean isHiddenValue =
                     type.equals("hidden") && !control.getOrDefault("value", "").isEmpty();
+            if (type.equals("password")) {
+                action = ESSENTIAL;
+            }
             hasHiddenValue |= isHiddenValue;
             controls.add(Control.of(type, control));
             // A form that a script submits has no method, so its fields have to show its purpose.
@@ -117,16 +126,34 @@ final class FormFinder {
     /**
      * Returns the actions of the forms that may need the visitor's session, as they are written in
      * the page. A form needs none if the page sets no cookie and the form has no hidden value. An
-     * empty action stands for the page itself, and also for any forms beyond the first thousand.
+     * empty action stands for the page itself, and the result may include {@link #ESSENTIAL}.
      *
      * @param html the decoded body, with one character for each byte
      */
     static List<String> actions(Fields response, String html) {
         boolean setsCookie = response.contains("Set-Cookie");
+        List<String> actions = actionsOfForms(html, setsCookie);
+        if (setsCookie && (html.contains("hx-") || html.contains("-method="))) {
+            SCRIPTED_WRITE
+                    .matcher(html)
+                    .results()
+                    .limit(MAX_ACTIONS)
+                    .forEach(found -> actions.add(found.group(1) == null ? "" : found.group(1)));
+        }
+        if (setsCookie && SESSION_MARKUP.stream().anyMatch(html::contains)) {
+            actions.add("");
+        }
+        if (actions.size() >= MAX_ACTIONS || repeatsSession(response, html)) {
+            actions.add(ESSENTIAL);
+        }
+        return actions;
+    }
+
+    private static List<String> actionsOfForms(String html, boolean setsCookie) {
         List<String> actions = new ArrayList<>();
         Matcher tag = TAG.matcher(html);
         Matcher attribute = ATTRIBUTE.matcher(html);
-        var form = new Form(null);
+        var form = new Form(Map.of(), /* isElement= */ false);
         for (int at = 0; actions.size() < MAX_ACTIONS && tag.find(at); ) {
             Map<String, String> attributes = new HashMap<>();
             at = readAttributes(attribute.region(tag.end(), html.length()), attributes);
@@ -135,23 +162,13 @@ final class FormFinder {
                 if (form.needsSession(setsCookie)) {
                     actions.add(form.action);
                 }
-                form = new Form(name.equals("form") ? attributes : null);
+                form = new Form(attributes, name.equals("form"));
             } else {
                 form.add(name, attributes);
             }
         }
         if (form.needsSession(setsCookie)) {
             actions.add(form.action);
-        }
-        if (setsCookie) {
-            SCRIPTED_WRITE
-                    .matcher(html)
-                    .results()
-                    .limit(MAX_ACTIONS)
-                    .forEach(found -> actions.add(found.group(1) == null ? "" : found.group(1)));
-        }
-        if (actions.size() >= MAX_ACTIONS) {
-            actions.add("");
         }
         return actions;
     }
@@ -169,14 +186,18 @@ final class FormFinder {
     }
 
     /**
-     * Returns whether a page has the value of one of its cookies in a URL. Servlet containers and
-     * PHP do that for visitors without cookies, so all readers of a copy would share one session.
+     * Returns whether a page repeats the value of its session cookie. Servlet containers put it
+     * into every link, for example, so all readers of a copy would share one session.
      */
-    static boolean hasSessionInUrl(Fields response, String html) {
+    private static boolean repeatsSession(Fields response, String html) {
+        Fields others = response.without(line -> line.isNamed("Set-Cookie"));
         return Cookies.setBy(response).stream()
+                .filter(pair -> !CSRF_NAME.matcher(Cookies.name(pair)).find())
                 .map(pair -> pair.substring(pair.indexOf('=') + 1))
                 .filter(value -> value.length() >= MIN_SESSION_CHARS)
                 .limit(MAX_COOKIES)
-                .anyMatch(value -> html.contains("=" + value.substring(0, MIN_SESSION_CHARS)));
+                .anyMatch(value ->
+                        html.contains(value)
+                                || others.findName(line -> line.value().contains(value)) != null);
     }
 }

@@ -1,7 +1,10 @@
 package io.neurocache.edge.http.rules;
 
+import io.neurocache.edge.http.Cookies;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.ResponseHead;
+import io.neurocache.edge.http.glob.Glob;
+import java.util.List;
 import java.util.Set;
 
 /**
@@ -10,7 +13,7 @@ import java.util.Set;
  *
  * <p>A <i>guest page</i> is an HTML page with status 200 that works without its visitor's session.
  * It gets the route's lifetime whatever its Cache-Control header says, and is stored without its
- * cookies. Like any other guess, it is stored only from the node's own request, and is served only
+ * session. Like any other guess, it is stored only from the node's own request, and is served only
  * to anonymous visitors.
  *
  * <p>Only the body shows whether a page has a form that needs the session. The node that contacts
@@ -40,13 +43,16 @@ public final class GuestPages {
         return response.status() == StatusCodes.OK
                 && MediaTypes.isHtml(fields)
                 && CacheControl.decidingHeader(fields).equals("Cache-Control")
-                && (fields.contains("Set-Cookie")
-                        || !statesLifetime(CacheControl.ofResponse(fields)));
+                && (fields.contains("Set-Cookie") || statedSeconds(fields) <= 0);
     }
 
-    private static boolean statesLifetime(CacheControl.Response directives) {
+    /** Returns the lifetime that the origin has chosen, which is not positive if there is none. */
+    private static long statedSeconds(Fields response) {
+        CacheControl.Response directives = CacheControl.ofResponse(response);
         return directives.allowsReuse(Set.of())
-                && Math.max(directives.maxAge(), directives.sharedMaxAge()) > 0;
+                        && !Freshness.isDefaultOfNextJs(response, directives)
+                ? Math.max(directives.maxAge(), directives.sharedMaxAge())
+                : 0;
     }
 
     /** Returns a copy of a page's head that records whether the page has a form. */
@@ -63,9 +69,30 @@ public final class GuestPages {
         return policy.sharesGuestPages() && NO.equals(response.first(FIELD));
     }
 
-    /** Returns the directives of a response that the cache obeys under the given policy. */
+    /**
+     * Returns the directives of a response that the cache obeys under the given policy. Those of a
+     * guest page count only if they give it a shorter lifetime than the route does.
+     */
     static CacheControl.Response directivesOf(Fields response, StorePolicy policy) {
-        CacheControl.Response sent = CacheControl.ofResponse(response);
-        return isGuestPage(response, policy) && !statesLifetime(sent) ? SILENT : sent;
+        if (isGuestPage(response, policy)) {
+            long seconds = statedSeconds(response);
+            if (seconds <= 0 || seconds > policy.ttlSeconds()) {
+                return SILENT;
+            }
+        }
+        return CacheControl.ofResponse(response);
+    }
+
+    /**
+     * Returns a guest page's headers without the cookies that are not stored, and any other headers
+     * unchanged. A cookie that is part of the key stays, because it selects the visitor's variant.
+     */
+    static Fields withoutSession(Fields response, StorePolicy policy) {
+        if (!isGuestPage(response, policy)) {
+            return response;
+        }
+        List<Glob> keyed = policy.keyFields().cookies();
+        return response.without(line ->
+                line.isNamed("Set-Cookie") && !Glob.anyMatches(keyed, Cookies.name(line.value())));
     }
 }

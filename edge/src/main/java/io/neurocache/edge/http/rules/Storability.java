@@ -236,10 +236,11 @@ public final class Storability {
         if (GuestPages.hasForm(received.fields())) {
             return new DoNotStore(Reason.FORM);
         }
+        Fields sent = GuestPages.withoutSession(received.fields(), policy);
         ResponseHead response =
                 received.withFields(
                         VaryKey.withKeyedNames(
-                                policy.keyFields().addToVary(received.fields()), request.fields()));
+                                policy.keyFields().addToVary(sent), request.fields()));
         CacheControl.Response directives = GuestPages.directivesOf(response.fields(), policy);
         Freshness freshness = Freshness.of(response, directives, responseTimes, policy);
         Reason reason = forbiddenByMessages(request, response, directives, freshness, policy);

@@ -95,7 +95,7 @@ public record StorePolicy(
 
     /** Returns how to handle the cookies of the response with these headers. */
     SetCookie setCookieFor(Fields response) {
-        return GuestPages.isGuestPage(response, this) ? SetCookie.STRIP : setCookie;
+        return GuestPages.isGuestPage(response, this) ? SetCookie.STORE_LANGUAGE : setCookie;
     }
 
     /** Returns whether {@link #ttlSeconds()} is the default lifetime for the given response. */

@@ -54,7 +54,7 @@ public final class FormProblems {
     public record FormsEverywhere(String site, String action) implements Problem {}
 
     /** What the node found when it last read a page. */
-    private record Page(List<String> actions, boolean setsCookie) {
+    private record Page(int pathHash, List<String> actions, boolean setsCookie) {
         boolean losesCookie() {
             return actions.isEmpty() && setsCookie;
         }
@@ -83,7 +83,7 @@ public final class FormProblems {
         var pages = sites.computeIfAbsent(site, _ -> new Site()).pages;
         List<String> kept =
                 actions.stream().map(FormProblems::plain).distinct().limit(MAX_ACTIONS).toList();
-        pages.putLast(target.hashCode(), new Page(kept, setsCookie));
+        pages.putLast(target.hashCode(), new Page(pathOf(target).hashCode(), kept, setsCookie));
         if (pages.size() > MAX_PAGES) {
             pages.pollFirstEntry();
         }
@@ -101,14 +101,22 @@ public final class FormProblems {
         if (known == null) {
             return;
         }
+        // The referrer may have campaign parameters that the stored page lacks.
+        String path = pathOf(referrer);
+        Page exact = known.pages.get(referrer.hashCode());
         Stream<Page> suspects =
-                referrer.isEmpty()
-                        ? known.pages.values().stream()
-                        : Stream.ofNullable(known.pages.get(referrer.hashCode()));
+                exact != null
+                        ? Stream.of(exact)
+                        : known.pages.values().stream()
+                                .filter(page -> path.isEmpty() || page.pathHash == path.hashCode());
         if (suspects.anyMatch(Page::losesCookie)) {
-            known.rejected = new WriteRejected(site, plain(referrer.split("\\?", 2)[0]), status);
+            known.rejected = new WriteRejected(site, plain(path), status);
             known.rejectedNanos = nanoTime.getAsLong();
         }
+    }
+
+    private static String pathOf(String target) {
+        return target.split("\\?", 2)[0];
     }
 
     private static String plain(String path) {

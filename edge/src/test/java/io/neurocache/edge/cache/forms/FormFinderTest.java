@@ -20,7 +20,6 @@ class FormFinderTest {
                 "<script>show(\"<form action=\\\"/a\\\" method=\\\"post\\\">\")</script>",
                 "<form action=/a method=post><input type=checkbox name=ids[]><button disabled>",
                 "<form action=/a><button formmethod=post>",
-                "<form action=/a><input type=password></form>",
                 "<form action=/a><textarea></textarea></form>",
                 "<form action=/a><input type=hidden name=_token value=1></form>",
                 "<form action=/a method=post><input name=text><button disabled></form>",
@@ -31,7 +30,12 @@ class FormFinderTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"<input type=password>", "<a data-turbo-method=\"delete\">"})
+    @ValueSource(
+            strings = {
+                "<form wire:submit=save>",
+                "<a href=/auth?client_id=1&state=2>",
+                "<a data-turbo-method=\"delete\">"
+            })
     void findsAWriteWithoutAFormElement(String html) {
         assertThat(FormFinder.actions(SESSION, html)).containsExactly("");
     }
@@ -58,10 +62,24 @@ class FormFinderTest {
                 .containsExactly("/a");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"<form action=/a><input type=password>", "{'id':'0123456789abcdef01'}"})
+    void aLoginOrARepeatedSessionIsEssential(String html) {
+        assertThat(FormFinder.actions(SESSION, html)).containsExactly(FormFinder.ESSENTIAL);
+    }
+
+    @Test
+    void aRepeatedCsrfCookieIsNoSession() {
+        Fields token = Fields.of("Set-Cookie", "_csrf=0123456789abcdef01");
+        assertThat(FormFinder.actions(token, "{csrf:'0123456789abcdef01'}")).isEmpty();
+    }
+
     @Test
     void aFloodOfFormsDoesNotHideTheLastOne() {
         String html = "<form method=post action=/a>".repeat(2000) + "<form method=post action=/b>";
-        assertThat(FormFinder.actions(SESSION, html)).contains("").hasSizeLessThan(2000);
+        assertThat(FormFinder.actions(SESSION, html))
+                .contains(FormFinder.ESSENTIAL)
+                .hasSizeLessThan(2000);
     }
 
     @ParameterizedTest

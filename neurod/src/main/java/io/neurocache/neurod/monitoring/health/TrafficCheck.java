@@ -139,8 +139,12 @@ final class TrafficCheck {
                             site,
                             "Nearly every page of %s has a form that may need a session, so hardly any page is cached."
                                     .formatted(HostMap.inWords(site)),
-                            "If the form needs a session, move it to a page of its own. If it does not, or guests never use it, run: neuroctl site set '%s' 'ignore-forms+=%s'"
-                                    .formatted(site, action.isEmpty() ? "/**" : action));
+                            "A form that needs a session, as every login form does, belongs on a page of its own. If the form needs none, run: neuroctl site set '%s' %s"
+                                    .formatted(
+                                            site,
+                                            action.isEmpty()
+                                                    ? "'ignore-forms=/**' --path PAGES"
+                                                    : "ignore-forms+=" + action));
         };
     }
 
