@@ -12,12 +12,14 @@ from functools import partial
 from pathlib import Path
 
 import delays
+import generic
 import soak
 from application import PASSWORD, USER
 from apps.astro import Astro
 from apps.django import Django
 from apps.mediawiki import MediaWiki
 from apps.nextjs import NextJs
+from apps.unrecognized import DokuWiki, DokuWikiWithRecipe, Express, Gitea, Nuxt, Redmine
 from apps.wordpress import WordPress
 from checks import check_application
 from day import comparison
@@ -27,15 +29,20 @@ from report import Table
 from system import BUILD, REPOSITORY, SUITE, Failure, expect, expect_clean_logs, install_debian_packages, run
 
 APPLICATIONS = {"wordpress": WordPress, "mediawiki": MediaWiki, "django": Django, "nextjs": NextJs, "astro": Astro}
+UNRECOGNIZED = {
+    "gitea": Gitea, "redmine": Redmine, "dokuwiki": DokuWiki, "dokuwiki-recipe": DokuWikiWithRecipe, "nuxt": Nuxt,
+    "express": Express,
+}
+SITES = APPLICATIONS | UNRECOGNIZED
 CLIENTS = {path.stem: importlib.import_module(f"clients.{path.stem}") for path in sorted(SUITE.glob("clients/*.py"))}
-NAMES = [*APPLICATIONS, *CLIENTS, "readme"]
+NAMES = [*SITES, *CLIENTS, "readme"]
 RESULTS = REPOSITORY / "target/applications"
 
 
 def main():
     parser = argparse.ArgumentParser(prog=".ci/run applications", description=__doc__)
     parser.add_argument("names", nargs="*", metavar="NAME", help=f"{', '.join(NAMES)} (default: all)")
-    parser.add_argument("--serve", choices=APPLICATIONS, help="start one application without a node, until Ctrl+C")
+    parser.add_argument("--serve", choices=SITES, help="start one application without a node, until Ctrl+C")
     parser.add_argument("--soak", type=int, metavar="MINUTES", help="repeat the ordinary day on three nodes, with kills")
     parser.add_argument(
         "--day", action="store_true",
@@ -79,7 +86,7 @@ def main():
             delays.install_tools(names)
             prepare(delays.SITES[name] for name in names)
         else:
-            prepare(subject for name, subject in (APPLICATIONS | CLIENTS).items() if name in names)
+            prepare(subject for name, subject in (SITES | CLIENTS).items() if name in names)
         # In the new namespaces, the default ports are free, the internet is unreachable, and no process can
         # outlive the suite.
         unshare = ["unshare", "--net", "--pid", "--mount-proc", "--kill-child"]
@@ -96,7 +103,7 @@ def prepare(subjects):
 
 def check(names):
     run("ip", "link", "set", "lo", "up")
-    applications, clients, readme = Table(), [], Table()
+    applications, unrecognized, clients, readme = Table(), Table("with --preset generic"), [], Table()
     for name in names:
         if name == "readme":
             check_readme(new_log_directory(name), partial(readme.record, "README"))
@@ -104,12 +111,13 @@ def check(names):
         if name in CLIENTS:
             clients.append(check_client(name))
             continue
+        table, check_site = (unrecognized, generic.check) if name in UNRECOGNIZED else (applications, check_application)
         with new_site(name) as application:
             try:
-                check_application(application, partial(applications.record, application.name))
+                check_site(application, partial(table.record, application.name))
             except Failure as failure:
-                applications.fail(application.name, "start", failure)
-    tables = [applications, *clients, readme]
+                table.fail(application.name, "start", failure)
+    tables = [applications, unrecognized, *clients, readme]
     results = "\n".join(str(table) for table in tables if table.columns)
     (RESULTS / "results.md").write_text(results)
     print("\n" + results)
@@ -128,7 +136,7 @@ def check_client(name):
 
 
 def serve(name):
-    APPLICATIONS[name].install()
+    SITES[name].install()
     with new_site(name) as application:
         application.start()
         print(f"{application.name} is running. In another terminal, run: bin/neurod localhost:{ORIGIN_PORT}")
@@ -139,7 +147,7 @@ def serve(name):
 @contextmanager
 def new_site(name):
     with tempfile.TemporaryDirectory() as directory:
-        with APPLICATIONS[name](Path(directory), new_log_directory(name), ORIGIN_PORT, SITE) as application:
+        with SITES[name](Path(directory), new_log_directory(name), ORIGIN_PORT, SITE) as application:
             yield application
 
 

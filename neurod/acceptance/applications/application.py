@@ -27,7 +27,7 @@ def edition_of(response):
     return int(match[1]) if (match := re.search(r"Edition (\d+)", response.text)) else 0
 
 
-class Application(ExitStack, ABC):
+class Site(ExitStack, ABC):
     """A site. Its processes stop when the context ends."""
 
     name: str
@@ -36,8 +36,6 @@ class Application(ExitStack, ABC):
     public_pages: list
     # The public pages that show NEW_TEXT after `edit`.
     edited_pages: list
-    # The pages that show the name USER, but only to the signed-in editor.
-    personal_pages: list
 
     def __init__(self, directory, logs, port, url):
         """Prepares a site that keeps its data in `directory`, listens on `port` and is visited at `url`."""
@@ -60,19 +58,7 @@ class Application(ExitStack, ABC):
 
     @abstractmethod
     def start(self):
-        """Creates the site if it is new, and starts its server.
-
-        The server must write one line per request to `access_log`. The line must end with the request line, the
-        status and the size of the response body.
-        """
-
-    @abstractmethod
-    def sign_in(self, browser, password):
-        """Submits the login form as USER."""
-
-    @abstractmethod
-    def edit(self, editor):
-        """Publishes NEW_TEXT, either by editing the pages or by deploying a new version."""
+        """Creates the site if it is new, and starts its server."""
 
     def spawn(self, *command, **options):
         return self.enter_context(background(*command, log=self.logs / "origin.log", **options))
@@ -81,6 +67,30 @@ class Application(ExitStack, ABC):
         process = self.spawn(*command, env=self.env | (env or {}), **options)
         eventually(lambda: expect_listener(self.port))
         return process
+
+    def start_apache(self, site_config):
+        run("chown", "-R", "www-data:", self.directory)
+        variables = {"DATA": self.directory, "PORT": str(self.port), "LOGS": self.logs, "SITE_CONFIG": site_config}
+        self.serve("/usr/sbin/apache2", "-DFOREGROUND", "-f", SUITE / "sites/apache.conf", env=variables)
+
+
+class Application(Site):
+    """A site that can be edited without running its scripts.
+
+    Its server must write one line per request to `access_log`. The line must end with the request line, the status
+    and the size of the response body.
+    """
+
+    # The pages that show the name USER, but only to the signed-in editor.
+    personal_pages: list
+
+    @abstractmethod
+    def sign_in(self, browser, password):
+        """Submits the login form as USER."""
+
+    @abstractmethod
+    def edit(self, editor):
+        """Publishes NEW_TEXT, either by editing the pages or by deploying a new version."""
 
 
 class CheckedApplication(Application):
@@ -116,11 +126,6 @@ class PhpApplication(CheckedApplication):
     """An application that runs in Apache with mod_php."""
 
     debian_packages = ["apache2", "libapache2-mod-php", "php-cli", "php-curl", "php-gd"]
-
-    def start_apache(self, site_config):
-        run("chown", "-R", "www-data:", self.directory)
-        variables = {"DATA": self.directory, "PORT": str(self.port), "LOGS": self.logs, "SITE_CONFIG": site_config}
-        self.serve("/usr/sbin/apache2", "-DFOREGROUND", "-f", SUITE / "sites/apache.conf", env=variables)
 
 
 class NpmApplication(CheckedApplication):

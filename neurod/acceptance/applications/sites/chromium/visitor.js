@@ -1,0 +1,22 @@
+// Lets another program use a site in Chromium. Each line of input is a JSON array with the name of one of Playwright's
+// page methods and its arguments. Each line of output has the result or the error.
+import { createInterface } from "node:readline";
+import { chromium } from "playwright-core";
+
+const browser = await chromium.launch({ executablePath: "/usr/bin/chromium" });
+const page = await browser.newPage({ baseURL: process.argv[2] });
+page.setDefaultTimeout(60_000);
+
+for await (const line of createInterface({ input: process.stdin })) {
+  const [method, ...parameters] = JSON.parse(line);
+  try {
+    await page.waitForLoadState();
+    // Nuxt's buttons do nothing until the page has been hydrated.
+    await page.waitForFunction(() => !document.querySelector("#__nuxt") || window.useNuxtApp?.().isHydrating === false);
+    const result = await page[method](...parameters);
+    console.log(JSON.stringify({ result: method === "goto" ? result.headers() : String(result) }));
+  } catch (error) {
+    console.log(JSON.stringify({ error: `${page.url()}: ${error.message}` }));
+  }
+}
+await browser.close();

@@ -1,0 +1,3 @@
+<?php
+$conf['savedir'] = __DIR__ . '/data';
+$conf['useacl'] = 1;
