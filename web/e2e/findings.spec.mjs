@@ -51,6 +51,27 @@ test("the overview names a scraper, blocks it and undoes that", async ({ page, n
     await expect(page.getByRole("main")).not.toContainText("Nothing needs your attention");
 });
 
+for (const screen of ["overview", "sites"]) {
+    test(`a button on the ${screen} page removes the largest obstacle`, async ({ page, node }) => {
+        const obstacle = "The application does not mark its pages as cacheable";
+        await node.visit("/", { times: 2 });
+        await node.visit("/search", { times: 5 });
+        await node.awaitReportedHit();
+        await page.goto(`/ui/${screen}`);
+        await expect(page.getByRole("main")).toContainText(obstacle);
+
+        await button(page, "Cache pages for guests").click();
+        await expect(page.getByRole("dialog")).toContainText("neuroctl site set preset=generic");
+        await button(page, "Apply").click();
+        await expect(page.getByRole("dialog")).toContainText("Applied.");
+        await button(page, "Close").click();
+
+        await expect(page.getByRole("main")).not.toContainText(obstacle);
+        const response = await node.visit("/search", { times: 3 });
+        expect(response.headers["cache-status"]).toContain("; hit");
+    });
+}
+
 test("a fix does not overwrite a change made since its preview", async ({
     page,
     node,

@@ -68,7 +68,7 @@ def starts(node, command, site):
     node.expect_output(f"Site         {site}/ from http://localhost:{ORIGIN_PORT}\n")
     node.expect_output("Dashboard    http://127.0.0.1:8080/ui/#code=")
     node.expect_output("Home page    Not stored")
-    node.expect_output("\n             Cache-Control: max-age=60\n")
+    node.expect_output("\n             neuroctl site set preset=generic\n")
     expect(" INFO " not in node.output(), f"the summary is buried in log messages:\n{node.output()}")
     # Skip the log's warnings about the certificate authority, which is unreachable from the test network.
     summary = re.sub(r".* WARN .*", "", node.output())

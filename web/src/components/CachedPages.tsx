@@ -1,6 +1,6 @@
 import { useState } from "react";
 import type { Change } from "../api/config";
-import { type Site, shareCounts, shareOf, sharePercent } from "../domain/siteTraffic";
+import { type Finding, type Site, shareCounts, shareOf, sharePercent } from "../domain/siteTraffic";
 import { ChangeDialog } from "./ChangeDialog";
 import { FindingActions } from "./Findings";
 
@@ -22,13 +22,32 @@ export function CachedPages({ site, period }: { site: Site; period: string }) {
                 <div>
                     <small>Largest obstacle</small>
                     <strong>{obstacle.title}</strong>
-                    <p className="soft">{obstacle.text}</p>
-                    <div className="buttons">
-                        <FindingActions finding={obstacle} onChosen={setChange} />
-                    </div>
+                    <Remedy obstacle={obstacle} onChosen={setChange} />
                 </div>
             ) : null}
             <ChangeDialog change={change} onClose={() => setChange(null)} />
         </div>
+    );
+}
+
+interface RemedyProps {
+    obstacle: Finding;
+    onChosen: (change: Change) => void;
+}
+
+/** Shows the button that removes an obstacle. If there is none, the advice can be unfolded. */
+export function Remedy({ obstacle, onChosen }: RemedyProps) {
+    return (
+        <>
+            {obstacle.fixes.length > 0 ? null : (
+                <details>
+                    <summary>What to do</summary>
+                    <p className="soft">{obstacle.text}</p>
+                </details>
+            )}
+            <div className="buttons">
+                <FindingActions finding={obstacle} onChosen={onChosen} />
+            </div>
+        </>
     );
 }

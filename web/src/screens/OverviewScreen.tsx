@@ -1,3 +1,7 @@
+import { useState } from "react";
+import type { Change } from "../api/config";
+import { Remedy } from "../components/CachedPages";
+import { ChangeDialog } from "../components/ChangeDialog";
 import { ErrorBoundary } from "../components/ErrorBoundary";
 import { EventSign } from "../components/EventSign";
 import { Findings } from "../components/Findings";
@@ -114,6 +118,7 @@ export function OverviewScreen() {
 
 /** Lists the counts behind the headline, and the largest obstacle, for the busiest sites. */
 function BusiestSites({ day }: { day: SiteTraffic }) {
+    const [change, setChange] = useState<Change | null>(null);
     const sites = day.sites.filter(({ requests }) => requests > 0).slice(0, LISTED);
     if (sites.length === 0) return null;
     const missing = day.missing_nodes.map(nodeName).join(", ");
@@ -131,13 +136,17 @@ function BusiestSites({ day }: { day: SiteTraffic }) {
                         <span>{shareCounts(shareOf([each]))}</span>
                     </h3>
                     {each.pages.obstacle ? (
-                        <p>Largest obstacle: {each.pages.obstacle.title}.</p>
+                        <>
+                            <p>Largest obstacle: {each.pages.obstacle.title}.</p>
+                            <Remedy obstacle={each.pages.obstacle} onChosen={setChange} />
+                        </>
                     ) : null}
                 </article>
             ))}
             {missing === "" ? null : (
                 <p className="calm">These numbers exclude {missing}, which did not respond.</p>
             )}
+            <ChangeDialog change={change} onClose={() => setChange(null)} />
         </section>
     );
 }

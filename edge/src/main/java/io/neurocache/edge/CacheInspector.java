@@ -263,13 +263,13 @@ public final class CacheInspector {
     private UrlReport report(Routes routes, String name) {
         if (!CacheKey.isPage(name)) {
             var head = new RequestHead("GET", "http", "", "/" + name, Fields.EMPTY);
-            return report(CacheRequest.ofKey(routes, head, null, name, 0), null);
+            return report(CacheRequest.ofKey(routes, head, null, name, 0), null, false);
         }
         Site site = routes.sites().find(CacheKey.authority(name));
-        return report(CacheRequest.ofUrl(routes, name, Fields.EMPTY), site);
+        return report(CacheRequest.ofUrl(routes, name, Fields.EMPTY), site, routes.hasOneSite());
     }
 
-    private UrlReport report(CacheRequest request, @Nullable Site site) {
+    private UrlReport report(CacheRequest request, @Nullable Site site, boolean isOnlySite) {
         String key = request.key();
         StoredCopy copy = copy(key, request);
         if (copy == null && CacheKey.schemeLength(key) > 0) {
@@ -285,6 +285,7 @@ public final class CacheInspector {
                 request.head(),
                 key,
                 site,
+                isOnlySite,
                 request.route(),
                 (copy == null ? known : known.with(copy)).shiftedBy(toWall),
                 copy == null ? null : copy.shiftedBy(toWall),

@@ -415,6 +415,7 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
         cache.routesReplaced();
         auditor.routesReplaced();
         counters.audit.routesReplaced(routes.get());
+        history.forget(host -> previous.revision(host) != next.revision(host));
         refusedPurges.clear();
         originRefusals.clear();
         formProblems.clear();

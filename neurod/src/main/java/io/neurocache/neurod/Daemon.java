@@ -366,7 +366,7 @@ public final class Daemon {
         if (!reloader.isOpen()) {
             LOG.info("not serving any sites until the cluster's configuration is active");
         } else if (settings.options().isInteractive()) {
-            new Greeting(node.edge, node.operators, settings.origins(), System.out)
+            new Greeting(settings.id(), node.edge, node.operators, settings.origins(), System.out)
                     .print(shown, node.applications);
         }
         reloader.warnOfIgnoredSites();

@@ -376,6 +376,7 @@ final class DaemonIT {
 
             assertThat(running.send("POST", "/admin/cookies/clear?site=a", "")).startsWith("404");
             assertThat(running.send("POST", "/admin/cookies/clear?site=*", "")).startsWith("200");
+            assertThat(running.send("POST", "/admin/cookies/clear", "")).startsWith("200");
             Await.until(() -> cookies.of("*").all().isEmpty(), () -> "the names are cleared");
         }
     }

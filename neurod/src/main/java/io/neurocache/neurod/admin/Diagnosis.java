@@ -11,7 +11,6 @@ import io.neurocache.edge.http.rules.StaleIfError;
 import io.neurocache.edge.http.rules.Storability;
 import io.neurocache.edge.model.config.Route;
 import io.neurocache.edge.model.config.RouteKey;
-import io.neurocache.edge.model.config.Site;
 import io.neurocache.edge.model.config.Units;
 import io.neurocache.edge.model.exchange.Obstacle;
 import io.neurocache.edge.model.exchange.Outcome;
@@ -21,11 +20,9 @@ import io.neurocache.edge.model.insight.OriginResponse;
 import io.neurocache.edge.model.insight.PersonalizedPage;
 import io.neurocache.edge.model.insight.StoredCopy;
 import io.neurocache.edge.model.insight.UrlReport;
-import io.neurocache.neurod.common.config.Preset;
 import java.util.Collections;
-import java.util.Comparator;
 import java.util.List;
-import java.util.Optional;
+import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -149,12 +146,6 @@ public record Diagnosis(
     private static final String NOT_ASKED = ", so the origin is not contacted.";
 
     /**
-     * The header that is suggested for a page without a lifetime. It omits {@code public}, which
-     * would give signed-in visitors the anonymous version of the page.
-     */
-    private static final String LIFETIME = "Cache-Control: max-age=60";
-
-    /**
      * The minimum number of copies, and also of recent misses, that a URL must have before its low
      * hit ratio is blamed on {@code Vary}. A few copies are normal, for example one for each
      * language.
@@ -221,42 +212,42 @@ public record Diagnosis(
             return this;
         }
         boolean isFailing = recent.getLast().kind() == Obstacle.Kind.ERROR;
-        var relevant =
-                recent.stream()
+        var groups =
+                Advisor.forUrl(report).rank(recent, each -> each, _ -> 1).stream()
                         .filter(each ->
                                 isFailing
                                         ? each.kind() == Obstacle.Kind.ERROR
                                         : !EXPECTED.contains(each.kind()))
                         .toList();
-        var groups = ObstacleAdvice.rank(relevant, each -> each, _ -> 1);
         if (groups.isEmpty()) {
             return this;
         }
-        List<Obstacle> largest = groups.getFirst();
-        Obstacle obstacle =
-                Collections.max(
-                        largest,
-                        Comparator.comparingInt(each -> Collections.frequency(largest, each)));
-        ObstacleAdvice advice = ObstacleAdvice.of(obstacle, preset(report).orElse(null));
+        Advisor.Group<Obstacle> largest = groups.getFirst();
+        Advice advice = largest.advice();
         String seen =
                 "%s, which affected %d of the last %d requests."
-                        .formatted(advice.title(), largest.size(), recent.size());
+                        .formatted(advice.title(), largest.visits().size(), recent.size());
         if (isFailing) {
-            return Code.ORIGIN_FAILED.of(seen, Change.of(advice.remedy()));
+            return Code.ORIGIN_FAILED.of(seen, advice.change());
         }
         if (verdict != Verdict.CACHED) {
-            // The diagnosis already has a reason, but it does not know the names of cookies.
-            return obstacle.kind() == Obstacle.Kind.COOKIE ? followedBy(" " + seen) : this;
+            // The diagnosis already has a reason, but only the visits show whether a cookie is to
+            // blame.
+            if (largest.kind() == Obstacle.Kind.COOKIE) {
+                return followedBy(" " + seen).with(advice.change());
+            }
+            return largest.kind() == Obstacle.Kind.NO_LIFETIME && advice.fix() != null
+                    ? with(advice.change())
+                    : this;
         }
         // Errors that have ended, and a single expiry or login, do not change the verdict.
         int missed =
                 groups.stream()
-                        .filter(group -> group.getFirst().kind() != Obstacle.Kind.ERROR)
-                        .mapToInt(List::size)
+                        .filter(group -> group.kind() != Obstacle.Kind.ERROR)
+                        .mapToInt(group -> group.visits().size())
                         .sum();
         return missed > 1 && missed >= Collections.frequency(recent, Obstacle.NONE)
-                ? Code.NOT_SERVED.of(
-                        seen + " A copy is stored. " + text, Change.of(advice.remedy()))
+                ? Code.NOT_SERVED.of(seen + " A copy is stored. " + text, advice.change())
                 : followedBy(" " + seen);
     }
 
@@ -339,12 +330,8 @@ public record Diagnosis(
         if (decider != Decider.RESPONSE || !field.equals("Cache-Control") || header.equals(field)) {
             return this;
         }
-        Change adapted =
-                change.line.equals(LIFETIME)
-                        ? new Change(change.text, header + ": max-age=60", change.target)
-                        : change;
         return new Diagnosis(
-                verdict, code, decider, header, title, text.replace(field, header), adapted);
+                verdict, code, decider, header, title, text.replace(field, header), change);
     }
 
     /**
@@ -392,9 +379,11 @@ public record Diagnosis(
                     "Each value of "
                             + String.join(", ", tracking)
                             + " is cached separately, so most visitors get a cache miss.",
-                    Change.toRoute(
-                            "Ignore the parameters that do not change the page:",
-                            "ignore-query: [" + String.join(", ", tracking) + "]"));
+                    Advisor.forUrl(report)
+                            .advise(
+                                    new Obstacle(
+                                            Obstacle.Kind.TRACKING, String.join("&", tracking)))
+                            .change());
         }
         if (isRarelyShared(report, copy)) {
             return rarelyShared(report, copy);
@@ -568,10 +557,7 @@ public record Diagnosis(
 
     private static Diagnosis revalidated(UrlReport report, StoredCopy copy) {
         Freshness freshness = copy.freshness();
-        String advice =
-                "If it is acceptable for the page to be up to a minute old, have the origin send"
-                        + " this header:";
-        Change change = lifetime(report, advice);
+        Change change = remedy(Storability.Reason.NOT_REUSABLE, report, copy.fields());
         if (!freshness.source().isExplicit() && !freshness.alwaysValidate()) {
             return Code.NO_LIFETIME.of(
                     "The origin does not specify a lifetime, so the response is revalidated before"
@@ -617,47 +603,35 @@ public record Diagnosis(
     }
 
     /**
-     * Suggests that the origin specify a lifetime. If the response sets a cookie, this method
-     * advises against any change instead, because such a response is not stored anyway.
+     * Returns the remedy for a guest's response that has the given headers and cannot be reused.
      */
-    static Change lifetime(UrlReport report, String text) {
+    static Change remedy(Storability.Reason reason, UrlReport report, Fields response) {
+        Route route = Objects.requireNonNull(report.route());
+        Obstacle obstacle = Obstacle.ofPass(reason, route, Fields.EMPTY, response);
+        return unlessFutile(report, Advisor.forUrl(report).advise(obstacle).change());
+    }
 
+    /** Suggests that the origin specify a lifetime. */
+    static Change lifetime(UrlReport report, String text) {
+        return unlessFutile(report, new Change(text, Advisor.LIFETIME, Target.RESPONSE));
+    }
+
+    /** Replaces the suggestion to send a lifetime if that would do harm or make no difference. */
+    private static Change unlessFutile(UrlReport report, Change change) {
         OriginResponse response = report.history().response();
-        StoredCopy copy = report.copy();
-        if (response != null && TEMPORARY_REDIRECTS.contains(response.status())) {
+        if (response == null || change.target != Target.RESPONSE) {
+            return change;
+        }
+        if (TEMPORARY_REDIRECTS.contains(response.status())) {
             // A redirect often depends on the visitor's address or language.
             return Change.of(
                     "This is correct for a redirect that depends on the visitor, such as one to a"
                             + " login page. Make it cacheable only if all visitors get the same"
                             + " redirect.");
         }
-        String advice = preset(report).map(Preset::advice).orElse("");
-        if (!advice.isEmpty() && forbidsCaching(response)) {
-            return Change.of("This is correct for a personalized page. However, " + advice);
-        }
-        boolean setsCookie =
-                (response != null && response.fields().contains("Set-Cookie"))
-                        || (copy != null && copy.fields().contains("Set-Cookie"));
-        return setsCookie
-                ? Change.of(
-                        "A lifetime would not help, because the response also sets a cookie. If all"
-                                + " anonymous visitors get the same page, have the origin set the"
-                                + " cookie only when it is needed, or see \"Other applications\" in"
-                                + " docs/reference/presets.md.")
-                : new Change(text, LIFETIME, Target.RESPONSE);
-    }
-
-    private static boolean forbidsCaching(@Nullable OriginResponse response) {
-        return response != null && response.reason() == Storability.Reason.PRIVATE;
-    }
-
-    /** Returns the preset for the application that serves a URL, if the application is known. */
-    static Optional<Preset> preset(UrlReport report) {
-        Site site = report.site();
-        Route route = report.route();
-        return site != null && route != null && route.origins().equals(site.origins())
-                ? Preset.of(site.rules())
-                : Optional.empty();
+        return response.fields().contains("Set-Cookie")
+                ? remedy(Storability.Reason.SET_COOKIE, report, response.fields())
+                : change;
     }
 
     /** Returns the name of a constant as it appears in the JSON and text output. */

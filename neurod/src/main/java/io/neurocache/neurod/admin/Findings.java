@@ -291,11 +291,12 @@ final class Findings {
     }
 
     /**
-     * Returns the command that applies settings. No argument may need quoting except for an
-     * asterisk.
+     * Returns the command that applies settings to a site, whose name may be empty. No argument may
+     * need quoting except for an asterisk.
      */
     static String command(String site, List<String> settings, List<String> paths) {
         List<String> words = new ArrayList<>(List.of("neuroctl site set", site));
+        words.remove("");
         words.addAll(settings);
         paths.forEach(path -> words.add("--path=" + path));
         words.replaceAll(word -> word.contains("*") ? "'" + word + "'" : word);

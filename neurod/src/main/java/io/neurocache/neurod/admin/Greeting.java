@@ -28,8 +28,9 @@ import org.jspecify.annotations.Nullable;
  * the URLs of the sites and the dashboard, and whether each site's home page can be cached. To
  * determine cacheability, this class fetches each home page once.
  */
-public record Greeting(Edge edge, OperatorHandler handler, Origins origins, PrintStream out) {
-    /** The codes of the diagnoses that {@code --default-ttl} would resolve. */
+public record Greeting(
+        int node, Edge edge, OperatorHandler handler, Origins origins, PrintStream out) {
+    /** The codes of the diagnoses for a page without a lifetime. */
     private static final Set<String> WITHOUT_LIFETIME =
             Set.of("no-lifetime", "no-freshness-no-validator", "estimated");
 
@@ -105,12 +106,39 @@ public record Greeting(Edge edge, OperatorHandler handler, Origins origins, Prin
     private void printHome(String url, int siteCount, Outcome fetch) {
         UrlReport report = edge.explain(url, new RequestHead("GET", "http", "", "/", Fields.EMPTY));
 
-        String text = describeHome(report, fetch, origins);
+        List<String> failures = connectionFailures(report);
+        String text =
+                failures.isEmpty()
+                        ? describeHome(report, fetch)
+                        : "Unreachable. "
+                                + String.join(". ", failures)
+                                + ".\n"
+                                + "Check the host and the port, and that the application is"
+                                + " running.";
         line("Home page", (siteCount == 1 ? "" : report.key() + "\n") + text);
     }
 
+    /**
+     * Tries to connect to the origins unless one has responded, because some routes never prefetch.
+     */
+    private List<String> connectionFailures(UrlReport report) {
+        Route route = report.route();
+        if (route == null
+                || route.isBucket()
+                || route.isDirectory()
+                || report.history().response() != null) {
+            return List.of();
+        }
+        try {
+            return OriginReachability.check(node, route.origins());
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+            return List.of();
+        }
+    }
+
     /** Describes whether a home page is cached, after the node has tried to fetch it. */
-    static String describeHome(UrlReport report, Outcome fetch, Origins origins) {
+    static String describeHome(UrlReport report, Outcome fetch) {
         Route route = report.route();
         if (route != null && route.isObserved()) {
             return "Observed. Every request goes to the origin. Once the site has had visitors, a"
@@ -134,32 +162,28 @@ public record Greeting(Edge edge, OperatorHandler handler, Origins origins, Prin
             // The page was fetched before the preset, which provides its lifetime, took effect.
             return "Not requested since the application was recognized. " + OPEN_AND_EXPLAIN;
         }
-        return describe(diagnosis, origins);
+        return describe(diagnosis);
     }
 
     private static boolean lacksLifetime(Diagnosis diagnosis) {
         return WITHOUT_LIFETIME.contains(diagnosis.code()) && !diagnosis.change().line().isEmpty();
     }
 
-    private static String describe(Diagnosis diagnosis, Origins origins) {
+    private static String describe(Diagnosis diagnosis) {
         boolean isCached = diagnosis.verdict() == Diagnosis.Verdict.CACHED;
         String text = (isCached ? "Cached" : diagnosis.title()) + ". " + diagnosis.text();
         Diagnosis.Change change = diagnosis.change();
         if (change.equals(Diagnosis.Change.NOTHING)) {
             return text;
         }
-        String alternative =
-                origins.file().equals(Origins.COMMAND_LINE)
-                        ? "\nOr start neurod with --default-ttl 1m"
-                        : "\nOr give the site this setting: default-ttl: 1m";
-        return String.join("\n", text, change.text(), change.line())
-                + (lacksLifetime(diagnosis) ? alternative : "");
+        return String.join("\n", text, change.text(), change.line());
     }
 
     private static String describeUnknown(@Nullable Route route, Outcome fetch) {
-        if (fetch == Outcome.HIT) {
+        if (fetch != Outcome.ERROR) {
             // The refresher reports a hit when it sends no request, for example because the route
-            // restricts access or turns prefetching off.
+            // restricts access or turns prefetching off. A response is also forgotten when the
+            // rules change.
             return "Not requested yet. " + OPEN_AND_EXPLAIN;
         }
         // Origin failures are recorded only for client requests, so our own failed fetch leaves
@@ -182,7 +206,7 @@ public record Greeting(Edge edge, OperatorHandler handler, Origins origins, Prin
         if (response.status() / 100 != 3) {
             return "The origin responded with status " + response.status() + ".";
         }
-        String advice = Diagnosis.preset(report).map(Preset::advice).orElse("");
+        String advice = Advisor.forUrl(report).preset().map(Preset::advice).orElse("");
         boolean needsAdvice =
                 !advice.isEmpty() && Tokens.has(response.fields(), "Cache-Control", "private");
         return "Redirects to another page. " + (needsAdvice ? advice : OPEN_AND_EXPLAIN);

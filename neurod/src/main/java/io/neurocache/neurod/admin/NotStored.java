@@ -30,29 +30,23 @@ import org.jspecify.annotations.Nullable;
 final class NotStored {
     private static final int FIRST_SERVER_ERROR = 500;
 
-    /** The reasons why a response is never fresh, each with the route settings that override it. */
+    /** The reasons why a response is never fresh. */
     private enum NeverFresh {
-        NO_CACHE(
-                "Cache-Control",
-                "marks the response as no-cache",
-                "both ttl and \"ignore-cache-control: no-cache\""),
-        ZERO_LIFETIME("Cache-Control", "specifies a lifetime of zero", "ttl"),
-        EXPIRED("Expires", "marks the response as already expired", "ttl"),
-        NO_LIFETIME("", "does not specify a lifetime", "default-ttl");
+        NO_CACHE("Cache-Control", "marks the response as no-cache"),
+        ZERO_LIFETIME("Cache-Control", "specifies a lifetime of zero"),
+        EXPIRED("Expires", "marks the response as already expired"),
+        NO_LIFETIME("", "does not specify a lifetime");
 
         private final String field;
         private final String behavior;
-        private final String settings;
 
-        NeverFresh(String field, String behavior, String settings) {
+        NeverFresh(String field, String behavior) {
             this.field = field;
             this.behavior = behavior;
-            this.settings = settings;
         }
 
         static NeverFresh of(UrlReport report) {
-            OriginResponse response = report.history().response();
-            Fields fields = response == null ? Fields.EMPTY : response.fields();
+            Fields fields = lastHeaders(report);
             CacheControl.Response directives = CacheControl.ofResponse(fields);
             if (directives.noCache()) {
                 return NO_CACHE;
@@ -236,8 +230,7 @@ final class NotStored {
     }
 
     private static String whyNotRevalidated(UrlReport report) {
-        OriginResponse response = report.history().response();
-        Fields fields = response == null ? Fields.EMPTY : response.fields();
+        Fields fields = lastHeaders(report);
         return fields.contains("ETag") || fields.contains("Last-Modified")
                 ? ", so a cached copy would have to be revalidated for every visitor."
                 : " and sends no ETag or Last-Modified header for revalidating a cached copy.";
@@ -276,31 +269,23 @@ final class NotStored {
                             "Have the origin omit must-understand or use a standard status"
                                     + " code.");
             case SIGNED_IN, AUTHORIZATION ->
-                    Change.of(
-                            ObstacleAdvice.of(
-                                            new Obstacle(
-                                                    isCookie(field)
-                                                            ? Obstacle.Kind.COOKIE
-                                                            : Obstacle.Kind.HEADER,
-                                                    field),
-                                            null)
-                                    .remedy());
+                    Advisor.forUrl(report)
+                            .advise(
+                                    new Obstacle(
+                                            isCookie(field)
+                                                    ? Obstacle.Kind.COOKIE
+                                                    : Obstacle.Kind.HEADER,
+                                            field))
+                            .change();
             case FIRST_VISIT ->
                     Change.of("Request the page again, and the node will try to store it.");
-            case NODE_REFUSED ->
-                    Change.of(
-                            ObstacleAdvice.of(new Obstacle(Obstacle.Kind.NODE_REFUSED, ""), null)
-                                    .remedy());
+            case NODE_REFUSED, NO_STORE, PRIVATE, SET_COOKIE ->
+                    Diagnosis.remedy(reason, report, lastHeaders(report));
             case TOKEN ->
                     Diagnosis.lifetime(
                             report,
                             "This is correct for a personal or single-use link. Otherwise, have the"
                                     + " origin specify a lifetime:");
-            case NO_STORE, PRIVATE ->
-                    Diagnosis.lifetime(
-                            report,
-                            "This is correct for a personalized page. If all visitors get the same"
-                                    + " page, have the origin send this header:");
             case UNMARKED ->
                     Change.of(
                             "Let the firewall admit the node's own requests, which come from"
@@ -327,10 +312,6 @@ final class NotStored {
                             "Have the origin list the header in Vary:",
                             "Vary: " + field,
                             Target.RESPONSE);
-            case SET_COOKIE ->
-                    Change.of(
-                            ObstacleAdvice.of(new Obstacle(Obstacle.Kind.SET_COOKIE, ""), null)
-                                    .remedy());
             case TOO_LARGE -> larger(report);
             case NOT_READ ->
                     Change.of(
@@ -347,16 +328,17 @@ final class NotStored {
     }
 
     private static Change withLifetime(UrlReport report, int status) {
-        // Do not suggest ttl or default-ttl for an error, which they do not cover by default.
-        String route =
-                status < Diagnosis.FIRST_ERROR
-                        ? "set " + NeverFresh.of(report).settings + " on its route, or "
-                        : "";
-        return Diagnosis.lifetime(
-                report,
-                "If all visitors get the same page, "
-                        + route
-                        + "have the origin send this header:");
+        // Do not suggest default-ttl for an error, which it does not cover by default.
+        return status < Diagnosis.FIRST_ERROR
+                ? Diagnosis.remedy(Storability.Reason.NOT_REUSABLE, report, lastHeaders(report))
+                : Diagnosis.lifetime(
+                        report,
+                        "If all visitors get the same error, have the origin send this header:");
+    }
+
+    private static Fields lastHeaders(UrlReport report) {
+        OriginResponse response = report.history().response();
+        return response == null ? Fields.EMPTY : response.fields();
     }
 
     private static Change enableCache(UrlReport report) {
@@ -429,7 +411,7 @@ final class NotStored {
                     cause + ". Visitors get only part of the page, and it is not stored.",
                     new Change(advice, "curl -o /dev/null " + curl, Target.SHELL));
         }
-        String advice = "From this node's host, check that the origin is running and reachable:";
+        String advice = "From this node's host, check that the origin is running on this port:";
         return Code.ORIGIN_FAILED.of(
                 cause + ". There is no cached copy to serve instead.",
                 new Change(advice, "curl -i " + curl, Target.SHELL));

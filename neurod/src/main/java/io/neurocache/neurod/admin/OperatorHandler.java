@@ -19,6 +19,7 @@ import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.rules.CacheKey;
 import io.neurocache.edge.model.config.Route;
+import io.neurocache.edge.model.config.Routes;
 import io.neurocache.edge.model.config.Units;
 import io.neurocache.edge.model.exchange.BodyAggregator;
 import io.neurocache.edge.model.exchange.Exchange;
@@ -548,7 +549,12 @@ public final class OperatorHandler implements ExchangeHandler {
 
     private void clearCookies(Exchange exchange)
             throws RequestException, IOException, InterruptedException {
-        if (!cookies.clear(Query.of(exchange.request().target()).text("site"))) {
+        String site = Query.of(exchange.request().target()).text("site");
+        Routes routes = origins.routes();
+        if (site.isEmpty() && routes.hasOneSite()) {
+            site = routes.sites().values().iterator().next().hosts().getFirst();
+        }
+        if (!cookies.clear(site)) {
             throw new RequestException(
                     404,
                     "No site with this name learns cookies. \"neuroctl site cookies\" lists those"
@@ -707,6 +713,7 @@ public final class OperatorHandler implements ExchangeHandler {
                 report.request(),
                 report.key(),
                 report.site(),
+                report.isOnlySite(),
                 route,
                 report.history().withoutError(),
                 report.copy(),

@@ -172,6 +172,7 @@ record TrafficApi(
                 .sites()
                 .values()
                 .forEach(site -> configured.put(site.hosts().getFirst(), site));
+        boolean isOnlySite = origins.get().routes().hasOneSite();
         List<SiteTraffic> sites = new ArrayList<>();
         for (String name : names) {
             boolean isCharted = charted.contains(name);
@@ -180,7 +181,7 @@ record TrafficApi(
                     new SiteTraffic(
                             name,
                             PageViews.of(
-                                    configured.get(name),
+                                    Advisor.forPages(configured.get(name), isOnlySite),
                                     total.pages(),
                                     samples.getOrDefault(name, List.of())),
                             total.requests(),
@@ -274,7 +275,7 @@ record TrafficApi(
     }
 
     private Traffic read(String site, Window window, int size, boolean hasCauses) {
-        Traffic traffic = node.traffic().read(site, window, size);
+        Traffic traffic = node.traffic().read(site, window, size).under(node.edge().routes());
         if (!hasCauses) {
             return traffic;
         }

@@ -118,13 +118,21 @@ class ExplainTest {
                             List.of("Cache-Control", "no-store"),
                             "200\r\n" + FRESH,
                             ""),
-                    Case.of("no-store", "Cache-Control", "200\r\nCache-Control: no-store", FRESH),
+                    Case.of(
+                            "no-store",
+                            "Cache-Control",
+                            "200\r\nCache-Control: no-store",
+                            "CDN-" + FRESH),
                     Case.of(
                             "status-not-understood",
                             "Cache-Control",
                             "299\r\nCache-Control: must-understand, max-age=9",
                             ""),
-                    Case.of("private", "Cache-Control", "200\r\nCache-Control: private", FRESH),
+                    Case.of(
+                            "private",
+                            "Cache-Control",
+                            "200\r\nCache-Control: private",
+                            "CDN-" + FRESH),
                     new Case(
                             "authorization",
                             "Authorization",
@@ -138,7 +146,7 @@ class ExplainTest {
                             "200\r\n" + FRESH,
                             ""),
                     Case.of("first-visit", "", "200\r\n" + OLD, ""),
-                    Case.of("token", "", "200\r\n" + OLD, FRESH),
+                    Case.of("token", "", "200\r\n" + OLD, "CDN-" + FRESH),
                     new Case(
                             "selector",
                             "HX-Request",
@@ -168,7 +176,7 @@ class ExplainTest {
                             "Set-Cookie",
                             "200\r\nSet-Cookie: session=secret\r\n" + FRESH,
                             ""),
-                    Case.of("no-freshness-no-validator", "", "200", FRESH),
+                    Case.of("no-freshness-no-validator", "", "200", "CDN-" + FRESH),
                     Case.of(
                             "tags",
                             "",
@@ -188,13 +196,13 @@ class ExplainTest {
                             ""),
                     Case.of("route-ttl", "", "200", ""),
                     Case.of("error-ttl", "", "404", "error-ttl: 10s"),
-                    Case.of("estimated", "Last-Modified", "200\r\n" + OLD, FRESH),
+                    Case.of("estimated", "Last-Modified", "200\r\n" + OLD, "CDN-" + FRESH),
                     Case.of(
                             "no-cache",
                             "Cache-Control",
                             "200\r\nCache-Control: no-cache\r\nETag: \"1\"",
-                            FRESH),
-                    Case.of("no-lifetime", "", "200\r\nETag: \"1\"", FRESH),
+                            "CDN-" + FRESH),
+                    Case.of("no-lifetime", "", "200\r\nETag: \"1\"", "CDN-" + FRESH),
                     Case.of("query", "", "200\r\n" + FRESH, "ignore-query: [fbclid, utm_*]"),
                     new Case("bypassed", "", List.of("X-Device", "secret"), "200\r\n" + FRESH, ""),
                     Case.of("respond", "", "200", ""),
@@ -994,7 +1002,7 @@ class ExplainTest {
                     rig.get("/page", "Cookie", "session=1");
                     String json = explain(rig, origins, "/page");
                     assertThat(code(json)).isEqualTo("no-store");
-                    assertThat(json).contains("being observed", "Other applications");
+                    assertThat(json).contains("being observed", "stop setting the cookie");
                 }
                 origin.close();
                 rig.get("/page");
@@ -1270,7 +1278,8 @@ class ExplainTest {
             var obstacle =
                     Obstacle.ofPass(
                             Storability.Reason.NODE_REFUSED, route, Fields.EMPTY, Fields.EMPTY);
-            assertThat(ObstacleAdvice.of(obstacle, null).remedy()).contains("192.88.99.1");
+            assertThat(Advisor.forPages(null, false).advise(obstacle).inWords())
+                    .contains("192.88.99.1");
         }
     }
 

@@ -10,6 +10,8 @@ import io.neurocache.edge.EdgeObservers;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.model.config.Routes;
+import io.neurocache.edge.model.exchange.Outcome;
+import io.neurocache.edge.model.insight.UrlReport;
 import io.neurocache.edge.testing.Conversation;
 import io.neurocache.edge.testing.FakeOrigin;
 import io.neurocache.edge.testing.Unobserved;
@@ -140,9 +142,11 @@ class FindingsTest {
     private AdminReply.Pages pages() {
         sampler.drain((_, _) -> {});
         return PageViews.of(
-                routes.sites().find("shop.example"),
+                Advisor.forPages(routes.sites().find("shop.example"), routes.hasOneSite()),
                 sampler.pages(),
-                sampler.read("", TrafficSampler.Window.HOUR, 4_096).requests());
+                sampler.read("", TrafficSampler.Window.HOUR, 4_096)
+                        .under(rig.edge().routes())
+                        .requests());
     }
 
     private PageCounts counts() {
@@ -162,7 +166,7 @@ class FindingsTest {
 
     private static List<String> commands(Finding finding) {
         return finding.fixes().stream()
-                .map(fix -> fix.command().replace("neuroctl site set shop.example ", ""))
+                .map(fix -> fix.command().replaceFirst("neuroctl site set (shop.example )?", ""))
                 .toList();
     }
 
@@ -415,12 +419,7 @@ class FindingsTest {
         startRecognized(preset);
         fields = _ -> "Cache-Control: private, must-revalidate, max-age=0";
         get(VISITOR, path);
-        var report =
-                rig.edge()
-                        .explain(
-                                "https://shop.example" + path,
-                                new RequestHead("GET", "https", "", "/", Fields.EMPTY));
-        assertThat(Diagnosis.of(report, rig.now().toEpochMilli()).change().text()).contains(advice);
+        assertThat(change(path).text()).contains(advice);
     }
 
     @Test
@@ -430,7 +429,7 @@ class FindingsTest {
         start("observe: on");
         repeat(40, VISITOR, "/a");
 
-        assertThat(obstacle().title()).isEqualTo("The origin sets the cookie _fbp");
+        assertThat(commands(obstacle())).containsExactly("preset=generic");
     }
 
     @Test
@@ -447,16 +446,11 @@ class FindingsTest {
             textBlock =
                     """
                     Cache-Control: max-age=600                 | Cookie: _ga=1; banner=SECRET | 0 | the cookie banner         | pass-cookies
-                    Cache-Control: private                     | Cookie: b=SECRET; a=#        | 0 | the cookies a, b          | pass-cookies
+                    Cache-Control: max-age=600                 | Cookie: b=SECRET; a=#        | 0 | the cookies a, b          | pass-cookies
                     Cache-Control: max-age=600                 | Cookie: id#=SECRET           | 0 | the cookie id0            | of this kind
                     Cache-Control: max-age=600                 | Cookie: $(a) `b`=1; SECRET   | 0 | (unnamed), ??a???b?       | pass-cookies
                     Cache-Control: max-age=600                 | X-Api-Key: SECRET            | 0 | the header x-api-key      | request-headers
-                    Cache-Control: max-age=9~Set-Cookie: a=SECRET | Accept: text/html         | 0 | sets the cookie a         | stop setting
-                    Cache-Control: private, max-age=9          | Accept: text/html            | 0 | private, max-age=9        | max-age=60
                     CDN-Cache-Control: no-store                | Accept: text/html            | 0 | no-store                  | CDN-Cache-Control: max
-                    Cache-Control: no-cache~ETag: "same"       | Accept: text/html            | 0 | Cache-Control: no-cache   | max-age=60
-                    ETag: "same"                               | Accept: text/html            | 0 | not specify a lifetime    | default-ttl
-                    Server: a                                  | Accept: text/html            | 0 | not specify a lifetime    | default-ttl
                     Cache-Control: max-age=60                  | Accept: text/html            | 0 | (Cache-Control: max-age=60) | min-ttl
                     Cache-Control: max-age=9000~Vary: *        | Accept: text/html            | 0 | (vary)                    | reasons.md
                     Cache-Control: max-age=9000~Vary: DNT      | DNT: #                       | 0 | different variants        | Vary
@@ -496,6 +490,115 @@ class FindingsTest {
         assertThat(obstacle().text()).contains("3 of 6 requests for pages");
         assertThat(obstacle().title()).endsWith("the cookie session");
         assertThat(obstacle().text()).endsWith("first visits (2 of 6).");
+    }
+
+    private UrlReport report(String path) {
+        var question = new RequestHead("GET", "https", "", "/", Fields.EMPTY);
+        return rig.edge().explain("https://shop.example" + path, question);
+    }
+
+    private Diagnosis.Change change(String path) {
+        return Diagnosis.of(report(path), rig.now().toEpochMilli()).change();
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "Server: a",
+                "ETag: \"same\"",
+                "Cache-Control: max-age=0, private",
+                "Cache-Control: no-store",
+                "Cache-Control: no-cache",
+                "Expires: 0",
+                SETS_COOKIE
+            })
+    void everyReportGivesTheSameAdviceUntilItIsFollowed(String headers) throws Exception {
+        fields = _ -> headers;
+        start();
+        rig.edge().prefetch(List.of("https://shop.example/"));
+        rig.pass(Duration.ofSeconds(1));
+        String greeting = Greeting.describeHome(report("/"), Outcome.MISS);
+        get(VISITOR, "/", BROWSER, HTML);
+        repeat(4, VISITOR, "/next", BROWSER, HTML, "Cookie: app=1");
+
+        Finding found = obstacle();
+        Fix fix = found.fixes().getFirst();
+        assertThat(fix.command()).isEqualTo("neuroctl site set preset=generic");
+        assertThat(found.requests()).isEqualTo(5);
+        assertThat(List.of(greeting, change("/").toString(), change("/next").toString()))
+                .allSatisfy(each ->
+                        assertThat(each)
+                                .contains(found.title(), fix.command())
+                                .doesNotContain("max-age=60", "pass-cookies"));
+
+        apply(fix);
+        assertThat(pages().obstacle()).isNull();
+        assertThat(change("/next").text()).startsWith("Open the page");
+        repeat(2, VISITOR, "/next", BROWSER, HTML);
+        assertHit(get(SCRAPER, "/next", BROWSER, HTML));
+        assertThat(change("/next")).isEqualTo(Diagnosis.Change.NOTHING);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"Cookie: app=1", "DNT: 1"})
+    void reloadsDoNotChangeTheAdvice(String header) throws Exception {
+        fields = _ -> "ETag: \"same\"";
+        start();
+        get(VISITOR, "/", BROWSER, HTML);
+        repeat(12, VISITOR, "/", BROWSER, HTML, header, "If-None-Match: \"same\"");
+        assertThat(commands(obstacle())).as(obstacle().title()).containsExactly("preset=generic");
+        assertThat(change("/").line()).endsWith("preset=generic");
+    }
+
+    @Test
+    void adviceOutlastsAChangeToAnotherSiteAndThenNamesItsOwn() throws Exception {
+        fields = _ -> "Cache-Control: private";
+        start();
+        get(VISITOR, "/", "Cookie: app=1");
+        text += "\n  - { hosts: blog.example, origin: 'localhost:1' }";
+        rig.edge().activate(parse());
+        assertThat(List.of(change("/").line(), obstacle().fixes().getFirst().command()))
+                .containsOnly("neuroctl site set shop.example preset=generic");
+    }
+
+    @Test
+    void aCookieThatEveryGuestIsGivenCallsForThePreset() throws Exception {
+        fields =
+                request -> FRESH + (request.field("Cookie") == null ? "\r\nSet-Cookie: app=1" : "");
+        start();
+        get(VISITOR, "/");
+        repeat(4, VISITOR, "/", "Cookie: app=1");
+        assertThat(commands(obstacle())).containsExactly("preset=generic");
+        assertThat(change("/").line()).endsWith("preset=generic");
+    }
+
+    @Test
+    void thePresetIsNotSuggestedForRealLoginsOrForFiles() throws Exception {
+        fields =
+                request ->
+                        request.field("Cookie") == null && request.target().equals("/")
+                                ? FRESH
+                                : "Cache-Control: private";
+        start();
+        get(VISITOR, "/");
+        get(VISITOR, "/a.css");
+        repeat(4, VISITOR, "/", "Cookie: app=1");
+        assertThat(obstacle().title()).endsWith("the cookie app");
+        assertThat(change("/").line()).isEmpty();
+        assertThat(change("/a.css").line()).isEqualTo("CDN-Cache-Control: max-age=60");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"WORDPRESS", "GHOST"})
+    void explainSuggestsNoLifetimeThatReplacesThoseOfThePreset(Preset preset) throws Exception {
+        fields = request -> request.target().equals("/") ? "Cache-Control: no-cache" : "Server: a";
+        startRecognized(preset);
+        get(VISITOR, "/");
+        get(VISITOR, "/a.css");
+        assertThat(change("/").toString())
+                .contains("stop sending")
+                .doesNotContain("ttl", "max-age");
+        assertThat(change("/a.css").text()).contains("only for these paths").doesNotContain("ttl");
     }
 
     @Test

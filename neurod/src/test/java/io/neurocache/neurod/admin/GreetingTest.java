@@ -37,20 +37,18 @@ class GreetingTest {
                             origins.recognizableSites().getFirst(), Optional.of(Preset.WORDPRESS));
             try (var rig = VirtualEdge.start(folder, origins.routes())) {
                 rig.visitTwice("/");
-                assertThat(home(rig, origins)).contains("default-ttl");
+                assertThat(home(rig)).contains("preset=generic");
 
                 rig.edge().activate(origins.with(known).routes());
 
-                assertThat(home(rig, origins))
-                        .startsWith("Not requested since")
-                        .doesNotContain("default-ttl");
+                assertThat(home(rig)).startsWith("Not requested").doesNotContain("preset=generic");
             }
         }
     }
 
-    private static String home(VirtualEdge rig, Origins origins) {
+    private static String home(VirtualEdge rig) {
         var request = new RequestHead("GET", "http", "", "/", Fields.EMPTY);
         UrlReport report = rig.edge().explain("http://127.0.0.1:8080/", request);
-        return Greeting.describeHome(report, Outcome.MISS, origins);
+        return Greeting.describeHome(report, Outcome.MISS);
     }
 }

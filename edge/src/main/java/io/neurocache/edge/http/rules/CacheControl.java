@@ -99,7 +99,7 @@ public final class CacheControl {
          * Returns whether the response may be served to other clients without validation when the
          * given directives are ignored.
          */
-        boolean allowsReuse(Set<StorePolicy.Directive> ignored) {
+        public boolean allowsReuse(Set<StorePolicy.Directive> ignored) {
             return (!noStore || mustUnderstand || ignored.contains(StorePolicy.Directive.NO_STORE))
                     && (!noCache || ignored.contains(StorePolicy.Directive.NO_CACHE))
                     && (!isPrivate || ignored.contains(StorePolicy.Directive.PRIVATE));

@@ -61,6 +61,7 @@ public final class Route {
     private final int line;
     private final String name;
     private final String site;
+    private final int revision;
     private final int series;
     private final List<OriginAddress> origins;
     private final @Nullable OriginGroup originGroup;
@@ -111,7 +112,13 @@ public final class Route {
      *     matches literally
      * @param hosts the site's hosts, or an empty list if the rules do not belong to a site
      */
-    Route(Combination rules, @Nullable Rule named, List<String> hosts, LocalState local) {
+    Route(
+            Combination rules,
+            @Nullable Rule named,
+            List<String> hosts,
+            int revision,
+            LocalState local) {
+        this.revision = revision;
         values = RouteKey.all().stream().map(rules::find).toArray();
         this.rules = rules;
         this.hosts = hosts;
@@ -450,6 +457,13 @@ public final class Route {
     /** Returns the name of this route's site, which is the site's first host. */
     public String site() {
         return site;
+    }
+
+    /**
+     * Returns the {@linkplain Routes#revision revision} of the rules that this route comes from.
+     */
+    public int revision() {
+        return revision;
     }
 
     /**

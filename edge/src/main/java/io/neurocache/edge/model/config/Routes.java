@@ -222,6 +222,20 @@ public final class Routes {
         return sites;
     }
 
+    /**
+     * Returns a number that changes with the rules of a host's site. It is meant for reports, and
+     * can be compared only within this process.
+     */
+    public int revision(String host) {
+        RuleList rules = ofSites.find(host);
+        return (rules == null ? general : rules).revision;
+    }
+
+    /** Returns whether exactly one site is configured, so that commands need not name it. */
+    public boolean hasOneSite() {
+        return sites.values().size() == 1;
+    }
+
     /** Returns the general rules. */
     public List<Rule> list() {
         return general.rules;

@@ -51,6 +51,10 @@ final class RuleList {
                     .with(RouteKey.RESPOND, FixedResponse.parse("400 This path is not valid."));
 
     final List<Rule> rules;
+
+    /** The {@linkplain Routes#revision revision} of these rules. */
+    final int revision;
+
     private final List<String> hosts;
     private final boolean namesHosts;
 
@@ -96,6 +100,7 @@ final class RuleList {
      */
     RuleList(List<Rule> rules, List<String> hosts, LocalState local) {
         this.rules = rules;
+        this.revision = rules.stream().map(rule -> rule.describe(rule.keys())).toList().hashCode();
         this.hosts = hosts;
         this.namesHosts = rules.stream().anyMatch(rule -> !rule.conditions().host().isEmpty());
         this.local = local;
@@ -221,7 +226,7 @@ final class RuleList {
     private @Nullable Route routeOf(Node node) {
         Route route = node.route;
         if (route == null) {
-            route = new Route(combination(node), null, hosts, local);
+            route = new Route(combination(node), null, hosts, revision, local);
             node.route = route;
         }
         return route.hasDestination() ? route : null;
@@ -230,7 +235,7 @@ final class RuleList {
     private Route routeForFiles(Node node) {
         Route route = node.routeForFiles;
         if (route == null) {
-            route = new Route(combination(node).forFiles(), null, hosts, local);
+            route = new Route(combination(node).forFiles(), null, hosts, revision, local);
             node.routeForFiles = route;
         }
         return route;
@@ -361,7 +366,8 @@ final class RuleList {
                         .toList();
         // Recognizing an application must not add route names to the metrics.
         Rule named = rule.source().isRecognized() ? null : rule;
-        Route route = new Route(Combination.of(matched, identityFields), named, hosts, local);
+        Route route =
+                new Route(Combination.of(matched, identityFields), named, hosts, revision, local);
         String names = hosts.isEmpty() ? rule.conditions().host() : String.join(", ", hosts);
         return new Routes.Listed(names, rule, route);
     }

@@ -11,6 +11,7 @@ import io.neurocache.edge.http.rules.StorePolicy;
 import io.neurocache.edge.model.config.Route;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
@@ -37,6 +38,8 @@ public record Obstacle(Kind kind, String name) {
         ERROR,
         /** The named cookies made the visitor count as signed in. */
         COOKIE,
+        /** Like {@link #COOKIE}, but the response's headers would have prevented caching anyway. */
+        COOKIE_AND_RESPONSE,
         /** The named header made the visitor count as signed in. */
         HEADER,
         /** The response set the named cookies. */
@@ -116,7 +119,11 @@ public record Obstacle(Kind kind, String name) {
                         : reason == Storability.Reason.SIGNED_IN;
         if (credential != null && loginsMatter) {
             return credential.equalsIgnoreCase("Cookie")
-                    ? new Obstacle(Kind.COOKIE, cookieNames(Tokens.cookies(request)))
+                    ? new Obstacle(
+                            looksCacheable(route, response)
+                                    ? Kind.COOKIE
+                                    : Kind.COOKIE_AND_RESPONSE,
+                            cookieNames(Tokens.cookies(request)))
                     : new Obstacle(Kind.HEADER, plain(Tokens.lower(credential)));
         }
         return switch (reason) {
@@ -124,12 +131,33 @@ public record Obstacle(Kind kind, String name) {
                     new Obstacle(Kind.SET_COOKIE, cookieNames(response.all("Set-Cookie")));
             case NO_STORE, PRIVATE -> new Obstacle(Kind.FORBIDDEN, lifetimeHeader(response));
             case NOT_REUSABLE -> neverFresh(response);
+            case ONE_REQUEST -> ofOneRequest(route, response);
             case NODE_REFUSED -> new Obstacle(Kind.NODE_REFUSED, "");
             case OBSERVED -> new Obstacle(Kind.OBSERVED, "");
             case FIRST_VISIT ->
                     new Obstacle(route.isObserved() ? Kind.OBSERVED : Kind.FIRST_VISIT, "");
             default -> new Obstacle(Kind.OTHER, reason.detail());
         };
+    }
+
+    /**
+     * The 304 for a browser's reload has the headers that keep the whole page from being stored.
+     */
+    private static Obstacle ofOneRequest(Route route, Fields response) {
+        boolean isValidation = response.contains("ETag") && !response.contains("Content-Range");
+        return isValidation && !route.hasApplicationPreset() && !looksCacheable(route, response)
+                ? neverFresh(response)
+                : new Obstacle(Kind.OTHER, Storability.Reason.ONE_REQUEST.detail());
+    }
+
+    private static boolean looksCacheable(Route route, Fields response) {
+        CacheControl.Response directives = CacheControl.ofResponse(response);
+        boolean hasDefault =
+                route.storePolicy().ttlSeconds() > 0 || response.contains("Last-Modified");
+        boolean hasLifetime =
+                Math.max(directives.maxAge(), directives.sharedMaxAge()) > 0
+                        || (hasDefault && neverFresh(response).kind == Kind.NO_LIFETIME);
+        return hasLifetime && directives.allowsReuse(Set.of()) && !response.contains("Set-Cookie");
     }
 
     private static Obstacle neverFresh(Fields response) {

@@ -12,6 +12,7 @@ import java.util.Arrays;
 import java.util.Deque;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -58,7 +59,7 @@ public final class RequestHistory {
     /** Updates the entry for a key while holding its bucket's lock. */
     private void update(String key, Consumer<Entry> change) {
         long hash = NameHashes.key(key);
-        barrier.run(() -> bucket(hash).update(hash, change));
+        barrier.run(() -> bucket(hash).update(key, hash, change));
     }
 
     private Bucket bucket(long hash) {
@@ -170,13 +171,23 @@ public final class RequestHistory {
         return bucket(hash).find(hash);
     }
 
+    /**
+     * Forgets the URLs of the matching hosts, because their history does not show what new rules
+     * do.
+     */
+    public void forget(Predicate<String> hosts) {
+        for (Bucket bucket : buckets) {
+            bucket.forget(hosts);
+        }
+    }
+
     /** A small group of entries that share a lock. */
     private static final class Bucket {
         private final @Nullable Entry[] entries = new @Nullable Entry[BUCKET_KEYS];
         private int requests;
 
-        synchronized void update(long hash, Consumer<Entry> change) {
-            Entry entry = entry(hash);
+        synchronized void update(String key, long hash, Consumer<Entry> change) {
+            Entry entry = entry(key, hash);
             int before = entry.requests;
             change.accept(entry);
             requests += entry.requests - before;
@@ -186,6 +197,15 @@ public final class RequestHistory {
                     if (each != null) {
                         each.requests /= 2;
                     }
+                }
+            }
+        }
+
+        synchronized void forget(Predicate<String> hosts) {
+            for (int i = 0; i < entries.length; i++) {
+                Entry entry = entries[i];
+                if (entry != null && hosts.test(entry.authority)) {
+                    entries[i] = null;
                 }
             }
         }
@@ -207,7 +227,7 @@ public final class RequestHistory {
          * Returns the entry for a key hash, creating it if necessary. If the bucket is full, the
          * least frequently requested entry is replaced.
          */
-        private Entry entry(long hash) {
+        private Entry entry(String key, long hash) {
             int least = 0;
             int fewest = Integer.MAX_VALUE;
             for (int i = 0; i < entries.length; i++) {
@@ -221,7 +241,7 @@ public final class RequestHistory {
                     least = i;
                 }
             }
-            Entry added = new Entry(hash);
+            Entry added = new Entry(hash, CacheKey.isPage(key) ? CacheKey.authority(key) : "");
             entries[least] = added;
             return added;
         }
@@ -232,6 +252,7 @@ public final class RequestHistory {
         private static final Outcome[] OUTCOMES = Outcome.values();
 
         private final long hash;
+        private final String authority;
 
         /**
          * A ring buffer that holds the ordinals of the most recent outcomes. The next outcome is
@@ -247,7 +268,8 @@ public final class RequestHistory {
         private @Nullable OriginResponse response;
         private @Nullable OriginError error;
 
-        Entry(long hash) {
+        Entry(long hash, String authority) {
+            this.authority = authority;
             this.hash = hash;
         }
 

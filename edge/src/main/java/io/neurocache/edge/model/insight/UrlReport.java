@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param request a sample request for the URL, without cookies or other special headers
  * @param key the cache key, which omits any parts of the URL that the route ignores
  * @param site the site that the URL belongs to, or null if it does not belong to a site
+ * @param isOnlySite whether the node serves no other site
  * @param route the route for the sample request, or null if no route matches
  * @param copy the cached response, or null if this node has not stored it
  * @param isPersonalized whether the page was found to differ between visitors within the last hour
@@ -20,6 +21,7 @@ public record UrlReport(
         RequestHead request,
         String key,
         @Nullable Site site,
+        boolean isOnlySite,
         @Nullable Route route,
         KeyHistory history,
         @Nullable StoredCopy copy,

@@ -10,6 +10,7 @@ import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.Tokens;
 import io.neurocache.edge.http.UrlText;
 import io.neurocache.edge.model.config.Route;
+import io.neurocache.edge.model.config.Routes;
 import io.neurocache.edge.model.exchange.MissReason;
 import io.neurocache.edge.model.exchange.Obstacle;
 import io.neurocache.edge.model.exchange.Outcome;
@@ -29,6 +30,7 @@ import java.util.function.ToLongFunction;
  * ASCII with secrets redacted, but they come from the client and must not be trusted. A string that
  * was truncated ends in "...".
  *
+ * @param revision the {@linkplain Route#revision revision} of the rules that handled the request
  * @param url the URL without its query string
  * @param client the client's IPv4 address or IPv6 /64 network. Rate limits identify clients in the
  *     same way.
@@ -41,6 +43,7 @@ import java.util.function.ToLongFunction;
  */
 public record SampledRequest(
         String site,
+        int revision,
         String method,
         String url,
         String query,
@@ -90,6 +93,7 @@ public record SampledRequest(
         boolean hasWaited = kind == Kind.ORIGIN || (kind == Kind.ERROR && reason != null);
         return new SampledRequest(
                 site,
+                route == null ? 0 : route.revision(),
                 shown(request.method()),
                 shown(root + (mark < 0 ? target : target.substring(0, mark))),
                 mark < 0 ? "" : shown(target.substring(mark + 1)),
@@ -144,19 +148,29 @@ public record SampledRequest(
         return Kind.of(source, status);
     }
 
+    /** Returns this request, which is no longer a page view if its site's rules have changed. */
+    SampledRequest under(Routes routes) {
+        return revision == routes.revision(site) ? this : with(PageView.NONE, reason, weight);
+    }
+
     SampledRequest withWeight(double next) {
         return with(reason, next);
     }
 
     SampledRequest with(String nextReason, double nextWeight) {
+        return with(pageView, nextReason, nextWeight);
+    }
+
+    private SampledRequest with(PageView nextView, String nextReason, double nextWeight) {
         return new SampledRequest(
                 site,
+                revision,
                 method,
                 url,
                 query,
                 client,
                 agent,
-                pageView,
+                nextView,
                 isPrivate,
                 obstacle,
                 status,

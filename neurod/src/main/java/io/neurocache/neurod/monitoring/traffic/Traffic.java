@@ -3,6 +3,7 @@ package io.neurocache.neurod.monitoring.traffic;
 import static java.util.Comparator.comparing;
 import static java.util.stream.Collectors.groupingBy;
 
+import io.neurocache.edge.model.config.Routes;
 import io.neurocache.edge.model.insight.RouteChanges;
 import io.neurocache.neurod.monitoring.traffic.SampledRequest.Kind;
 import java.util.ArrayList;
@@ -11,6 +12,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 
 /**
  * A summary of the requests that one or more nodes served during a recent period, consisting of
@@ -61,13 +63,27 @@ public record Traffic(
      * computes. The copy's list of fills is empty.
      */
     public Traffic withReasons(Function<SampledRequest, String> reason) {
+        return new Traffic(
+                seconds,
+                mapSamples(each -> each.with(reason.apply(each), each.weight())),
+                List.of());
+    }
+
+    /**
+     * Returns a copy in which only the requests under the given rules count as page views, so that
+     * an obstacle is no longer reported once the operator has removed it.
+     */
+    public Traffic under(Routes routes) {
+        return new Traffic(seconds, mapSamples(each -> each.under(routes)), fills, changes);
+    }
+
+    private List<Part> mapSamples(UnaryOperator<SampledRequest> change) {
         List<Part> changed = new ArrayList<>();
         for (Part part : parts) {
-            var sample =
-                    part.sample.stream().map(each -> each.with(reason.apply(each), each.weight()));
+            var sample = part.sample.stream().map(change);
             changed.add(new Part(part.site, part.kind, part.requests, part.bytes, sample.toList()));
         }
-        return new Traffic(seconds, changed, List.of());
+        return changed;
     }
 
     /** Returns a copy that includes the given change counts. */

@@ -4,33 +4,48 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.neurocache.edge.model.exchange.Obstacle;
 import io.neurocache.edge.model.exchange.Obstacle.Kind;
+import io.neurocache.neurod.common.config.OriginsFile;
 import io.neurocache.neurod.common.config.Preset;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Tests that the advice does not undo what a site's preset provides. */
-class ObstacleAdviceTest {
-    private static String remedy(Kind kind, String name, Preset preset) {
-        return ObstacleAdvice.of(new Obstacle(kind, name), preset).remedy();
+class AdvisorTest {
+    @TempDir Path folder;
+
+    private String remedy(Kind kind, String name, Preset preset) throws Exception {
+        String yaml =
+                "sites: { a.example: { origin: 'localhost:1', preset: %s } }"
+                        .formatted(preset.label());
+        var origins = OriginsFile.read(Files.writeString(folder.resolve("origins.yaml"), yaml));
+        return Advisor.forPages(origins.routes().sites().find("a.example"), true)
+                .advise(new Obstacle(kind, name))
+                .inWords();
     }
 
     @ParameterizedTest
     @EnumSource(names = {"WORDPRESS", "POLYLANG", "GHOST"})
-    void pagesThatAPresetKeepsForHoursGetNoAdviceThatEndsThoseHours(Preset preset) {
+    void pagesThatAPresetKeepsForHoursGetNoAdviceThatEndsThoseHours(Preset preset)
+            throws Exception {
         assertThat(remedy(Kind.EXPIRED, "", preset))
                 .contains("ten hours", "remove that setting")
                 .doesNotContain("-ttl", "auto");
         assertThat(remedy(Kind.EXPIRED, "Cache-Control: max-age=60", preset))
                 .contains("ten hours", "stop sending this header")
                 .doesNotContain("-ttl", "auto");
-        assertThat(remedy(Kind.NO_LIFETIME, "", preset)).contains("only for these paths");
+        assertThat(remedy(Kind.NO_LIFETIME, "", preset))
+                .contains("only for these paths")
+                .doesNotContain("-ttl");
     }
 
     @ParameterizedTest
     @EnumSource(
             names = {"WORDPRESS", "POLYLANG", "GHOST"},
             mode = EnumSource.Mode.EXCLUDE)
-    void otherPagesGetALongerLifetime(Preset preset) {
+    void otherPagesGetALongerLifetime(Preset preset) throws Exception {
         assertThat(remedy(Kind.EXPIRED, "", preset))
                 .contains("default-ttl: 1h", "stale-while-revalidate: auto");
     }

@@ -1,0 +1,387 @@
+package io.neurocache.neurod.admin;
+
+import io.neurocache.base.InvariantViolation;
+import io.neurocache.cluster.admin.AdminReply.Fix;
+import io.neurocache.edge.http.TrackingParameters;
+import io.neurocache.edge.http.rules.MediaTypes;
+import io.neurocache.edge.model.config.Route;
+import io.neurocache.edge.model.config.RouteKey;
+import io.neurocache.edge.model.config.Rule;
+import io.neurocache.edge.model.config.Site;
+import io.neurocache.edge.model.exchange.Obstacle;
+import io.neurocache.edge.model.exchange.Obstacle.Kind;
+import io.neurocache.edge.model.insight.OriginResponse;
+import io.neurocache.edge.model.insight.StoredCopy;
+import io.neurocache.edge.model.insight.UrlReport;
+import io.neurocache.neurod.admin.Diagnosis.Change;
+import io.neurocache.neurod.admin.Diagnosis.Target;
+import io.neurocache.neurod.common.config.Preset;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Function;
+import java.util.function.ToDoubleFunction;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides what to tell an operator about an {@link Obstacle}. The startup summary, {@code explain},
+ * {@code site list} and the dashboard all get their advice from here, so that they agree.
+ *
+ * <p>The node cannot know whether a cookie is a login or whether a page is personal. The advice
+ * therefore overrides {@code private} and {@code Set-Cookie} only through the generic preset, which
+ * never stores a visitor's own response. It never suggests {@code public}, nor a lifetime that
+ * browsers obey, because they would keep showing a page after its visitor has signed out.
+ *
+ * @param site the site, or null if a site's settings would not apply to the requests
+ * @param isOnlySite whether commands can omit the site's name
+ * @param isForPages whether the responses are HTML pages
+ */
+record Advisor(@Nullable Site site, boolean isOnlySite, boolean isForPages) {
+    /** The header to suggest for a response that needs a lifetime. */
+    static final String LIFETIME = "CDN-Cache-Control: max-age=60";
+
+    /** Stands for all the obstacles that the generic preset removes. */
+    private static final Obstacle NEEDS_PRESET = new Obstacle(Kind.NO_LIFETIME, "");
+
+    /** The kinds of obstacle that a guest meets only on a page that can be cached. */
+    private static final Set<Kind> CACHEABLE =
+            Set.of(
+                    Kind.NONE,
+                    Kind.TRACKING,
+                    Kind.EXPIRED,
+                    Kind.VARIANT,
+                    Kind.EVICTED,
+                    Kind.PURGED,
+                    Kind.FIRST_VISIT);
+
+    /** The visits that met the same kind of obstacle, and the advice for them. */
+    record Group<T>(Kind kind, Advice advice, List<T> visits) {}
+
+    static Advisor forPages(@Nullable Site site, boolean isOnlySite) {
+        return new Advisor(site, isOnlySite, /* isForPages= */ true);
+    }
+
+    static Advisor forUrl(UrlReport report) {
+        Site site = report.site();
+        Route route = report.route();
+        StoredCopy copy = report.copy();
+        OriginResponse response = report.history().response();
+        boolean isPage =
+                copy != null
+                        ? copy.status() == 200 && MediaTypes.isHtml(copy.fields())
+                        : response != null
+                                && response.status() == 200
+                                && MediaTypes.isHtml(response.fields());
+        boolean hasSiteOrigin =
+                site != null && route != null && route.origins().equals(site.origins());
+        return new Advisor(hasSiteOrigin ? site : null, report.isOnlySite(), isPage);
+    }
+
+    /** Returns the preset of the site's application, if that is known. */
+    Optional<Preset> preset() {
+        return site == null ? Optional.empty() : Preset.of(site.rules());
+    }
+
+    /**
+     * Groups visits by the kind of their obstacle, with the largest group first. Grouping by name
+     * instead would hide cookies whose names differ for each visitor. Ties go to the kind that is
+     * declared first, which is the less likely to go away by itself.
+     */
+    <T> List<Group<T>> rank(
+            List<T> visits, Function<T, Obstacle> obstacle, ToDoubleFunction<T> weight) {
+        double blocked =
+                visits.stream()
+                        .filter(each -> needsPreset(obstacle.apply(each)))
+                        .mapToDouble(weight)
+                        .sum();
+        double cacheable =
+                visits.stream()
+                        .filter(each -> CACHEABLE.contains(obstacle.apply(each).kind()))
+                        .mapToDouble(weight)
+                        .sum();
+        Function<T, Obstacle> cause = obstacle.andThen(each -> cause(each, blocked, cacheable));
+        Map<Kind, List<T>> byKind =
+                new TreeMap<>(
+                        visits.stream()
+                                .collect(Collectors.groupingBy(cause.andThen(Obstacle::kind))));
+        byKind.remove(Kind.NONE);
+        return byKind.values().stream()
+                .sorted(
+                        Comparator.comparingDouble(
+                                group -> -group.stream().mapToDouble(weight).sum()))
+                .map(group -> group(group, cause, weight))
+                .toList();
+    }
+
+    /**
+     * Returns the obstacle to remove first. A visitor's cookie is not to blame if guests without
+     * one get no cached pages either, because such an application usually gives everyone a session.
+     *
+     * @param blocked the number of guests' visits that needed the generic preset
+     * @param cacheable the number of guests' visits to pages that can be cached already
+     */
+    private Obstacle cause(Obstacle seen, double blocked, double cacheable) {
+        return switch (seen.kind()) {
+            case COOKIE -> blocked > cacheable ? NEEDS_PRESET : seen;
+            case COOKIE_AND_RESPONSE ->
+                    mayUsePreset() && blocked >= cacheable
+                            ? NEEDS_PRESET
+                            : new Obstacle(Kind.COOKIE, seen.name());
+            default -> needsPreset(seen) ? NEEDS_PRESET : seen;
+        };
+    }
+
+    private <T> Group<T> group(
+            List<T> visits, Function<T, Obstacle> cause, ToDoubleFunction<T> weight) {
+        Kind kind = cause.apply(visits.getFirst()).kind();
+        Map<String, Double> names = new TreeMap<>();
+        visits.forEach(each ->
+                names.merge(cause.apply(each).name(), weight.applyAsDouble(each), Double::sum));
+        String mostCommon =
+                Collections.max(names.entrySet(), Map.Entry.comparingByValue()).getKey();
+        Advice advice =
+                kind == Kind.TRACKING
+                        ? ignoreParameters(String.join("&", names.keySet()))
+                        : advise(new Obstacle(kind, mostCommon));
+        return new Group<>(kind, advice, visits);
+    }
+
+    private boolean mayUsePreset() {
+        return isForPages && site != null && !site.origins().isEmpty() && preset().isEmpty();
+    }
+
+    private boolean needsPreset(Obstacle obstacle) {
+        return switch (obstacle.kind()) {
+            case NO_LIFETIME, SET_COOKIE -> mayUsePreset();
+            // The preset still obeys a header that is meant for CDNs.
+            case FORBIDDEN -> mayUsePreset() && !isForCdns(obstacle.name());
+            default -> false;
+        };
+    }
+
+    private static boolean isForCdns(String header) {
+        return header.startsWith("CDN-Cache-Control:") || header.startsWith("Surrogate-Control:");
+    }
+
+    /** Returns the advice for a single obstacle. */
+    Advice advise(Obstacle obstacle) {
+        if (needsPreset(obstacle)) {
+            return new Advice(
+                    "The application does not mark its pages as cacheable",
+                    fix(
+                            "Cache pages for guests",
+                            "The generic preset caches them for a minute for visitors without a"
+                                    + " session.",
+                            "Use it only if all of those visitors may see the same pages.",
+                            List.of("preset=generic")));
+        }
+        Preset preset = preset().orElse(null);
+        String name = obstacle.name();
+        return switch (obstacle.kind()) {
+            case NONE -> throw new InvariantViolation("a hit has no obstacle");
+            case ERROR ->
+                    new Advice(
+                            "Visitors get error " + name,
+                            "Check that the origin is running on the configured port, and read its"
+                                    + " log. During an outage, visitors get only the pages that are"
+                                    + " already stored, for as long as stale-if-error allows.");
+            case COOKIE, COOKIE_AND_RESPONSE ->
+                    new Advice(
+                            "Visitors count as signed in because of " + cookies(name),
+                            "This is correct for a login or a cart. If the page does not depend on"
+                                + " a cookie, list only the application's login and cart cookies in"
+                                + " pass-cookies, so that no others count. Put a language or"
+                                + " currency cookie in key-cookies. To see what a new guest gets,"
+                                + " open the page in a private window.");
+            case HEADER ->
+                    new Advice(
+                            "Visitors count as signed in because of the header " + name,
+                            "This is correct for a password or a token. If a proxy adds the header"
+                                    + " to every request and the origin does not need it, remove it"
+                                    + " with request-headers.");
+            case SET_COOKIE ->
+                    new Advice(
+                            "The origin sets " + cookies(name),
+                            "A response with Set-Cookie is meant for one visitor, which is correct"
+                                    + " for a login or a form. On other pages, have the application"
+                                    + " stop setting the cookie, or set it from a script. Put a"
+                                    + " language or currency cookie in key-cookies.");
+            case FORBIDDEN ->
+                    new Advice(
+                            "The origin prevents caching with \"" + name + "\"",
+                            allowCaching(name, preset),
+                            null);
+            case NO_LIFETIME ->
+                    new Advice("The origin does not specify a lifetime", addLifetime(preset), null);
+            case NODE_REFUSED ->
+                    new Advice(
+                            "The origin refuses the node's own request",
+                            "This is correct for a page that only some visitors may see. If the"
+                                + " page is for everyone, exempt the address 192.88.99.1 and the"
+                                + " user agent NeuroCache from rate limits, bans and bot filters.");
+            case RULE ->
+                    new Advice(
+                            "The rule for " + name + " bypasses the cache",
+                            "This is correct for admin pages, carts and other personal pages. If"
+                                + " the rule also matches public pages, narrow it, or give those"
+                                + " pages an earlier route with \"cache: on\".");
+            case OBSERVED ->
+                    new Advice(
+                            "The site is in observe mode",
+                            "Review the report of neuroctl audit, and then remove --observe or"
+                                    + " \"observe: on\".");
+            case OTHER ->
+                    new Advice(
+                            "Responses are passed through" + inParentheses(name),
+                            "The page docs/reference/reasons.md describes each reason and what to"
+                                    + " change.");
+            case TRACKING -> ignoreParameters(name);
+            case EXPIRED ->
+                    new Advice(
+                            "Pages expire before their next visit" + inParentheses(name),
+                            keepLonger(!name.isEmpty(), preset));
+            case VARIANT ->
+                    new Advice(
+                            "Visitors need different variants of a page",
+                            "Check that the page really depends on everything in Vary, key-headers"
+                                + " and key-cookies. The dashboard's Explain page shows its Vary"
+                                + " header.");
+            case EVICTED ->
+                    new Advice(
+                            "Pages are evicted before their next visit",
+                            "Use a larger cache with --slab-size.");
+            case PURGED ->
+                    new Advice(
+                            "Purges and edits make the node fetch pages again",
+                            "This is correct after a change. If a script purges the whole site,"
+                                    + " have it purge only the URLs or tags that changed.");
+            case FIRST_VISIT ->
+                    new Advice(
+                            "Pages are not stored yet on their first visits",
+                            "This improves as the cache fills. Most pages take two visits. If a"
+                                + " query parameter makes every URL new without changing the page,"
+                                + " add it to ignore-query.");
+        };
+    }
+
+    private static String cookies(String names) {
+        return (names.contains(",") ? "the cookies " : "the cookie ") + names;
+    }
+
+    /** The usual settings would replace the hours that a long-lived preset gives to the pages. */
+    private static String keepLonger(boolean isStatedByOrigin, @Nullable Preset preset) {
+        if (preset == null || !preset.isLongLived()) {
+            return "If anyone may see them, set a longer lifetime such as \""
+                    + (isStatedByOrigin ? "min-ttl" : "default-ttl")
+                    + ": 1h\", and purge them when they change. With"
+                    + " \"stale-while-revalidate: auto\", visitors do not wait for"
+                    + " pages that rarely change.";
+        }
+        String benefit =
+                "The preset for "
+                        + preset.application()
+                        + " serves pages for ten hours and keeps them warm";
+        return isStatedByOrigin
+                ? benefit
+                        + ", but only if the origin states no lifetime. Have the application, its"
+                        + " plugins or the web server stop sending this header with pages."
+                : benefit
+                        + ", so this is normal only for pages that are rarely visited. If you have"
+                        + " set a lifetime, stale-while-revalidate or \"prefetch: off\" for these"
+                        + " pages, remove that setting, because it overrides the preset.";
+    }
+
+    private static String inParentheses(String name) {
+        return name.isEmpty() ? "" : " (" + name + ")";
+    }
+
+    /**
+     * On a site with a preset, default-ttl would replace what the preset gives to all the pages.
+     */
+    private static Change addLifetime(@Nullable Preset preset) {
+        String how =
+                preset == null
+                        ? "set default-ttl on its route, or have the origin send this header:"
+                        : "have the origin send this header, but only for these paths:";
+        return new Change("If all guests get the same response, " + how, LIFETIME, Target.RESPONSE);
+    }
+
+    private Change allowCaching(String header, @Nullable Preset preset) {
+        String caution = "This is correct for a personalized response. ";
+        if (preset != null && !preset.advice().isEmpty()) {
+            return Change.of(caution + "However, " + preset.advice());
+        }
+        if (preset != null && preset.isLongLived() && isForPages) {
+            return Change.of(caution + keepLonger(/* isStatedByOrigin= */ true, preset));
+        }
+        return new Change(
+                caution
+                        + "If all guests get the same one, "
+                        + (preset == null ? override(header) : "")
+                        + "have the origin send them this header instead:",
+                isForCdns(header) ? header.replaceFirst(":.*", ": max-age=60") : LIFETIME,
+                Target.RESPONSE);
+    }
+
+    /** Names the settings that override a header, unless it marks the response as personal. */
+    private static String override(String header) {
+        if (header.matches("(?i).*(private|no-store).*")) {
+            return "";
+        }
+        return header.contains("no-cache")
+                ? "set both ttl and \"ignore-cache-control: no-cache\" on its route, or "
+                : "set ttl on its route, or ";
+    }
+
+    /**
+     * Returns the advice for a query. Its settings hold our own patterns, never a visitor's text.
+     */
+    private Advice ignoreParameters(String query) {
+        Set<String> names = new TreeSet<>(TrackingParameters.in("?" + query));
+        String listed = String.join(", ", names);
+        String title = "Each value of " + listed + " is cached separately";
+        if (site == null
+                || names.isEmpty()
+                || site.rules().stream().anyMatch(Advisor::keepsParameters)) {
+            return new Advice(
+                    title,
+                    Change.toRoute(
+                            "Ignore the parameters that do not change the page:",
+                            "ignore-query: [" + listed + "]"),
+                    null);
+        }
+        return new Advice(
+                title,
+                fix(
+                        "Ignore them",
+                        "If these parameters are ignored, all links to a page share one copy.",
+                        "The origin no longer gets "
+                                + listed
+                                + " for cached pages; scripts in the browser still do. All of the"
+                                + " site's pages will be fetched again.",
+                        names.stream().map(name -> "ignore-query+=" + name).toList()));
+    }
+
+    /** A route's own list would override the site's, and new patterns would cancel exceptions. */
+    private static boolean keepsParameters(Rule rule) {
+        return rule.has(RouteKey.IGNORE_QUERY)
+                && (!rule.source().isSite() || rule.show(RouteKey.IGNORE_QUERY).contains("!"));
+    }
+
+    private Fix fix(String label, String saving, String risk, List<String> settings) {
+        String name = site == null || isOnlySite ? "" : site.hosts().getFirst();
+        return new Fix(
+                label,
+                saving,
+                risk,
+                List.of(),
+                settings,
+                Findings.command(name, settings, List.of()));
+    }
+}
