@@ -83,6 +83,7 @@ class NodeCommandsIT {
 
     @BeforeEach
     void start() throws IOException {
+        pages.put("/admin/sites", "{\"sites\":[]}");
         edge = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         edge.createContext(
                 "/",
@@ -283,7 +284,11 @@ class NodeCommandsIT {
                 "/admin/objects",
                 "{\"objects\":[" + OBJECT + "],\"more\":true,\"missing_nodes\":[2,4]}");
         assertEquals(0, run("cache", "ls", "/a*", "--after", "0", "--limit", "1"));
-        assertEquals(List.of("/admin/objects?prefix=%2Fa*&after=0&limit=1&timeout=40000"), targets);
+        assertEquals(
+                List.of(
+                        "/admin/sites",
+                        "/admin/objects?prefix=%2Fa*&after=0&limit=1&timeout=40000"),
+                targets);
         assertEquals("a\t10\tn1,n3\t7\t0f0f0f0f\n", out.toString(UTF_8));
         assertThat(err.toString(UTF_8)).as(err::toString).contains("n2,n4 did not reply");
         assertThat(err.toString(UTF_8)).as(err::toString).contains("continue with --after \"a\"");

@@ -41,9 +41,9 @@ record SiteArguments(Settings settings) {
                 throw new StartException(
                         "the new sites on the command line conflict with changes that were made"
                                 + " with neuroctl or the dashboard",
-                        "to keep those changes, start neurod without site arguments; to discard"
-                                + " them, use another --data-dir, or start neurod with the previous"
-                                + " sites (see "
+                        "to keep those changes, start neurod without site arguments and use"
+                            + " neuroctl site set for further settings; to discard them, use"
+                            + " another --data-dir, or start neurod with the previous sites (see "
                                 + file()
                                 + ") and run neuroctl config rollback 0");
             }

@@ -91,6 +91,10 @@ public final class CachePurgeCommand implements Action.OnEdge {
 
     @Override
     public void run(Io io) throws IOException {
+        OnlySite site = new OnlySite(io);
+        keys = site.complete(keys);
+        prefixes = site.complete(prefixes);
+        sites = site.complete(sites);
         Map<String, @Nullable Object> request = request();
         if (isDryRun) {
             io.out().line(count(io) + " would be purged");

@@ -38,7 +38,7 @@ public sealed interface ObjectCommand extends Action.OnEdge {
     final class Get implements ObjectCommand {
         @Parameters(
                 paramLabel = "KEY",
-                description = "Page URL, or the key of an object under /cache/.")
+                description = "Page URL or path, or the key of an object under /cache/.")
         String key = "";
 
         @Option(
@@ -49,7 +49,8 @@ public sealed interface ObjectCommand extends Action.OnEdge {
 
         @Override
         public void run(Io io) throws IOException {
-            EdgeClient.Response response = io.edge().get(CacheName.of(key)).require(200);
+            CacheName name = CacheName.of(new OnlySite(io).url(key));
+            EdgeClient.Response response = io.edge().get(name).require(200);
             try (InputStream body = response.body();
                     Progress progress = new Progress(io)) {
                 if (file != null) {
@@ -183,7 +184,13 @@ public sealed interface ObjectCommand extends Action.OnEdge {
         @Override
         public void run(Io io) throws IOException {
             CommandException.requireRange("--limit", limit, MAX_LIMIT);
-            String path = EdgeClient.query("/admin/objects", "prefix", prefix, "after", after);
+            String path =
+                    EdgeClient.query(
+                            "/admin/objects",
+                            "prefix",
+                            new OnlySite(io).complete(prefix),
+                            "after",
+                            after);
             Listing listing = search(path + "&limit=" + limit, Listing.class, io);
             io.data(
                     listing,
@@ -224,7 +231,8 @@ public sealed interface ObjectCommand extends Action.OnEdge {
 
         @Override
         public void run(Io io) throws IOException {
-            Found found = search(EdgeClient.query("/admin/object", "key", key), Found.class, io);
+            String name = new OnlySite(io).complete(key);
+            Found found = search(EdgeClient.query("/admin/object", "key", name), Found.class, io);
             io.object(found.object());
             io.warnOfMissing(found.missingNodes());
         }

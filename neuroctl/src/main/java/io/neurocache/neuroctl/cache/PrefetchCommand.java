@@ -3,6 +3,7 @@ package io.neurocache.neuroctl.cache;
 import static java.util.stream.Gatherers.windowFixed;
 
 import io.neurocache.cluster.admin.AdminJson;
+import io.neurocache.cluster.admin.AdminReply;
 import io.neurocache.cluster.protocol.Limits;
 import io.neurocache.neuroctl.command.Action;
 import io.neurocache.neuroctl.command.CacheName;
@@ -14,6 +15,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -44,7 +46,7 @@ public sealed interface PrefetchCommand extends Action {
         @Parameters(
                 arity = "1..*",
                 paramLabel = "KEY",
-                description = "Page URL, or the key of an object under /cache/.")
+                description = "Page URL or path, or the key of an object under /cache/.")
         List<String> keys = List.of();
 
         @Option(
@@ -58,8 +60,12 @@ public sealed interface PrefetchCommand extends Action {
             for (int id : members) {
                 CommandException.requireRange("--member", id, Integer.MAX_VALUE);
             }
+            List<String> urls = new ArrayList<>();
+            for (String key : keys) {
+                urls.add(new OnlySite(io).url(key));
+            }
             long index =
-                    io.client().prefetch(names(keys), members.stream().map(Long::valueOf).toList());
+                    io.client().prefetch(names(urls), members.stream().map(Long::valueOf).toList());
             io.result(
                     Map.of("index", index),
                     "prefetch requested; run neuroctl cache ls to see what has been cached");
@@ -104,8 +110,8 @@ public sealed interface PrefetchCommand extends Action {
                 names = "--site",
                 paramLabel = "URL",
                 description =
-                        "Warm only this site. Required if the log has no host names. The default"
-                                + " scheme is HTTPS.")
+                        "Warm only this site. Required if the node has several hosts and the log"
+                                + " names none. The default scheme is HTTPS.")
         String siteUrl = "";
 
         @Option(
@@ -132,6 +138,9 @@ public sealed interface PrefetchCommand extends Action {
                                             StandardCharsets.UTF_8))) {
                 CacheName site = CacheName.of(siteUrl);
                 for (String line = lines.readLine(); line != null; line = lines.readLine()) {
+                    if (!site.isPage() && !line.startsWith("{") && COMBINED.matcher(line).find()) {
+                        site = onlySite(io);
+                    }
                     String page = page(line, site);
                     if (!page.isEmpty()
                             && (counts.size() < MAX_PAGES || counts.containsKey(page))) {
@@ -162,6 +171,16 @@ public sealed interface PrefetchCommand extends Action {
                             + " pages; run neuroctl cache ls to see what has been cached");
         }
 
+        private static CacheName onlySite(Io io) throws IOException {
+            List<AdminReply.Site> sites = io.edge().sites();
+            if (sites.size() != 1) {
+                throw CommandException.usage(
+                        "the log does not contain host names", "add --site https://example.com");
+            }
+            io.info("using " + sites.getFirst().url());
+            return CacheName.of(sites.getFirst().url());
+        }
+
         /**
          * Returns the URL in a log line, or an empty string unless the line is a successful GET
          * request for the selected site.
@@ -188,10 +207,6 @@ public sealed interface PrefetchCommand extends Action {
             Matcher request = COMBINED.matcher(line);
             if (!request.find() || request.group(1).contains("=REDACTED")) {
                 return "";
-            }
-            if (!site.isPage()) {
-                throw CommandException.usage(
-                        "the log does not contain host names", "add --site https://example.com");
             }
             return site.scheme() + "://" + site.host() + request.group(1);
         }

@@ -55,6 +55,10 @@ public record CacheName(String scheme, String host, String target) {
         return to.toString();
     }
 
+    public boolean isLoopback() {
+        return LOOPBACK.matcher(host).matches();
+    }
+
     public boolean isPage() {
         return !scheme.isEmpty();
     }

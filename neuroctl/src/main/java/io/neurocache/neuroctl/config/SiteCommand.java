@@ -129,23 +129,21 @@ public sealed interface SiteCommand extends Action.OnEdge {
     @Command(
             name = "site set",
             header = "Change a site's settings on all nodes. Use \"config rollback\" to undo.",
+            customSynopsis = "[NAME] SETTING... [--path PATTERN]...",
             footer = {
+                "neuroctl site set preset=generic",
                 "neuroctl site set example.com ttl=1h --path '/img/**'",
                 "neuroctl site set example.com deny+=203.0.113.7"
             })
     @Action.Timeout("30s")
     final class Set implements SiteCommand {
-        @Parameters(index = "0", paramLabel = "NAME", description = "Host name of the site.")
-        String name = "";
-
         @Parameters(
-                index = "1..*",
                 arity = "1..*",
                 paramLabel = "SETTING",
                 description =
                         "Use KEY=VALUE to replace a value or a whole list, or KEY+=VALUE to append"
-                                + " to a list.")
-        List<String> settings = new ArrayList<>();
+                            + " to a list. If there are several sites, put the host name first.")
+        List<String> arguments = new ArrayList<>();
 
         @Option(
                 names = "--path",
@@ -157,6 +155,12 @@ public sealed interface SiteCommand extends Action.OnEdge {
         public void run(Io io) throws IOException {
             if (paths.contains("")) {
                 throw CommandException.usage("--path must not be empty");
+            }
+            boolean isNamed = !arguments.getFirst().contains("=");
+            String name = isNamed ? arguments.getFirst() : "";
+            List<String> settings = arguments.subList(isNamed ? 1 : 0, arguments.size());
+            if (settings.isEmpty()) {
+                throw CommandException.usage("site set requires a SETTING, such as default-ttl=1m");
             }
             String path = String.join("\n", paths);
             String set = String.join("\n", settings);
@@ -173,17 +177,20 @@ public sealed interface SiteCommand extends Action.OnEdge {
     final class Cookies implements SiteCommand {
         @Option(
                 names = "--clear",
+                arity = "0..1",
                 paramLabel = "NAME",
-                description = "Clear this site's list on all nodes. Asks for confirmation.")
-        String cleared = "";
+                description =
+                        "Clear the list of this site, or of the only one, on all nodes. Asks for"
+                                + " confirmation.")
+        @Nullable String cleared;
 
         @Override
         public void run(Io io) throws IOException {
-            EdgeClient node = cleared.isEmpty() ? io.edge() : io.edgeForWrites();
-            if (!cleared.isEmpty()) {
+            EdgeClient node = cleared == null ? io.edge() : io.edgeForWrites();
+            if (cleared != null) {
                 io.confirm(
                         "the learned cookies of "
-                                + cleared
+                                + (cleared.isEmpty() ? "the site" : cleared)
                                 + " would not count as logins until the origin sets them again");
                 node.post(EdgeClient.query("/admin/cookies/clear", "site", cleared), "")
                         .require(200);
@@ -208,13 +215,22 @@ public sealed interface SiteCommand extends Action.OnEdge {
             footer = "neuroctl site remove example.com")
     @Action.Timeout("30s")
     final class Remove implements SiteCommand {
-        @Parameters(paramLabel = "NAME", description = "Host name of the site.")
-        String name = "";
+        @Parameters(
+                arity = "0..1",
+                paramLabel = "NAME",
+                description = "Host name of the site, if there are several.")
+        @Nullable String name;
 
         @Override
         public void run(Io io) throws IOException {
-            io.confirm("the site " + name + " would be removed from all nodes");
-            new ClusterOrigins(io.edgeForWrites(), io).edit("remove", name);
+            // An unset variable in a script must not remove the only site.
+            if ("".equals(name)) {
+                throw CommandException.usage("NAME must not be empty");
+            }
+            io.confirm(
+                    (name == null ? "the only site" : "the site " + name)
+                            + " would be removed from all nodes");
+            new ClusterOrigins(io.edgeForWrites(), io).edit("remove", name == null ? "" : name);
         }
     }
 }

@@ -10,6 +10,7 @@ import io.neurocache.cluster.server.Fences;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.address.OriginAddress;
+import io.neurocache.edge.model.config.Routes;
 import io.neurocache.edge.model.exchange.BodyAggregator;
 import io.neurocache.edge.model.exchange.Exchange;
 import io.neurocache.neurod.cluster.ClusterConfig;
@@ -31,6 +32,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
@@ -290,23 +292,40 @@ record ConfigApi(
                 file.isEmpty() ? warnings(current, text) : List.of());
     }
 
-    /** Returns a warning for each newly added origin that this node cannot connect to. */
+    /**
+     * Warns of new origins that this node cannot connect to, and of a file that replaces all sites.
+     */
     private List<String> warnings(String current, String text) throws InterruptedException {
-        List<OriginAddress> added = new ArrayList<>(originsIn(text));
-        added.removeAll(originsIn(current));
-        return OriginReachability.check(settings.id(), added);
+        Routes before = routesIn(current);
+        Routes after = routesIn(text);
+        List<OriginAddress> added = new ArrayList<>(originsIn(after));
+        added.removeAll(originsIn(before));
+        List<String> warnings = new ArrayList<>(OriginReachability.check(settings.id(), added));
+        Set<String> hosts = before.sites().hosts();
+        if (!hosts.isEmpty()
+                && !after.sites().hosts().isEmpty()
+                && hosts.stream().allMatch(host -> after.sites().find(host) == null)) {
+            warnings.add(
+                    "this file serves none of the current sites; neuroctl config rollback restores"
+                            + " them, and neuroctl site set changes a site without replacing it");
+        }
+        return warnings;
     }
 
-    private List<OriginAddress> originsIn(String text) {
+    private static List<OriginAddress> originsIn(Routes routes) {
+        return routes.originGroups().stream()
+                .flatMap(group -> group.addresses().stream())
+                .map(OriginAddress::withoutPath)
+                .distinct()
+                .toList();
+    }
+
+    private Routes routesIn(String text) {
         try {
-            return settings.parseClusterOrigins(text).routes().originGroups().stream()
-                    .flatMap(group -> group.addresses().stream())
-                    .map(OriginAddress::withoutPath)
-                    .distinct()
-                    .toList();
+            return settings.parseClusterOrigins(text).routes();
         } catch (ConfigException _) {
             // The current configuration may be unusable, in which case all origins count as new.
-            return List.of();
+            return Routes.NONE;
         }
     }
 

@@ -2,6 +2,7 @@ package io.neurocache.neurod.process;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
@@ -244,6 +245,59 @@ class DocumentationIT {
                     .contains("{ path: \"/my files/**\", redirect: \"https://example.com/ 301\" }");
             assertThat(trial.neuroctl(data, 2, "site", "set", "*", "ttl=1h", "--path", ""))
                     .contains("--path must not be empty");
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void theOnlySiteNeedsNoName() throws Exception {
+        Path data = folder.resolve("unnamed");
+        try (NeurodProcess trial = startWith(data, "127.0.0.1:1")) {
+
+            assertThat(trial.log())
+                    .contains("Unreachable. n1 cannot connect to http://127.0.0.1:1");
+            trial.neuroctl(
+                    data, 0, "site", "set", "origin=127.0.0.1:" + origin.getAddress().getPort());
+            trial.neuroctl(data, 0, "site", "set", "localhost", "ttl=1h");
+            trial.neuroctl(data, 1, "site", "set", "other.example", "ttl=1h");
+            trial.neuroctl(data, 0, "cache", "prefetch", "/");
+            trial.await(
+                    () ->
+                            new String(
+                                            assertDoesNotThrow(
+                                                            () -> trial.get("/admin/explain?url=/"))
+                                                    .body(),
+                                            UTF_8)
+                                    .contains("Served from cache"),
+                    "the prefetch");
+            trial.neuroctl(data, 0, "cache", "stat", "/");
+            trial.neuroctl(data, 0, "cache", "purge", "/");
+            trial.neuroctl(data, 3, "cache", "stat", "/");
+            trial.neuroctl(data, 0, "cache", "get", "/index.html");
+            Path log =
+                    Files.writeString(
+                            folder.resolve("combined.log"),
+                            "::1 - - [now] \"GET /a HTTP/1.1\" 200 1\n");
+            assertThat(
+                            trial.neuroctl(
+                                    data,
+                                    0,
+                                    "cache",
+                                    "warm",
+                                    "--dry-run",
+                                    "--from-log",
+                                    log.toString()))
+                    .containsPattern("http://localhost:\\d+/a");
+
+            Path recipe =
+                    Files.writeString(
+                            folder.resolve("recipe.yaml"),
+                            "listen: []\n"
+                                + "sites: { a.example: 'localhost:1', b.example: 'localhost:1' }");
+            assertThat(trial.neuroctl(data, 0, "config", "apply", "--dry-run", recipe.toString()))
+                    .contains("serves none of the current sites");
+            trial.neuroctl(data, 0, "site", "add", "other.example", "localhost:1");
+            assertThat(trial.neuroctl(data, 1, "site", "set", "ttl=1h")).contains("name the site");
         }
     }
 

@@ -1,6 +1,7 @@
 package io.neurocache.neurod.common.config;
 
 import io.neurocache.base.Check;
+import io.neurocache.edge.http.address.HostMap;
 import io.neurocache.edge.http.glob.Glob;
 import java.util.HashSet;
 import java.util.List;
@@ -100,7 +101,7 @@ public record SiteEditor(String text) {
      */
     public SiteEditor remove(String host) {
         NodeTuple site = site(host);
-        if (scalars(site.getKeyNode()).size() > 1) {
+        if (!host.isEmpty() && scalars(site.getKeyNode()).size() > 1) {
             throw new IllegalArgumentException("no site has " + host + " as its only host");
         }
         CollectionNode<?> sites = (CollectionNode<?>) value(root(), SITES).orElseThrow();
@@ -202,11 +203,28 @@ public record SiteEditor(String text) {
                                             new NodeTuple(value(site, "hosts").orElse(site), site));
                     case null, default -> Stream.empty();
                 };
-        return all.filter(site ->
+        List<NodeTuple> candidates = all.toList();
+        if (candidates.size() == 1 && standsFor(host, candidates.getFirst())) {
+            return candidates.getFirst();
+        }
+        Check.argument(
+                !host.isEmpty(),
+                "name the site, unless there is exactly one; neuroctl site list shows their names");
+        return candidates.stream()
+                .filter(site ->
                         scalars(site.getKeyNode()).stream().anyMatch(host::equalsIgnoreCase))
                 .findFirst()
                 .orElseThrow(() ->
                         new IllegalArgumentException("no site is configured for the host " + host));
+    }
+
+    /**
+     * The only site needs no name. If it is the default site, its operator knows it as localhost.
+     */
+    private static boolean standsFor(String host, NodeTuple onlySite) {
+        return host.isEmpty()
+                || (host.matches("(localhost|127\\.0\\.0\\.1)(:\\d+)?")
+                        && scalars(onlySite.getKeyNode()).contains(HostMap.ANY));
     }
 
     /** Turns {@code HOST: URL} into a mapping with the key {@code origin}. */
