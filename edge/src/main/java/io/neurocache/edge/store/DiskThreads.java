@@ -2,6 +2,7 @@ package io.neurocache.edge.store;
 
 import io.netty.channel.EventLoop;
 import io.neurocache.edge.model.environment.EdgeEnvironment;
+import io.neurocache.edge.model.environment.PatientTimeout;
 import io.neurocache.edge.model.environment.Worker;
 import io.neurocache.edge.model.insight.EdgeCounters;
 import io.neurocache.slab.Slab;
@@ -17,7 +18,6 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
-import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
@@ -190,10 +190,10 @@ final class DiskThreads implements AutoCloseable {
                         counters.diskWritesLate.increment();
                         late.run();
                     };
-            Future<?> timer = loop.schedule(expire, timeout.toNanos(), TimeUnit.NANOSECONDS);
+            var timer = new PatientTimeout(loop, timeout.toNanos(), expire);
             Runnable finish =
                     () -> {
-                        if (!timer.cancel(false)) {
+                        if (!timer.cancel()) {
                             lateTasks.decrementAndGet();
                         }
                         done.run();

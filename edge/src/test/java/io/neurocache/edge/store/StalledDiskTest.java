@@ -74,6 +74,16 @@ class StalledDiskTest {
     }
 
     @Test
+    void aPauseOfTheWholeNodeIsNotTakenForAStall() throws IOException {
+        stall();
+        Call miss = rig.begin("/cache/a");
+        rig.suspend(ResponseStore.WRITE_TIMEOUT.multipliedBy(10));
+        resume();
+        assertEquals(miss.get().body(), rig.get("/cache/a").body());
+        assertEquals(0, rig.edge().counters().diskWritesLate.sum());
+    }
+
+    @Test
     void onlyEarlyMissesWaitAndCachingResumesAfterAStall() throws IOException {
         rig.get("/cache/hot");
         stall();

@@ -379,6 +379,11 @@ public final class VirtualEdge implements AutoCloseable {
         settle();
     }
 
+    /** Advances virtual time in one step, as if the process had been suspended. */
+    public void suspend(Duration duration) {
+        time.suspend(duration);
+    }
+
     /** Advances virtual time. */
     public void pass(Duration duration) {
         time.pass(duration);

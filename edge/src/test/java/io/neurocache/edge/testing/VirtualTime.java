@@ -110,6 +110,13 @@ final class VirtualTime {
         }
     }
 
+    /** Lets time pass while nothing runs, so that timers fire late. */
+    void suspend(Duration duration) {
+        settle();
+        owner.advanceTimeBy(duration.toNanos(), TimeUnit.NANOSECONDS);
+        settle();
+    }
+
     private long nanoTime() {
         return loop().ticker().nanoTime();
     }

@@ -51,6 +51,7 @@ import io.neurocache.edge.http.rules.Storability;
 import io.neurocache.edge.http.rules.Storability.Reason;
 import io.neurocache.edge.model.coherence.Cluster;
 import io.neurocache.edge.model.config.OriginGroup;
+import io.neurocache.edge.model.environment.PatientTimeout;
 import io.neurocache.edge.model.environment.SteadyClock;
 import io.neurocache.edge.model.exchange.Outcome;
 import io.neurocache.edge.store.BodyReader;
@@ -63,8 +64,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.Future;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -193,9 +192,9 @@ final class Fill implements OriginListener {
     /** Whether a response has arrived that counts as cacheable. */
     private boolean isCacheable;
 
-    private @Nullable Future<?> deadline;
-    private @Nullable Future<?> briefWaitTimer;
-    private @Nullable Future<?> slowValidationTimer;
+    private @Nullable PatientTimeout deadline;
+    private @Nullable PatientTimeout briefWaitTimer;
+    private @Nullable PatientTimeout slowValidationTimer;
 
     /**
      * Creates a fill. Call {@link #start} to send the request.
@@ -372,8 +371,8 @@ final class Fill implements OriginListener {
                 && upstreams.origins().isFailing(origins);
     }
 
-    private Future<?> schedule(Runnable action, Duration delay) {
-        return loop.schedule(action, delay.toNanos(), TimeUnit.NANOSECONDS);
+    private PatientTimeout schedule(Runnable action, Duration delay) {
+        return new PatientTimeout(loop, delay.toNanos(), action);
     }
 
     /**
@@ -1059,7 +1058,7 @@ final class Fill implements OriginListener {
 
     private void stopFetching(FillState from) {
         if (deadline != null) {
-            deadline.cancel(false);
+            deadline.cancel();
         }
         if (from instanceof Calling calling) {
             calling.call().cancel();
@@ -1090,10 +1089,10 @@ final class Fill implements OriginListener {
         charge.close();
         announce(new Ended(closed.outcome(), closed.bodyBytes(), isCacheable));
         if (briefWaitTimer != null) {
-            briefWaitTimer.cancel(false);
+            briefWaitTimer.cancel();
         }
         if (slowValidationTimer != null) {
-            slowValidationTimer.cancel(false);
+            slowValidationTimer.cancel();
         }
         stopFetching(last);
         try {

@@ -18,6 +18,7 @@ import io.neurocache.edge.http.rules.CacheKey;
 import io.neurocache.edge.model.config.OriginGroup;
 import io.neurocache.edge.model.config.Route;
 import io.neurocache.edge.model.config.Routes;
+import io.neurocache.edge.model.environment.PatientTimeout;
 import io.neurocache.edge.model.exchange.Visitor;
 import io.neurocache.edge.model.insight.OriginSample;
 import java.io.ByteArrayOutputStream;
@@ -26,7 +27,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -122,10 +122,10 @@ public final class OriginProbe implements OriginListener {
 
     private void await(EventLoop loop, OriginCall call) {
         Runnable giveUp = () -> result.complete(Optional.empty());
-        Future<?> timeout = loop.schedule(giveUp, TIMEOUT_SECONDS, TimeUnit.SECONDS);
+        var timeout = new PatientTimeout(loop, TimeUnit.SECONDS.toNanos(TIMEOUT_SECONDS), giveUp);
         Runnable stop =
                 () -> {
-                    timeout.cancel(false);
+                    timeout.cancel();
                     call.cancel();
                 };
         // Cancel in a later task, so that a call that is just ending can keep its connection.

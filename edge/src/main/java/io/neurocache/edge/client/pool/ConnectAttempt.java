@@ -2,10 +2,10 @@ package io.neurocache.edge.client.pool;
 
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
-import io.netty.util.concurrent.Future;
 import io.neurocache.edge.client.OriginFailure;
 import io.neurocache.edge.client.OriginFailure.Kind;
 import io.neurocache.edge.http.address.HostPort;
+import io.neurocache.edge.model.environment.PatientTimeout;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;
@@ -38,7 +38,7 @@ abstract class ConnectAttempt {
     private List<InetAddress> candidates = List.of();
     private int tried;
     private boolean over;
-    private @Nullable Future<?> timer;
+    private @Nullable PatientTimeout timer;
     private @Nullable Channel socket;
 
     ConnectAttempt(
@@ -57,7 +57,8 @@ abstract class ConnectAttempt {
     /**
      * Opens a socket to one IP address.
      *
-     * @param shareNanos the portion of the remaining time that is allotted to this address
+     * @param shareNanos the portion of the remaining time that is allotted to this address, or 0
+     *     for the last address, which only the deadline of the whole attempt limits
      */
     abstract ChannelFuture open(InetSocketAddress target, long shareNanos);
 
@@ -71,11 +72,8 @@ abstract class ConnectAttempt {
         if (!over) {
             String late = "could not connect within " + timeoutNanos / 1_000_000 + " ms";
             timer =
-                    context.loop()
-                            .schedule(
-                                    () -> fail(Kind.UNREACHABLE, late),
-                                    timeoutNanos,
-                                    TimeUnit.NANOSECONDS);
+                    new PatientTimeout(
+                            context.loop(), timeoutNanos, () -> fail(Kind.UNREACHABLE, late));
             // Handle the result in a separate task. A failure starts the next waiting call, so a
             // cached DNS failure would otherwise recurse once for every call in the queue.
             resolve(result -> context.loop().execute(() -> resolved(result)));
@@ -109,7 +107,8 @@ abstract class ConnectAttempt {
             return;
         }
         long leftNanos = Math.max(0, deadlineNanos - context.nanoTime());
-        long shareNanos = Math.max(MIN_SHARE_NANOS, leftNanos / (candidates.size() - tried));
+        int untried = candidates.size() - tried;
+        long shareNanos = untried == 1 ? 0 : Math.max(MIN_SHARE_NANOS, leftNanos / untried);
         InetAddress target = candidates.get(tried++);
         ChannelFuture opening = open(new InetSocketAddress(target, address.port()), shareNanos);
         if (opening.cause() != null) {
@@ -153,7 +152,7 @@ abstract class ConnectAttempt {
     void finish() {
         over = true;
         if (timer != null) {
-            timer.cancel(false);
+            timer.cancel();
         }
     }
 

@@ -21,12 +21,11 @@ import io.neurocache.edge.http.address.OriginAddress;
 import io.neurocache.edge.model.config.OriginGroup;
 import io.neurocache.edge.model.config.S3Access;
 import io.neurocache.edge.model.config.TlsSettings;
+import io.neurocache.edge.model.environment.PatientTimeout;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Future;
 import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
@@ -59,7 +58,7 @@ public final class OriginPool implements OriginClient, AutoCloseable {
     private volatile List<OriginGroup> configured = List.of();
 
     // Guarded by this. The timer runs only while there are origins to maintain.
-    private @Nullable Future<?> timer;
+    private @Nullable PatientTimeout timer;
     private boolean isClosed;
 
     /**
@@ -97,9 +96,8 @@ public final class OriginPool implements OriginClient, AutoCloseable {
 
     private synchronized void startSweeps() {
         if (timer == null && !isClosed) {
-            timer =
-                    sweepLoop.scheduleWithFixedDelay(
-                            this::sweep, sweepNanos, sweepNanos, TimeUnit.NANOSECONDS);
+            // Right after a pause of this node, every server with a request would look silent.
+            timer = new PatientTimeout(sweepLoop, sweepNanos, this::sweep);
         }
     }
 
@@ -113,6 +111,12 @@ public final class OriginPool implements OriginClient, AutoCloseable {
             }
         }
         origins.sweep(configured, origin -> maintain(sweepLoop, origin));
+        scheduleNextSweep();
+    }
+
+    private synchronized void scheduleNextSweep() {
+        timer = null;
+        startSweeps();
         stopUnneededSweeps();
     }
 
@@ -122,7 +126,7 @@ public final class OriginPool implements OriginClient, AutoCloseable {
 
     private synchronized void stopUnneededSweeps() {
         if (timer != null && (isClosed || (origins.isEmpty() && !hasHealthPaths()))) {
-            timer.cancel(false);
+            timer.cancel();
             timer = null;
         }
     }

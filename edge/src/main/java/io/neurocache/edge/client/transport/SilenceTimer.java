@@ -1,8 +1,7 @@
 package io.neurocache.edge.client.transport;
 
 import io.netty.channel.EventLoop;
-import java.util.concurrent.Future;
-import java.util.concurrent.TimeUnit;
+import io.neurocache.edge.model.environment.PatientTimeout;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -22,7 +21,7 @@ public final class SilenceTimer {
     private long progressNanos;
     private boolean isRunning;
     private long dueNanos;
-    private @Nullable Future<?> timer;
+    private @Nullable PatientTimeout timer;
 
     /**
      * Creates a timer that is initially stopped.
@@ -64,7 +63,7 @@ public final class SilenceTimer {
 
     private void cancel() {
         if (timer != null) {
-            timer.cancel(false);
+            timer.cancel();
             timer = null;
         }
     }
@@ -72,7 +71,7 @@ public final class SilenceTimer {
     private void schedule(long nanos) {
         cancel();
         dueNanos = loop.ticker().nanoTime() + nanos;
-        timer = loop.schedule(this::check, nanos, TimeUnit.NANOSECONDS);
+        timer = new PatientTimeout(loop, nanos, this::check);
     }
 
     private void check() {
