@@ -2,13 +2,12 @@ package io.neurocache.edge;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import io.neurocache.base.AtomicFiles;
 import io.neurocache.edge.http.rules.CacheKey;
 import io.neurocache.edge.http.rules.VariantName;
 import io.neurocache.edge.model.coherence.Purge;
 import io.neurocache.edge.model.config.KeyRule;
 import io.neurocache.edge.model.config.Routes;
-import java.io.IOException;
+import io.neurocache.edge.model.environment.StateFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -48,7 +47,7 @@ final class KeyRuleFile {
      */
     private static final String PORTS = "ports: ";
 
-    private final Path file;
+    private final StateFile file;
 
     /** The serialized rules, ordered from least to most recently used. */
     private final SequencedSet<String> lines = new LinkedHashSet<>();
@@ -65,15 +64,9 @@ final class KeyRuleFile {
      */
     private volatile Routes routes;
 
-    KeyRuleFile(Path file) {
-        this.file = file;
-        try {
-            if (Files.exists(file)) {
-                Files.readAllLines(file, ISO_8859_1).forEach(this::read);
-            }
-        } catch (IOException | IllegalArgumentException e) {
-            LOG.warn("cannot read {}: {}; {}", file, e.getMessage(), ADVICE);
-        }
+    KeyRuleFile(Path path) {
+        file = new StateFile(path, ADVICE);
+        file.read(saved -> Files.readAllLines(saved, ISO_8859_1).forEach(this::read));
         routes = Routes.NONE.withFormer(lines.stream().map(KeyRule::parse).toList());
     }
 
@@ -201,11 +194,6 @@ final class KeyRuleFile {
                             .map(String::valueOf)
                             .collect(Collectors.joining(" ", PORTS, "")));
         }
-        try {
-            AtomicFiles.writePublic(file, String.join("\n", all).getBytes(ISO_8859_1));
-        } catch (IOException e) {
-            // Only log the failure, because a full disk must not prevent the node from serving.
-            LOG.warn("cannot write {}: {}; {}", file, e.getMessage(), ADVICE);
-        }
+        file.write(() -> String.join("\n", all).getBytes(ISO_8859_1));
     }
 }

@@ -2,14 +2,13 @@ package io.neurocache.edge.cache.fill;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.neurocache.base.AtomicFiles;
 import io.neurocache.base.LruTable;
 import io.neurocache.base.staleness.ContentKind;
 import io.neurocache.base.staleness.StaleRule;
 import io.neurocache.edge.model.config.Route;
+import io.neurocache.edge.model.environment.StateFile;
 import io.neurocache.edge.model.environment.Worker;
 import io.neurocache.edge.model.insight.RouteChanges;
-import java.io.IOException;
 import java.net.URLDecoder;
 import java.net.URLEncoder;
 import java.nio.file.Files;
@@ -19,8 +18,6 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Holds the {@link StaleRule} of each route, and saves the rules in a file so that they survive a
@@ -28,14 +25,13 @@ import org.slf4j.LoggerFactory;
  * configuration is reloaded. This class is thread-safe.
  */
 public final class StaleRules {
-    private static final Logger LOG = LoggerFactory.getLogger(StaleRules.class);
 
     /** The heap limit, which is enough for 400 busy routes or 4,000 quiet ones. */
     private static final int MAX_BYTES = 12 << 20;
 
     private static final Duration SAVE_DELAY = Duration.ofMinutes(1);
 
-    private final Path file;
+    private final StateFile file;
     private final Worker worker;
     private final AtomicBoolean isUnsaved = new AtomicBoolean();
 
@@ -50,16 +46,10 @@ public final class StaleRules {
      *
      * @param worker the worker that writes the file
      */
-    public StaleRules(Path file, Worker worker) {
-        this.file = file;
+    public StaleRules(Path path, Worker worker) {
+        this.file = new StateFile(path, "the node may have to relearn how often pages change");
         this.worker = worker;
-        try {
-            if (Files.exists(file)) {
-                Files.readAllLines(file).forEach(this::read);
-            }
-        } catch (IOException | IllegalArgumentException e) {
-            warn("read", e);
-        }
+        file.read(saved -> Files.readAllLines(saved).forEach(this::read));
     }
 
     private void read(String line) {
@@ -130,18 +120,6 @@ public final class StaleRules {
             String state = Base64.getEncoder().encodeToString(entry.rule.toBytes());
             text.append(String.join(" ", entry.site, route, state)).append('\n');
         }
-        try {
-            AtomicFiles.writePublic(file, text.toString().getBytes(UTF_8));
-        } catch (IOException e) {
-            warn("write", e);
-        }
-    }
-
-    private void warn(String action, Exception e) {
-        LOG.warn(
-                "cannot {} {}: {}; the node may have to relearn how often pages change",
-                action,
-                file,
-                e.getMessage());
+        file.write(() -> text.toString().getBytes(UTF_8));
     }
 }

@@ -238,8 +238,7 @@ public final class BuildWatcher {
         /** The Raft log index that this node had applied when a check last found no change. */
         private long quietIndex = Long.MAX_VALUE;
 
-        /** The ticket for the latest purge, or null once that purge has been committed. */
-        private @Nullable PurgeTicket ticket;
+        private final RetriedPurge pagePurge = new RetriedPurge(this::submit);
 
         /** The build to save once the pages of all other builds have been purged. */
         private @Nullable String unsaved;
@@ -360,33 +359,26 @@ public final class BuildWatcher {
             long[] tags = {NameHashes.tag(application.tag)};
             if (cluster.activePurges().verdict(quietIndex, "", tags)
                     != ActivePurges.Verdict.PURGED) {
-                submit();
+                pagePurge.submit();
             }
             quietIndex = Long.MAX_VALUE;
         }
 
-        private void submit() {
-            ticket =
-                    invalidator.purge(
-                            loop,
-                            name,
-                            new Invalidator.Change(
-                                    Purge.Target.TAGS,
-                                    application.tag,
-                                    Purge.Mode.HARD,
-                                    Invalidator.Cause.EDITOR));
+        private PurgeTicket submit() {
+            return invalidator.purge(
+                    loop,
+                    name,
+                    new Invalidator.Change(
+                            Purge.Target.TAGS,
+                            application.tag,
+                            Purge.Mode.HARD,
+                            Invalidator.Cause.EDITOR));
         }
 
         private void followPurge() {
-            PurgeTicket.State state = ticket == null ? PurgeTicket.State.CONFIRMED : ticket.state();
-            if (state == PurgeTicket.State.FAILED) {
-                submit();
-            } else if (state != PurgeTicket.State.WAITING) {
-                ticket = null;
-                if (unsaved != null) {
-                    save(name, unsaved);
-                    unsaved = null;
-                }
+            if (pagePurge.trySettle() && unsaved != null) {
+                save(name, unsaved);
+                unsaved = null;
             }
         }
     }

@@ -110,9 +110,10 @@ final class ContentWatch {
     private Route route;
     private BuildMarker marker;
 
-    /** The URL of the page that was fetched last. Any thread may set it and its time. */
+    /** The URL of the page that was fetched last. Any thread may write this field. */
     private volatile String page;
 
+    /** When that page was fetched. Any thread may write this field. */
     private volatile long fetchNanos;
 
     private String source;
@@ -131,8 +132,7 @@ final class ContentWatch {
     /** The running poll. The responses to any other poll are ignored. */
     private @Nullable Poll running;
 
-    /** The ticket for the latest expiration, or null once it has been committed. */
-    private @Nullable PurgeTicket ticket;
+    private final RetriedPurge expiration = new RetriedPurge(this::expire);
 
     /**
      * Creates a watch on any thread.
@@ -299,7 +299,7 @@ final class ContentWatch {
     /** Reads the version that the pages will have after a purge that covers them. */
     void expired(Purge.Mode mode, long purgeNanos) {
         followExpiration();
-        if (version != null && ticket == null && extraPolls.tryTake(purgeNanos)) {
+        if (version != null && expiration.trySettle() && extraPolls.tryTake(purgeNanos)) {
             boolean isStrict = mode == Purge.Mode.HARD || mode == Purge.Mode.INVALIDATE;
             Covered covered = isStrict ? Covered.EVERYTHING : Covered.HEADERS;
             new Poll(Set.of(source), covered, purgeNanos).start();
@@ -325,20 +325,16 @@ final class ContentWatch {
         return version.substring(version.indexOf('/') + 1);
     }
 
-    private void expire() {
+    private PurgeTicket expire() {
         var change =
                 new Invalidator.Change(
                         Purge.Target.TAGS, tag, Purge.Mode.INVALIDATE, Invalidator.Cause.EDITOR);
-        ticket = parts.invalidator.purge(loop, tag, change);
+        return parts.invalidator.purge(loop, tag, change);
     }
 
     /** Saves the version once the older pages have been expired, and retries a failed purge. */
     private void followExpiration() {
-        PurgeTicket.State state = ticket == null ? PurgeTicket.State.CONFIRMED : ticket.state();
-        if (state == PurgeTicket.State.FAILED) {
-            expire();
-        } else if (state != PurgeTicket.State.WAITING) {
-            ticket = null;
+        if (expiration.trySettle()) {
             parts.saved.put(source, Objects.requireNonNullElse(version, UNKNOWN));
         }
     }
@@ -378,7 +374,7 @@ final class ContentWatch {
                 later(Poller.CONFIRMATION_DELAY, () -> request(url, found));
             } else if (found != null && found.equals(unconfirmed)) {
                 LOG.info("found a change at {}; expiring the pages of {}", UrlText.of(url), host);
-                expire();
+                expiration.submit();
                 finish(url, found);
                 later(SAVE_DELAY, ContentWatch.this::followExpiration);
             } else if (response.isPresent() && urls.hasNext()) {

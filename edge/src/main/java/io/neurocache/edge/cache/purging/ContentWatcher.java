@@ -92,7 +92,10 @@ public final class ContentWatcher implements AutoCloseable {
         this.parts = new ContentWatch.Parts(context, routes, invalidator, upstreams, worker, saved);
     }
 
-    /** Resumes the polls from before a restart, as far as the current routes ask for them. */
+    /**
+     * Resumes polling the hosts that were polled before a restart, unless their routes have stopped
+     * using polls.
+     */
     public void routesReplaced() {
         if (routes.get().all().stream().anyMatch(each -> each.route().contentMarker() != null)) {
             worker.execute(this::resume);

@@ -1,7 +1,6 @@
 package io.neurocache.edge.cache.purging;
 
-import io.neurocache.base.AtomicFiles;
-import java.io.IOException;
+import io.neurocache.edge.model.environment.StateFile;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -9,8 +8,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A file that records which version of each application the cached pages come from. The cache
@@ -19,24 +16,18 @@ import org.slf4j.LoggerFactory;
  * <p>This class is not thread-safe.
  */
 final class SavedVersions {
-    private static final Logger LOG = LoggerFactory.getLogger(SavedVersions.class);
 
-    private final Path file;
+    private final StateFile file;
     private final Map<String, String> versions = new TreeMap<>();
 
     /** Reads the file, which does not have to exist. */
-    SavedVersions(Path file) {
-        this.file = file;
-        try {
-            if (Files.exists(file)) {
-                Files.readAllLines(file).stream()
+    SavedVersions(Path path) {
+        file = new StateFile(path, "if a site changes while this node is down, purge it manually");
+        file.read(saved ->
+                Files.readAllLines(saved).stream()
                         .map(line -> line.split(" ", 2))
                         .filter(words -> words.length == 2)
-                        .forEach(words -> versions.put(words[1], words[0]));
-            }
-        } catch (IOException e) {
-            warn("read", e);
-        }
+                        .forEach(words -> versions.put(words[1], words[0])));
     }
 
     Set<String> names() {
@@ -63,18 +54,6 @@ final class SavedVersions {
     private void write() {
         StringBuilder text = new StringBuilder();
         versions.forEach((name, version) -> text.append(version + " " + name + "\n"));
-        try {
-            AtomicFiles.writePublic(file, text.toString().getBytes(StandardCharsets.UTF_8));
-        } catch (IOException e) {
-            warn("write", e);
-        }
-    }
-
-    private void warn(String action, IOException e) {
-        LOG.warn(
-                "cannot {} {}: {}; if a site changes while this node is down, purge it manually",
-                action,
-                file,
-                e.getMessage());
+        file.write(() -> text.toString().getBytes(StandardCharsets.UTF_8));
     }
 }
