@@ -224,7 +224,6 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
                         new DirectoryClient(outside.origins(), environment),
                         outside.peers());
         formProblems = new FormProblems(clock::nanoTime);
-        upstreams.wrapOriginCalls(new MarkChecker().around(new FormChecker(formProblems)));
         store.limitCopies(upstreams::isOwnedByPeer);
 
         compressor = new Compressor(context, objects);
@@ -238,6 +237,8 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
         upstreams.exchangeSitePorts(
                 keyRules::knownPortOf, port -> keyRules.addPort(port, inspections));
         staleRules = new StaleRules(Path.of(storage.slab().home() + ".changes"), inspections);
+        Path marksFile = Path.of(storage.slab().home() + ".marks");
+        upstreams.wrapOriginCalls(new MarkChecker(context.clock(), marksFile, inspections).around(new FormChecker(formProblems)));
 
         var stored = new StoredResponses(store, objects.variants());
         auditor = new Auditor(context, stored, upstreams, inspections);

@@ -64,6 +64,7 @@ final class SlabDisk {
         }
         write(empty(this));
         Files.deleteIfExists(Path.of(file() + ".changes"));
+        Files.deleteIfExists(Path.of(file() + ".marks"));
     }
 
     private static byte[] empty(SlabDisk created) throws IOException {

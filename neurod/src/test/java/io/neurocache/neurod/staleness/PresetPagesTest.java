@@ -347,6 +347,41 @@ class PresetPagesTest {
     }
 
     @Test
+    void aRefreshSurvivesAPauseOfTheNode() throws Exception {
+        start(WORDPRESS);
+        rig.pass(Duration.ofHours(2));
+        latency = Duration.ofSeconds(301);
+        rig.get("/page");
+        rig.suspend(Duration.ofSeconds(300));
+        rig.pass(Duration.ofSeconds(2));
+
+        assertThat(state()).isEqualTo(State.FRESH);
+        assertThat(visit()).isEqualTo("new");
+        rig.pass(Duration.ofMinutes(1));
+    }
+
+    @Test
+    void aFailedRefreshWithoutTheVisitorsCookiesIsNotTakenForAnOutage() throws Exception {
+        headers = LINKED + "\r\nCache-Control: public, max-age=1, stale-while-revalidate=10";
+        start("preset: none");
+        toNode = refusal("dropped");
+        rig.pass(Duration.ofSeconds(2));
+        visit();
+
+        // The next refresh is a visitor's request without its cookie, and outlasts the stale
+        // window.
+        rig.pass(Duration.ofSeconds(6));
+        toVisitors = refusal("503");
+        latency = Duration.ofMillis(2_500);
+        assertThat(visit("Cookie", "_ga=1")).isEqualTo("old");
+        toVisitors = null;
+        latency = Duration.ZERO;
+        rig.pass(Duration.ofSeconds(1));
+
+        assertThat(visit("Cookie", "_ga=2")).isEqualTo("new");
+    }
+
+    @Test
     void aRefreshThatFailsAfterAnOrderAlsoCountsAfterTheSweep() throws Exception {
         start(WORDPRESS);
         rig.holdWorkers("edge-sweep");
@@ -438,10 +473,28 @@ class PresetPagesTest {
     }
 
     @Test
-    void aBanOfAnyLengthLeavesNoCaptchaOnASiteThatHasShownMarks() throws Exception {
+    void aSiteThatRemovesItsMarksIsCachedAgainAfterThreeDays() throws Exception {
+        start(WORDPRESS);
+        headers = HTML;
+        rig.pass(Duration.ofHours(71));
+        rig.visitTwice("/page-2");
+        assertThat(EdgeRig.status(rig.get("/page-2"))).doesNotContain("; hit");
+
+        rig.pass(Duration.ofHours(2));
+        rig.visitTwice("/page-3");
+        assertThat(EdgeRig.status(rig.get("/page-3"))).contains("; hit");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aLongBanLeavesNoCaptchaOnASiteThatHasShownMarks(boolean restarts) throws Exception {
         start(WORDPRESS);
         toNode = CAPTCHA;
         toVisitors = CAPTCHA;
+        if (restarts) {
+            rig.close();
+            open(WORDPRESS);
+        }
         for (int hour = 0; hour < 13; hour++) {
             rig.pass(Duration.ofHours(1));
             rig.visitTwice("/page-" + hour);

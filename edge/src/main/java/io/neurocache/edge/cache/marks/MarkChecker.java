@@ -11,10 +11,25 @@ import io.neurocache.edge.model.config.ApplicationMarks;
 import io.neurocache.edge.model.config.Route;
 import java.util.Objects;
 import java.util.function.BiFunction;
+import io.neurocache.edge.model.config.OriginGroup;
+import io.neurocache.edge.model.environment.SteadyClock;
+import java.nio.file.Path;
+import java.util.concurrent.Executor;
+import java.util.function.Function;
 
 /** Wraps each call that may get a page with marks in a {@link MarkCheckingCall}. */
 public final class MarkChecker implements CallWrapper {
-    private final PageMarks seen = new PageMarks();
+    private final PageMarks seen;
+
+    /**
+     * Creates a checker. This constructor blocks on disk I/O.
+     *
+     * @param file the file that lists the sites with marks, which does not have to exist
+     * @param writer writes that file, and must run one task at a time
+     */
+    public MarkChecker(SteadyClock clock, Path file, Executor writer) {
+        this.seen = new PageMarks(clock, file, writer);
+    }
 
     @Override
     public OriginCall start(
