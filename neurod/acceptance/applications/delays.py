@@ -242,6 +242,10 @@ class GhostChanges(Changes):
         due = int(self.now()) + 3 * MINUTE
         post = {"title": "Right on time", "status": "scheduled", "published_at": f"{_utc(due):%FT%T}.000Z"}
         self.site.call(self.editor, "POST", "posts/", posts=[post])
+        # Ghost's call to itself times out after five seconds and is not repeated, so the clock must not skip during it.
+        # These requests also wake Ghost, which would otherwise not notice that the post is due.
+        self.skip(due - self.now())
+        eventually(lambda: self.editor.get("/").expect(post["title"]))
         # Ghost starts the call that publishes the post slightly early.
         return self.time_until("/", lambda response: post["title"] in response.text, due - 1)
 
