@@ -71,13 +71,13 @@ test("the budget of an origin is used by all nodes together", () => {
     ]);
 });
 
-test("nodes add up their renders, but not the pages that they have in common", () => {
+test("nodes add up their warm pages and their renders", () => {
     const node = (pages: number, warm: number) => ({
         predict: { pages, pages_warm: warm, page_prefetches: 10, page_renders_plain: 30 },
     });
     expect(warmPagesOf([node(40, 39), null, node(50, 30)])).toMatchObject({
-        known: 50,
-        warm: 30,
+        known: 90,
+        warm: 69,
         prefetches: 20,
         plainRenders: 60,
     });

@@ -55,19 +55,14 @@ export interface WarmPages {
     plainRenders: number;
 }
 
-/**
- * Adds up the nodes' figures on warm pages, or returns null if no node knows such a page. The nodes
- * mostly hold the same pages, so the numbers of pages are those of the node that knows the most.
- */
+/** Adds up the nodes' figures on warm pages, or returns null if no node knows such a page. */
 export function warmPagesOf(all: readonly (Metrics | null)[]): WarmPages | null {
-    const knownTo = (node: Metrics | null) => total([node], "predict.pages") ?? 0;
-    const known = Math.max(0, ...all.map(knownTo));
+    const known = total(all, "predict.pages") ?? 0;
     if (known === 0) return null;
     const sum = (name: string) => total(all, `predict.page_${name}`) ?? 0;
     return {
         known,
-        warm:
-            total([all.find((node) => knownTo(node) === known) ?? null], "predict.pages_warm") ?? 0,
+        warm: total(all, "predict.pages_warm") ?? 0,
         waitsAvoided: sum("waits_avoided"),
         prefetches: sum("prefetches"),
         renders: sum("renders"),

@@ -190,6 +190,14 @@ class ShieldIT {
     }
 
     @Test
+    void onlyTheShieldFetchesFromTheOriginAndSoKeepsPagesWarm() throws IOException {
+        start();
+        assertThat(rigs)
+                .map(rig -> rig.edge().refresher().fetchesFromOrigin("http://a/p"))
+                .containsExactly(false, false, true);
+    }
+
+    @Test
     void aRecognizedLifetimeAppliesOnlyToPublicPagesOnEveryEdge() throws IOException {
         start();
         type = "text/html";

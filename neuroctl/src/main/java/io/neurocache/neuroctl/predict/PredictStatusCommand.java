@@ -63,10 +63,7 @@ public final class PredictStatusCommand implements Action {
         }
     }
 
-    /**
-     * The pages that are kept warm, and the renders that this costs. The nodes of a cluster mostly
-     * hold the same pages, so their numbers are those of the node that knows the most.
-     */
+    /** The pages that are kept warm, and the renders that this costs. */
     private static final class WarmPages {
         @JsonProperty long known;
         @JsonProperty long warm;
@@ -76,10 +73,8 @@ public final class PredictStatusCommand implements Action {
         @JsonProperty long plainRenders;
 
         void add(JsonNode predict) {
-            if (predict.path("pages").asLong() > known) {
-                known = predict.path("pages").asLong();
-                warm = predict.path("pages_warm").asLong();
-            }
+            known += predict.path("pages").asLong();
+            warm += predict.path("pages_warm").asLong();
             waitsAvoided += predict.path("page_waits_avoided").asLong();
             prefetches += predict.path("page_prefetches").asLong();
             renders += predict.path("page_renders").asLong();

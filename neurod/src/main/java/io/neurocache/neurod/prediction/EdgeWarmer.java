@@ -8,7 +8,6 @@ import io.neurocache.edge.http.address.OriginAddress;
 import io.neurocache.edge.http.rules.CacheKey;
 import io.neurocache.edge.model.config.Route;
 import io.neurocache.edge.model.config.RouteKey;
-import io.neurocache.edge.model.exchange.Outcome;
 import io.neurocache.edge.model.insight.CacheRefresher;
 import io.neurocache.neurod.prediction.EventRing.Event;
 import io.neurocache.predict.forecast.Calibration;
@@ -144,6 +143,7 @@ final class EdgeWarmer implements WarmedCache {
                 }
                 served(request, event, now);
             }
+            case SERVED_TO_PEER -> servedToPeer(event, now);
             case FORWARDED ->
                     warmer.forwarded(
                             event.key,
@@ -172,26 +172,40 @@ final class EdgeWarmer implements WarmedCache {
 
     private void served(Request request, Event event, double now) {
         Response response = response(event);
-        Route route = Objects.requireNonNull(event.route);
         if (request.role() == Role.FILE) {
             pages.servedFile(request, now);
         }
-        if (event.isPresetPage && response.lifetimeSeconds() > PageWarmer.PLAIN_SECONDS) {
+        if (mayBeLongLived(request, event, response)) {
             pages.served(request, response, now);
             // The other warmer still learns the page's files, but must not refresh the page.
             response = response.withLifetime(0);
-        } else if (request.role() == Role.PAGE
-                && response.lifetimeSeconds() == 0
-                && route.storePolicy().hasLongLivedPreset()) {
-            // The first response for a page is not stored, so nothing shows yet what it is.
-            pages.served(request, response, now);
         }
         warmer.served(request, response, now);
     }
 
+    private void servedToPeer(Event event, double now) {
+        Request request = request(event);
+        Response response = response(event);
+        if (!event.isHit()) {
+            pages.missed(request, now);
+        }
+        if (mayBeLongLived(request, event, response)) {
+            pages.served(request, response, now);
+        }
+    }
+
+    private static boolean mayBeLongLived(Request request, Event event, Response response) {
+        if (response.lifetimeSeconds() == 0) {
+            // The first response for a page is not stored, so nothing shows yet what it is.
+            return request.role() == Role.PAGE
+                    && Objects.requireNonNull(event.route).storePolicy().hasLongLivedPreset();
+        }
+        return event.isPresetPage && response.lifetimeSeconds() > PageWarmer.PLAIN_SECONDS;
+    }
+
     private void count(Event event) {
         calibration.requested(event.key, event.nanos / NANOS);
-        listener.served(event.key, event.outcome == Outcome.HIT || event.outcome == Outcome.STALE);
+        listener.served(event.key, event.isHit());
     }
 
     private Request request(Event event) {
@@ -202,7 +216,7 @@ final class EdgeWarmer implements WarmedCache {
                 originName(route),
                 Hashes.mix(client ^ salt),
                 role(event),
-                event.userAgent != null && isCrawler(event.userAgent),
+                event.isForCrawler || (event.userAgent != null && isCrawler(event.userAgent)),
                 route.get(RouteKey.PRICE));
     }
 
@@ -285,8 +299,11 @@ final class EdgeWarmer implements WarmedCache {
 
     Optional<Forecast> forecast(String key) {
         double now = requests.nanos() / NANOS;
+        // A page that this node does not refresh may still be kept warm by its owner.
         return Optional.ofNullable(pages.forecast(key, now))
-                .or(() -> Optional.ofNullable(warmer.forecast(key, now)));
+                .or(() ->
+                        Optional.ofNullable(warmer.forecast(key, now))
+                                .filter(each -> each.lifetimeSeconds() > 0 || pages.owns(key)));
     }
 
     PageStats pageStats() {

@@ -45,6 +45,11 @@ final class EventRing {
         SERVED_MISS,
         /** The response has started for a request that did not miss the cache. */
         SERVED,
+        /**
+         * A peer has been sent a page for one of its clients, on a route that keeps pages for
+         * hours.
+         */
+        SERVED_TO_PEER,
         /** The origin has responded to a client's request with a server error. */
         FAILED,
         /** The edge has sent the origin a request other than a prefetch. */
@@ -82,6 +87,9 @@ final class EventRing {
         /** The value of {@code Sec-Fetch-Dest}. */
         @Nullable String destination;
 
+        /** Whether a peer has said that its client is a crawler. */
+        boolean isForCrawler;
+
         boolean hasReferrer;
         Outcome outcome = Outcome.HIT;
         boolean isCacheable;
@@ -97,6 +105,10 @@ final class EventRing {
         boolean isEarly;
 
         volatile long sequence;
+
+        boolean isHit() {
+            return outcome == Outcome.HIT || outcome == Outcome.STALE;
+        }
 
         private Event(long sequence) {
             this.sequence = sequence;

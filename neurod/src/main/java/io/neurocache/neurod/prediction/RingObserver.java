@@ -1,6 +1,7 @@
 package io.neurocache.neurod.prediction;
 
 import io.neurocache.base.Hashes;
+import io.neurocache.edge.client.OwnRequest;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.rules.CacheControl;
@@ -188,10 +189,30 @@ public final class RingObserver implements CacheObserver {
         }
         if (response.isObjectServed()) {
             served(response, route);
-        } else if (response.source() == Outcome.TO_PEER
-                && response.visitor().isPrefetching(response.request())
-                && !neverWaits(response)) {
-            add(Kind.REFRESHED_BY_PEER, response.key());
+        } else if (response.source() == Outcome.TO_PEER && !neverWaits(response)) {
+            if (response.visitor().isPrefetching(response.request())) {
+                add(Kind.REFRESHED_BY_PEER, response.key());
+            } else if (route != null && mayBePresetPage(response, route)) {
+                servedToPeer(response, route);
+            }
+        }
+    }
+
+    private static boolean mayBePresetPage(RequestRecord response, Route route) {
+        return response.status() < 400
+                && (response.isPresetPage()
+                        || (response.isHtml() && route.storePolicy().hasLongLivedPreset()));
+    }
+
+    private void servedToPeer(RequestRecord response, Route route) {
+        Event event = claim(Kind.SERVED_TO_PEER, response.key());
+        if (event != null) {
+            Outcome ofCopy =
+                    response.freshMillis() > response.staleMillis() ? Outcome.HIT : Outcome.STALE;
+            event.outcome = response.upstream().isEmpty() ? ofCopy : Outcome.MISS;
+            describe(event, route, response);
+            event.isForCrawler = OwnRequest.isForCrawler(response.request().fields());
+            publish(event, false);
         }
     }
 
@@ -211,23 +232,14 @@ public final class RingObserver implements CacheObserver {
         if (event == null) {
             return;
         }
-        Outcome outcome = response.source();
-        event.outcome = outcome;
+        event.outcome = response.source();
         boolean isUrgent = !hasMissed && isWatched(event);
-        boolean isHit = outcome == Outcome.HIT || outcome == Outcome.STALE;
         if (route == null
-                || (isHit
+                || (event.isHit()
                         && ((!isUrgent && !isSampled(event, response)) || neverWaits(response)))) {
             event.kind = Kind.COUNTED;
         } else {
-            describe(event, route, response.request().fields(), response.visitor());
-            event.staleMillis = response.staleMillis();
-            event.isPresetPage = response.isPresetPage();
-            event.freshMillis = response.freshMillis();
-            SelectedVariant variant = response.variant();
-            event.variant = variant.id();
-            event.lifetimeMillis = variant.isRefreshable() ? response.lifetimeMillis() : 0;
-            event.waitedNanos = isHit ? 0 : response.firstByteNanos();
+            describe(event, route, response);
         }
         publish(event, isUrgent);
     }
@@ -264,11 +276,23 @@ public final class RingObserver implements CacheObserver {
         return count.get() < max && count.incrementAndGet() <= max;
     }
 
+    private static void describe(Event event, Route route, RequestRecord response) {
+        describe(event, route, response.request().fields(), response.visitor());
+        event.staleMillis = response.staleMillis();
+        event.isPresetPage = response.isPresetPage();
+        event.freshMillis = response.freshMillis();
+        SelectedVariant variant = response.variant();
+        event.variant = variant.id();
+        event.lifetimeMillis = variant.isRefreshable() ? response.lifetimeMillis() : 0;
+        event.waitedNanos = event.isHit() ? 0 : response.firstByteNanos();
+    }
+
     private static void describe(Event event, Route route, Fields fields, Visitor visitor) {
         event.route = route;
         event.client = visitor.address();
         event.userAgent = shortened(fields.first("User-Agent"));
         event.destination = shortened(fields.first("Sec-Fetch-Dest"));
+        event.isForCrawler = false;
         event.hasReferrer = fields.contains("Referer");
     }
 

@@ -22,6 +22,12 @@ final class WarmPages implements PageWarmer.Cache {
     /** The statuses with which an application says that a page has been deleted or moved. */
     private static final Set<Integer> GONE = Set.of(301, 308, 404, 410);
 
+    /**
+     * The prediction thread runs several times a second during a refresh, so a longer gap than this
+     * shows that the node was suspended.
+     */
+    private static final double MAX_GAP_SECONDS = 1;
+
     private final EdgeCore edge;
     private final RingObserver requests;
     private final CacheRefresher refresher;
@@ -31,6 +37,12 @@ final class WarmPages implements PageWarmer.Cache {
 
     /** The warmer's time minus the monotonic time. */
     private final double offset;
+
+    /** When the prediction thread was last seen running. */
+    private double awakeAt;
+
+    /** When the latest gap in the work of the prediction thread ended. */
+    private double resumedAt = Double.NEGATIVE_INFINITY;
 
     WarmPages(
             EdgeCore edge,
@@ -70,6 +82,7 @@ final class WarmPages implements PageWarmer.Cache {
 
     /** Does the work that is due, and returns whether there was any. */
     boolean advance(boolean isEnabled, double now) {
+        noteAwake(now);
         warmer.setEnabled(isEnabled);
         if (warmer.needsSave()) {
             file.save(warmer, PageWarmer.Save.WHILE_RUNNING);
@@ -79,6 +92,13 @@ final class WarmPages implements PageWarmer.Cache {
             warmer.advance(now + offset);
         }
         return isDue;
+    }
+
+    private void noteAwake(double now) {
+        if (now - awakeAt > MAX_GAP_SECONDS) {
+            resumedAt = now;
+        }
+        awakeAt = now;
     }
 
     double nextTimer() {
@@ -111,6 +131,11 @@ final class WarmPages implements PageWarmer.Cache {
     }
 
     @Override
+    public boolean owns(String key) {
+        return refresher.fetchesFromOrigin(key);
+    }
+
+    @Override
     public boolean isReady() {
         return !refresher.isPartitioned() && !prefetches.isNodeBusy();
     }
@@ -124,14 +149,20 @@ final class WarmPages implements PageWarmer.Cache {
     public void fetch(String key, long variant, Reason reason, double chance) {
         prefetches.start(
                 new Prefetches.Prefetch(key, variant, reason, chance),
-                (result, response, now) -> {
-                    if (GONE.contains(result.status())) {
-                        warmer.gone(key, response, now + offset);
-                    } else {
-                        warmer.fetched(key, response, now + offset);
-                    }
-                },
+                (result, response, now) -> fetched(key, result.status(), response, now),
                 requests::wake);
+    }
+
+    private void fetched(String key, int status, Response response, double now) {
+        // A pause of this node must not make the origin look slow.
+        noteAwake(now);
+        Response timed =
+                response.withWait(Math.clamp(now - resumedAt, 0, response.waitedSeconds()));
+        if (GONE.contains(status)) {
+            warmer.gone(key, timed, now + offset);
+        } else {
+            warmer.fetched(key, timed, now + offset);
+        }
     }
 
     @Override

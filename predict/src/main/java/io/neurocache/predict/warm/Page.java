@@ -19,7 +19,7 @@ final class Page {
     /** The estimated heap size of an instance with a full history and its entry in a table. */
     private static final int BYTES = 440;
 
-    /** How long further stale hits are assumed to share the refresh that the first one caused. */
+    /** How long the refresh after a stale hit is assumed to take. */
     private static final double REFRESH_SECONDS = 2;
 
     /** How much a visit counts if its client has not been seen to behave like a browser. */
@@ -72,16 +72,15 @@ final class Page {
     private final boolean hasQuery;
     private boolean isShared;
 
-    /**
-     * Whether the page was requested again after a plain cache would have dropped it. A URL that a
-     * crawler has invented rarely is, so only such pages are ranked by their visits and booked.
-     */
-    private boolean isEstablished;
+    /** The number of requests for which a plain cache would have rendered the page. */
+    private int plainRenders;
 
     /** The real renders that have not been booked yet. */
     private int unbooked;
 
     private double plainExpires = LONG_AGO;
+
+    /** When the latest render for a client ended, or is assumed to end. */
     private double renderedAt = LONG_AGO;
 
     /** When visitors would begin to wait if the page were never prefetched. */
@@ -153,7 +152,20 @@ final class Page {
      * query come after the others, because an application answers any query that a client invents.
      */
     int tier() {
-        return !isEstablished ? 2 : hasQuery ? 1 : 0;
+        return !isEstablished() ? 2 : hasQuery ? 1 : 0;
+    }
+
+    /**
+     * Returns whether the page was requested again after a plain cache would have dropped it. A URL
+     * that a crawler has invented rarely is, so only such pages are ranked by their visits and
+     * booked.
+     */
+    private boolean isEstablished() {
+        return plainRenders > 1;
+    }
+
+    int plainRenders() {
+        return plainRenders;
     }
 
     /**
@@ -161,21 +173,21 @@ final class Page {
      *
      * @return the reason for the refresh that has spared the client a wait, or null if none has
      */
-    @Nullable Reason served(boolean isCrawler, Response response, double now, int nodes) {
-        boolean isFirst = plainExpires == LONG_AGO;
+    @Nullable Reason served(boolean isCrawler, Response response, double now) {
+        boolean isFirst = plainRenders == 0;
         if (response.lifetimeSeconds() == 0 && !isFirst) {
             // A plain cache could not have served this client either.
             return null;
         }
         boolean isRenewed = causesRender(isCrawler, response, now);
         if (isRenewed) {
-            renderedAt = now;
+            renderedAt = isFromOrigin(response.source()) ? now : now + REFRESH_SECONDS;
             unbooked++;
         }
         if (response.lifetimeSeconds() > 0) {
             stored(response, now);
         }
-        book(now, nodes);
+        book(now);
         return compare(response.source(), isRenewed, now);
     }
 
@@ -187,7 +199,7 @@ final class Page {
                     case CACHE, ORIGIN, UNCACHEABLE -> false;
                 };
         if (isStale) {
-            return !isCrawler && now - renderedAt >= REFRESH_SECONDS;
+            return !isCrawler && now >= renderedAt;
         }
         // A request that arrived before the last render ended has shared that render.
         return isFromOrigin(response.source()) && now - response.waitedSeconds() >= renderedAt;
@@ -211,20 +223,14 @@ final class Page {
         }
     }
 
-    private void book(double now, int nodes) {
+    private void book(double now) {
         int plain = 0;
         if (now >= plainExpires) {
-            plain = 1;
-            if (!isEstablished && plainExpires != LONG_AGO) {
-                // The first request is booked now too.
-                isEstablished = true;
-                plain++;
-            }
-            // A plain cache misses at most once in ten minutes for the whole cluster, so each node
-            // may claim only its share of those misses.
-            plainExpires = now + PageWarmer.PLAIN_SECONDS * nodes;
+            // The first request is booked together with the second.
+            plain = ++plainRenders == 2 ? 2 : 1;
+            plainExpires = now + PageWarmer.PLAIN_SECONDS;
         }
-        if (isEstablished) {
+        if (isEstablished()) {
             origin.book(plain, unbooked);
             unbooked = 0;
         }
@@ -257,11 +263,11 @@ final class Page {
         return reason;
     }
 
-    void endFetch(Response response) {
+    void endFetch(Response response, double now) {
         if (response.lifetimeSeconds() > 0) {
             variant = response.variant();
             lifetime = response.lifetimeSeconds();
-            expires = fetchedAt + response.waitedSeconds() + response.freshSeconds();
+            expires = now + response.freshSeconds();
             failures = 0;
         } else if (response.source() != Source.CACHE) {
             failures++;
@@ -277,7 +283,7 @@ final class Page {
         out.writeDouble(coldExpires);
         out.writeDouble(plainExpires);
         out.writeDouble(browserShare);
-        out.writeBoolean(isEstablished);
+        out.writeInt(plainRenders);
         out.writeByte(failures);
         history.write(out);
     }
@@ -293,7 +299,7 @@ final class Page {
         // The page may have been requested between the last save and a crash.
         page.plainExpires = Math.max(in.readDouble(), now + PageWarmer.PLAIN_SECONDS);
         page.browserShare = in.readDouble();
-        page.isEstablished = in.readBoolean();
+        page.plainRenders = in.readInt();
         page.failures = in.readByte();
         page.history.read(in);
         return page;

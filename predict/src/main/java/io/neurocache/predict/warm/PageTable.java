@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The forecaster sees no visits of known crawlers. Many other scripts pretend to be browsers, so
  * a visit has its full weight only if its client also loads one of the site's files. Pages that
- * only crawlers have requested come last, in the order in which they became known.
+ * only crawlers have requested come last, ordered by how often they were requested.
  *
  * <p>Invented URLs cannot displace the site's pages. A URL enters the ranking only once two clients
  * have requested it, ranks last until it is requested on a second occasion, and the lowest ranks
@@ -187,7 +187,10 @@ final class PageTable {
     List<Page> rank(double now) {
         List<Page> order = new ArrayList<>(ranked.values());
         forecast(order, now);
-        order.sort(Comparator.comparingInt(Page::tier).thenComparingDouble(page -> -page.score));
+        order.sort(
+                Comparator.comparingInt(Page::tier)
+                        .thenComparingDouble(page -> -page.score)
+                        .thenComparingInt(page -> -page.plainRenders()));
         return order;
     }
 

@@ -36,8 +36,9 @@ import org.jspecify.annotations.Nullable;
  * <p>There is no threshold to tune. A site that saves much has all its pages refreshed, and a site
  * that is edited all day has only its most popular ones refreshed, or none.
  *
- * <p>The nodes of a cluster do not coordinate. They send their refreshes through the node that
- * fetches the page for all, which contacts the origin only for the first of them.
+ * <p>In a cluster, a page is ranked, booked and refreshed only by the node that fetches it for all.
+ * That node sees the page's renders, but not the hits on other nodes' copies. A plain cache misses
+ * no more often for some of the requests than for all of them, so the savings are never overstated.
  */
 public final class PageWarmer {
     /** The lifetime of a page in the plain cache against which the savings are measured. */
@@ -80,6 +81,9 @@ public final class PageWarmer {
     public interface Cache {
         /** Returns the number of nodes in the cluster, which is at least 1. */
         int nodes();
+
+        /** Returns whether this node fetches a page from the origin, rather than from a peer. */
+        boolean owns(String key);
 
         /** Returns false while the node is too busy to prefetch or has lost its cluster. */
         boolean isReady();
@@ -152,7 +156,8 @@ public final class PageWarmer {
     }
 
     /**
-     * Reports a response that is a long-lived page, or that may turn out to be one.
+     * Reports a response that is a long-lived page, or that may turn out to be one. The client may
+     * be a visitor of this node or of a peer.
      *
      * @param response the response, whose lifetime must be 0 unless it is a stored page that may be
      *     refreshed
@@ -160,14 +165,14 @@ public final class PageWarmer {
     public void served(Request request, Response response, double time) {
         setTime(time);
         Savings origin = origin(request.origin());
-        if (origin == null) {
+        if (origin == null || !cache.owns(request.key())) {
             return;
         }
         Page page = pages.requested(request, origin, now);
         if (page == null) {
             return;
         }
-        Reason helped = page.served(request.isCrawler(), response, now, cache.nodes());
+        Reason helped = page.served(request.isCrawler(), response, now);
         if (helped != null && !request.isCrawler()) {
             origin.avoidedWait();
         }
@@ -203,7 +208,7 @@ public final class PageWarmer {
         double next = nextRanking;
         if (isEnabled) {
             for (Savings origin : origins.values()) {
-                next = Math.min(next, origin.nextStart(cache.nodes()));
+                next = Math.min(next, origin.nextStart());
             }
         }
         return next;
@@ -219,7 +224,7 @@ public final class PageWarmer {
             rank();
         }
         for (Savings origin : origins.values()) {
-            while (isEnabled && origin.nextStart(cache.nodes()) <= now) {
+            while (isEnabled && origin.nextStart() <= now) {
                 start(origin.takeNext());
             }
         }
@@ -229,6 +234,10 @@ public final class PageWarmer {
         origins.values().forEach(Savings::clearRanking);
         List<Page> ranked = pages.rank(now);
         for (Page page : ranked) {
+            if (!cache.owns(page.key)) {
+                // The page stays in the table, because it may return to this node after a restart.
+                continue;
+            }
             State state = cache.state(page.key, page.variant);
             page.observe(state, now);
             page.origin.addToRanking(page, state == State.FRESH, isDue(page, state));
@@ -267,7 +276,7 @@ public final class PageWarmer {
     public void fetched(String key, Response response, double time) {
         setTime(time);
         Page page = refreshing(key).ended(response, Savings.TOLERATED_FAILURES, now);
-        page.endFetch(response);
+        page.endFetch(response, now);
         // A page whose origin has begun to state a short lifetime belongs to the other warmer.
         if (response.source() != Source.CACHE && isShortLived(response.lifetimeSeconds())) {
             pages.remove(page);
@@ -310,7 +319,7 @@ public final class PageWarmer {
     public @Nullable Forecast forecast(String key, double time) {
         setTime(time);
         Page page = pages.find(key);
-        if (page == null) {
+        if (page == null || !cache.owns(key)) {
             return null;
         }
         pages.forecast(List.of(page), now);
@@ -322,7 +331,7 @@ public final class PageWarmer {
         } else if (cache.state(key, page.variant) == State.FORBIDDEN) {
             decision = Decision.FORBIDDEN;
         } else {
-            boolean isAffordable = page.origin.canAfford(page, cache.nodes());
+            boolean isAffordable = page.origin.canAfford(page);
             decision = isAffordable ? Decision.KEPT_WARM : Decision.NO_SAVINGS;
         }
         return new Forecast(page.lifetime, page.chance, decision, List.of());

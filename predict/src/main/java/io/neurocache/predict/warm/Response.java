@@ -31,6 +31,11 @@ public record Response(
         return new Response(source, freshSeconds, seconds, staleSeconds, waitedSeconds, variant);
     }
 
+    /** Returns a copy of this response with a different {@code waitedSeconds}. */
+    public Response withWait(double seconds) {
+        return new Response(source, freshSeconds, lifetimeSeconds, staleSeconds, seconds, variant);
+    }
+
     /** Where a response came from. */
     public enum Source {
         /**

@@ -109,17 +109,14 @@ final class Savings {
         }
     }
 
-    /**
-     * Returns whether the balance covers a page and half of the pages that rank above it. In a
-     * cluster, each node holds its share of that reserve.
-     */
-    boolean canAfford(Page page, int nodes) {
-        return balance >= 1 + page.rank / (2.0 * nodes);
+    /** Returns whether the balance covers a page and half of the pages that rank above it. */
+    boolean canAfford(Page page) {
+        return balance >= 1 + page.rank / 2.0;
     }
 
     /** Returns when the next refresh may start, or infinity if that depends on something else. */
-    double nextStart(int nodes) {
-        if (running != null || due.isEmpty() || !canAfford(due.element(), nodes)) {
+    double nextStart() {
+        if (running != null || due.isEmpty() || !canAfford(due.element())) {
             return Double.POSITIVE_INFINITY;
         }
         double afterVisitors =

@@ -107,6 +107,15 @@ class PageWarmerTest {
     }
 
     @Test
+    void pagesThatOnlyCrawlersKnowAreRankedByTheirRequests() {
+        makeKnown(List.of("/rare", "/linked"));
+        visitAll(List.of("/linked"), CRAWLER);
+        site.edit();
+        site.pass(10);
+        assertThat(prefetched()).containsExactly("/linked", "/rare");
+    }
+
+    @Test
     void theOriginRestsForAsLongAsEachRefreshTook() {
         makeKnown(pages("/", 5));
         site.renderSeconds = 3;
@@ -252,6 +261,33 @@ class PageWarmerTest {
         }
         assertThat(prefetched()).hasSizeGreaterThan(200);
         assertThat(site.renders).isLessThanOrEqualTo(site.plainRenders + Savings.STARTING_CREDIT);
+    }
+
+    @Test
+    void aBurstThatReachesEveryNodeIsCreditedOnce() {
+        site = new SimulatedSite(3, new RateForecaster());
+        for (int round = 0; round < 10; round++) {
+            for (String page : pages("/", 60)) {
+                site.nodes.forEach(node -> node.visit(page, ++lastClient, CRAWLER));
+            }
+            site.pass(HOUR);
+        }
+        site.pass(20 * DAY);
+        assertThat(prefetched()).hasSizeGreaterThan(200);
+        assertThat(site.nodes.stream().mapToLong(node -> node.warmer.stats().plainRenders()).sum())
+                .isEqualTo(site.plainRenders);
+        assertThat(site.renders).isLessThanOrEqualTo(site.plainRenders + Savings.STARTING_CREDIT);
+    }
+
+    @Test
+    void aPeerThatJoinsARefreshIsNotBookedAsAnotherRender() {
+        makeKnown(List.of("/"));
+        site.pass(HOUR);
+        visit("/", PERSON);
+        var request = new Request("/", "origin", 1, Request.Role.PAGE, false, FetchCost.DEFAULT);
+        var joined = new Response(Response.Source.ORIGIN, 10 * HOUR, 10 * HOUR, .2);
+        warmer().served(request, joined, site.now + .5);
+        assertThat(warmer().stats().renders()).isEqualTo(site.renders);
     }
 
     @Test

@@ -102,6 +102,10 @@ final class SimulatedSite {
         return isServable(rendered.getOrDefault(key, LONG_AGO));
     }
 
+    private Node ownerOf(String key) {
+        return nodes.get(Math.floorMod(key.hashCode(), nodes.size()));
+    }
+
     private boolean isServable(double renderedAt) {
         return renderedAt > editedAt && now < renderedAt + LIFETIME;
     }
@@ -135,7 +139,7 @@ final class SimulatedSite {
             }
             var request = request(key, client, Role.PAGE, kind == Client.CRAWLER);
             Response response = serve(key, request);
-            warmer.served(request, response, now);
+
             if (kind == Client.PERSON) {
                 warmer.servedFile(request("/style.css", client, Role.FILE, false), now);
             }
@@ -147,23 +151,43 @@ final class SimulatedSite {
         }
 
         private Response serve(String key, Request request) {
-            double copy = copies.getOrDefault(key, LONG_AGO);
-            Source source = now - copy < HOUR ? Source.CACHE : Source.STALE;
-            if (!isServable(copy)) {
-                warmer.missed(request, now);
-                if (known.add(key)) {
-                    renders++;
-                    return new Response(Source.ORIGIN, 0, 0, 0);
+            Response response = owns(key) ? serveAsOwner(key, request) : serveCopy(key, request);
+            warmer.served(request, response, now);
+            return response;
+        }
+
+        private Response serveAsOwner(String key, Request request) {
+            double copy = rendered.getOrDefault(key, LONG_AGO);
+            if (isServable(copy)) {
+                if (needsRefresh(copy, request)) {
+                    render(key);
                 }
-                source = isWarm(key) ? Source.PEER : Source.ORIGIN;
-                copy = isWarm(key) ? rendered.getOrDefault(key, LONG_AGO) : render(key);
-                copies.put(key, copy);
+                return hit(copy);
             }
-            if (now - copy >= HOUR && !request.isCrawler()) {
-                double shared = rendered.getOrDefault(key, LONG_AGO);
-                copies.put(key, now - shared < HOUR ? shared : render(key));
+            warmer.missed(request, now);
+            if (known.add(key)) {
+                renders++;
+                return new Response(Source.ORIGIN, 0, 0, 0);
             }
-            return response(source, copy, 0);
+            return response(Source.ORIGIN, render(key), 0);
+        }
+
+        private Response serveCopy(String key, Request request) {
+            double copy = copies.getOrDefault(key, LONG_AGO);
+            if (isServable(copy) && !needsRefresh(copy, request)) {
+                return hit(copy);
+            }
+            Response fetched = ownerOf(key).serve(key, request);
+            copies.put(key, rendered.getOrDefault(key, LONG_AGO));
+            return fetched;
+        }
+
+        private boolean needsRefresh(double copy, Request request) {
+            return now - copy >= HOUR && !request.isCrawler();
+        }
+
+        private Response hit(double copy) {
+            return response(now - copy < HOUR ? Source.CACHE : Source.STALE, copy, 0);
         }
 
         private double nextTimer() {
@@ -176,7 +200,7 @@ final class SimulatedSite {
                 running = null;
                 runningEnd = Double.POSITIVE_INFINITY;
                 double waited = now - ended.time;
-                double copy = copies.getOrDefault(ended.key, LONG_AGO);
+                double copy = rendered.getOrDefault(ended.key, LONG_AGO);
                 warmer.fetched(
                         ended.key,
                         runningSource == Source.ORIGIN && isRefusingPrefetches
@@ -222,13 +246,18 @@ final class SimulatedSite {
         }
 
         @Override
+        public boolean owns(String key) {
+            return equals(ownerOf(key));
+        }
+
+        @Override
         public boolean isReady() {
             return isReady;
         }
 
         @Override
         public State state(String key, long variant) {
-            Double copy = copies.get(key);
+            Double copy = rendered.get(key);
             return copy == null ? State.ABSENT : isServable(copy) ? State.FRESH : State.STALE;
         }
 
@@ -239,12 +268,8 @@ final class SimulatedSite {
             }
             running = new Prefetch(key, now);
             runningEnd = now;
-            double shared = rendered.getOrDefault(key, LONG_AGO);
-            if (isYoung(copies.getOrDefault(key, LONG_AGO))) {
+            if (isYoung(rendered.getOrDefault(key, LONG_AGO))) {
                 runningSource = Source.CACHE;
-            } else if (isYoung(shared)) {
-                runningSource = Source.PEER;
-                copies.put(key, shared);
             } else {
                 runningSource = Source.ORIGIN;
                 runningEnd = now + renderSeconds;
@@ -252,7 +277,7 @@ final class SimulatedSite {
                 if (isRefusingPrefetches) {
                     renders++;
                 } else {
-                    copies.put(key, render(key));
+                    render(key);
                 }
             }
         }

@@ -13,6 +13,7 @@ import io.neurocache.edge.cache.purging.Invalidator;
 import io.neurocache.edge.cache.request.CacheRequest;
 import io.neurocache.edge.cache.request.Expiry;
 import io.neurocache.edge.cache.request.StoredResponses;
+import io.neurocache.edge.cache.upstream.FetchPath.Hop;
 import io.neurocache.edge.cache.upstream.UpstreamSelector;
 import io.neurocache.edge.client.OwnRequest;
 import io.neurocache.edge.client.Purpose;
@@ -148,6 +149,18 @@ public final class Refresher implements CacheRefresher, FillOutcome.Observer {
     public boolean isPartitioned() {
         // The lease of a lone node lapses only for a moment, after its process was suspended.
         return upstreams.hasPeers() && !cluster.isLeased(cluster.appliedIndex());
+    }
+
+    @Override
+    public boolean fetchesFromOrigin(String key) {
+        CacheRequest request = upstreams.hasPeers() ? named(key, VaryKey.ANY) : null;
+        return request == null
+                || upstreams
+                        .path(
+                                request.client(Visitor.none(request.head().scheme())),
+                                Hop.OWNER,
+                                null)
+                        .hasReached(Hop.PREVIOUS_OWNER);
     }
 
     @Override

@@ -58,6 +58,11 @@ public interface CacheRefresher {
     /** Returns whether the node has lost contact with its peers, and so refreshes nothing. */
     boolean isPartitioned();
 
+    /**
+     * Returns whether this node would fetch an object from its origin, rather than through a peer.
+     */
+    boolean fetchesFromOrigin(String key);
+
     /** Returns the hash that the storage layer uses for a key. */
     long keyHash(String key);
 
