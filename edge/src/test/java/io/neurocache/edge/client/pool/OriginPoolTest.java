@@ -26,7 +26,10 @@ class OriginPoolTest {
             for (int use = 0; use < 2; use++) {
                 var _ = pool.origins.get(OriginRig.group(origin.address()), origin.address());
                 assertThat(time.runScheduledPendingTasks()).isNotEqualTo(NO_TIMER);
-                time.advanceTimeBy(10, TimeUnit.MINUTES);
+                for (int second = 0; second < 600; second++) {
+time.advanceTimeBy(1, TimeUnit.SECONDS);
+time.runPendingTasks();
+}
                 assertThat(time.runScheduledPendingTasks()).isEqualTo(NO_TIMER);
             }
         }

@@ -51,7 +51,7 @@ class SilenceDetectorTest implements SilenceDetector.Target {
 
     @Test
     void doesNotBlameTheServerForAPauseOfThisProcess() {
-        pass(60);
+        pass(60, 1);
         assertThat(events).containsExactly("probe");
     }
 
