@@ -238,7 +238,9 @@ public sealed class EdgeCore implements LocalCache, AutoCloseable permits Edge {
                 keyRules::knownPortOf, port -> keyRules.addPort(port, inspections));
         staleRules = new StaleRules(Path.of(storage.slab().home() + ".changes"), inspections);
         Path marksFile = Path.of(storage.slab().home() + ".marks");
-        upstreams.wrapOriginCalls(new MarkChecker(context.clock(), marksFile, inspections).around(new FormChecker(formProblems)));
+        upstreams.wrapOriginCalls(
+                new MarkChecker(context.clock(), marksFile, inspections)
+                        .around(new FormChecker(formProblems)));
 
         var stored = new StoredResponses(store, objects.variants());
         auditor = new Auditor(context, stored, upstreams, inspections);

@@ -22,8 +22,8 @@ final class Page {
     /** How long the refresh after a stale hit is assumed to take. */
     private static final double REFRESH_SECONDS = 2;
 
-/** How much the expiration times that two hits report for one copy may differ. */
-private static final double SAME_COPY_SECONDS = 1;
+    /** How much the expiration times that two hits report for one copy may differ. */
+    private static final double SAME_COPY_SECONDS = 1;
 
     /** How much a visit counts if its client has not been seen to behave like a browser. */
     private static final double SCRIPT_WEIGHT = .1;
@@ -86,10 +86,12 @@ private static final double SAME_COPY_SECONDS = 1;
     /** When the latest render for a client ended, or is assumed to end. */
     private double renderedAt = LONG_AGO;
 
-    /** When the latest copy that a stale hit has refreshed would have expired, which identifies it. */
-private double refreshedExpires = LONG_AGO;
+    /**
+     * When the latest copy that a stale hit has refreshed would have expired, which identifies it.
+     */
+    private double refreshedExpires = LONG_AGO;
 
-/** When visitors would begin to wait if the page were never prefetched. */
+    /** When visitors would begin to wait if the page were never prefetched. */
     private double coldExpires = LONG_AGO;
 
     /** The reason for the latest refresh, or null if a visitor has had to wait since. */
@@ -185,7 +187,10 @@ private double refreshedExpires = LONG_AGO;
             // A plain cache could not have served this client either.
             return null;
         }
-        boolean isRenewed = isStale(response) ? !isCrawler && startsRefresh(response, now) : wasRendered(response, now);
+        boolean isRenewed =
+                isStale(response)
+                        ? !isCrawler && startsRefresh(response, now)
+                        : wasRendered(response, now);
         if (isRenewed) {
             renderedAt = isFromOrigin(response.source()) ? now : now + REFRESH_SECONDS;
             unbooked++;
@@ -197,21 +202,22 @@ private double refreshedExpires = LONG_AGO;
         return compare(response.source(), isRenewed, now);
     }
 
-    private static boolean isStale(Response response) { return switch (response.source()) {
-                    case STALE -> true;
-                    case PEER -> response.freshSeconds() <= response.staleSeconds();
-                    case CACHE, ORIGIN, UNCACHEABLE -> false;
-                };
-        }
+    private static boolean isStale(Response response) {
+        return switch (response.source()) {
+            case STALE -> true;
+            case PEER -> response.freshSeconds() <= response.staleSeconds();
+            case CACHE, ORIGIN, UNCACHEABLE -> false;
+        };
+    }
 
-/** Records a stale hit, and returns false if it shares the refresh of an earlier one. */
-private boolean startsRefresh(Response stale, double now) {
-double previous = refreshedExpires;
-refreshedExpires = now + stale.freshSeconds();
-return Math.abs(refreshedExpires - previous) > SAME_COPY_SECONDS;
-}
+    /** Records a stale hit, and returns false if it shares the refresh of an earlier one. */
+    private boolean startsRefresh(Response stale, double now) {
+        double previous = refreshedExpires;
+        refreshedExpires = now + stale.freshSeconds();
+        return Math.abs(refreshedExpires - previous) > SAME_COPY_SECONDS;
+    }
 
-private boolean wasRendered(Response response, double now) {
+    private boolean wasRendered(Response response, double now) {
         // A request that arrived before the last render ended has shared that render.
         return isFromOrigin(response.source()) && now - response.waitedSeconds() >= renderedAt;
     }

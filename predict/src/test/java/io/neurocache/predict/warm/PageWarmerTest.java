@@ -287,9 +287,9 @@ class PageWarmerTest {
         var request = new Request("/", "origin", 1, Request.Role.PAGE, false, FetchCost.DEFAULT);
         var joined = new Response(Response.Source.ORIGIN, 10 * HOUR, 10 * HOUR, .2);
         warmer().served(request, joined, site.now + .5);
-// The copy was stored a quarter of an hour before that hour began.
-var stale = new Response(Response.Source.STALE, 8.75 * HOUR - 5, 10 * HOUR, 0);
-warmer().served(request, stale, site.now + 5);
+        // The copy was stored a quarter of an hour before that hour began.
+        var stale = new Response(Response.Source.STALE, 8.75 * HOUR - 5, 10 * HOUR, 0);
+        warmer().served(request, stale, site.now + 5);
         assertThat(warmer().stats().renders()).isEqualTo(site.renders);
     }
 

@@ -9,13 +9,11 @@ import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.rules.StaticFiles;
 import io.neurocache.edge.model.config.ApplicationMarks;
 import io.neurocache.edge.model.config.Route;
-import java.util.Objects;
-import java.util.function.BiFunction;
-import io.neurocache.edge.model.config.OriginGroup;
 import io.neurocache.edge.model.environment.SteadyClock;
 import java.nio.file.Path;
+import java.util.Objects;
 import java.util.concurrent.Executor;
-import java.util.function.Function;
+import java.util.function.BiFunction;
 
 /** Wraps each call that may get a page with marks in a {@link MarkCheckingCall}. */
 public final class MarkChecker implements CallWrapper {

@@ -27,9 +27,9 @@ class OriginPoolTest {
                 var _ = pool.origins.get(OriginRig.group(origin.address()), origin.address());
                 assertThat(time.runScheduledPendingTasks()).isNotEqualTo(NO_TIMER);
                 for (int second = 0; second < 600; second++) {
-time.advanceTimeBy(1, TimeUnit.SECONDS);
-time.runPendingTasks();
-}
+                    time.advanceTimeBy(1, TimeUnit.SECONDS);
+                    time.runPendingTasks();
+                }
                 assertThat(time.runScheduledPendingTasks()).isEqualTo(NO_TIMER);
             }
         }
