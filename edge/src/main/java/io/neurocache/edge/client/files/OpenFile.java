@@ -85,11 +85,13 @@ final class OpenFile implements AutoCloseable {
     }
 
     private static Path resolveRoot(Directory directory) throws IOException {
-        Path root = Path.of(directory.path()).toRealPath();
+        Path named = Path.of(directory.path());
+        Path root = named.toRealPath();
         for (String each : directory.bounds()) {
             Path bound = Path.of(each);
+            // Do not resolve unrelated bounds, because their disks may hang.
             if (root.startsWith(bound)
-                    || (Files.exists(bound) && root.startsWith(bound.toRealPath()))) {
+                    || (named.startsWith(bound) && root.startsWith(bound.toRealPath()))) {
                 return root;
             }
         }

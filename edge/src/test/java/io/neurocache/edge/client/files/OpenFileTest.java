@@ -91,6 +91,7 @@ class OpenFileTest {
 
         Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-r--r--"));
         OpenFile.open(inside, "/a").close();
+        OpenFile.open(new Directory(link, List.of(link)), "/a").close();
         assertThatThrownBy(() -> OpenFile.open(outside, "/a")).hasMessageContaining("--file-dirs");
         Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-r-----"));
         assertThatThrownBy(() -> OpenFile.open(inside, "/a")).hasMessageContaining("all users");
