@@ -5,9 +5,8 @@ import os
 from blog.settings import *
 
 ROOT_URLCONF = "magazine.urls"
-STATIC_ROOT = os.environ["DATA"] + "/static"
 STATICFILES_STORAGE = "django.contrib.staticfiles.storage.ManifestStaticFilesStorage"
 DATABASES = {"default": {
     "ENGINE": "django.db.backends.mysql", "NAME": "site", "HOST": os.environ["DATA"] + "/database.sock"}}
-INSTALLED_APPS += ["django.contrib.staticfiles", "magazine"]
+INSTALLED_APPS += ["magazine"]
 MIDDLEWARE.insert(1, "whitenoise.middleware.WhiteNoiseMiddleware")
