@@ -221,6 +221,18 @@ class GenericPresetTest {
     }
 
     @Test
+    void theGuidesExceptionsApplyBesideThePreset() throws Exception {
+        String routes = "[{ path: /poll, cache: off }, { path: /favicon.ico, respond: 204 }]";
+        rig.edge().activate(site("key-headers: Accept-Language, routes: " + routes));
+        assertVisitorsGetTheirCookie("/poll");
+        assertThat(rig.get("/favicon.ico").headers().allValues("Set-Cookie")).isEmpty();
+
+        rig.visitTwice("/p", "Accept-Language", "en");
+        assertThat(senders).last().isEqualTo("node");
+        assertThat(origin.requests().getLast().field("Accept-Language")).isEqualTo("en");
+    }
+
+    @Test
     void aLoginFormCannotBeIgnored() throws Exception {
         rig.edge().activate(site("ignore-forms: '/**'"));
         answer(200, PAGE, "<form method=post><input type=password>");
