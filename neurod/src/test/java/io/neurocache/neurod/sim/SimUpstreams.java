@@ -17,6 +17,7 @@ import io.neurocache.edge.http.PeerRequestInfo;
 import io.neurocache.edge.http.PeerResponseInfo;
 import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.ResponseHead;
+import io.neurocache.edge.http.rules.StaleIfError;
 import io.neurocache.edge.model.config.OriginGroup;
 import io.neurocache.raft.sim.SimRandom;
 import java.util.Collection;
@@ -240,6 +241,7 @@ final class SimUpstreams implements OriginClient, PeerClient {
         private final String upstream;
         private final RequestHead request;
         private final OriginListener listener;
+        private final long purgeIndex = simulation.lastPurgeIndex();
         private Runnable whenCanceled = () -> {};
         private Runnable afterHead = () -> {};
         private boolean hasHead;
@@ -257,7 +259,12 @@ final class SimUpstreams implements OriginClient, PeerClient {
             hasHead = true;
             long bodyLength = length == null ? -1 : Long.parseLong(length);
             deliver(() -> {
-                if (isOvertakenCopy(head) || isFailureOfPeer(head)) {
+                // A node starts over if it meant to replace an error with a copy that is now
+                // purged.
+                boolean isOvertakenError =
+                        StaleIfError.isOutage(head.status())
+                                && purgeIndex < simulation.lastPurgeIndex();
+                if (isOvertakenCopy(head) || isOvertakenError || isFailureOfPeer(head)) {
                     simulation.allowRetry(request);
                 }
                 listener.head(head, head.status() == 304 ? 0 : bodyLength);
@@ -285,6 +292,10 @@ final class SimUpstreams implements OriginClient, PeerClient {
             deliver(() -> {
                 isOver = true;
                 simulation.allowRetry(request);
+                if (hasHead) {
+                    // If the next peer cannot continue the body, the origin is asked as well.
+                    simulation.allowRetry(request);
+                }
                 listener.failed(new OriginFailure(kind, upstream, "simulated"));
             });
         }
