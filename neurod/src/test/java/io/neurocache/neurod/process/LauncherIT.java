@@ -67,7 +67,7 @@ class LauncherIT {
         Files.createFile(root.resolve("lib/neurod.jar"));
         Files.createFile(root.resolve("lib/neuroctl/neuroctl.jar"));
         assertEquals("C.UTF-8\n", run(0, program, Map.of("LC_ALL", "C")));
-        assertEquals("de_DE.UTF-8\n", run(0, program, Map.of("LC_ALL", "de_DE.UTF-8")));
+        assertEquals("C.UTF-8\n", run(0, program, Map.of("LC_ALL", "xx_XX.UTF-8")));
     }
 
     @ParameterizedTest
