@@ -103,6 +103,24 @@ class DirectorySiteTest {
     }
 
     @Test
+    void doubledSlashesAreRedirectedWithinTheSite() throws IOException {
+        assertThat(get("//docs//?a=//")).isEqualTo("301 /docs/?a=//");
+        assertThat(get("//\\example.com")).startsWith("40");
+    }
+
+    @Test
+    void aFileThatIsTooLargeToCacheIsStillCompressed() throws IOException {
+        write("large.js", ";".repeat(LARGE_BYTES));
+        var headers = rig.get("/large.js", "Accept-Encoding", "gzip").headers();
+        assertThat(headers.allValues("Content-Encoding")).containsExactly("gzip");
+        String tag = headers.firstValue("ETag").orElseThrow();
+        assertThat(
+                        rig.get("/large.js", "Accept-Encoding", "gzip", "If-None-Match", tag)
+                                .statusCode())
+                .isEqualTo(304);
+    }
+
+    @Test
     void filesHaveTypesValidatorsRangesAndCompression() throws IOException {
         assertThat(get("/a.css", "Range", "bytes=1-2")).isEqualTo("206 ir");
         assertThat(header("Content-Type", "/a.css")).isEqualTo("text/css; charset=utf-8");

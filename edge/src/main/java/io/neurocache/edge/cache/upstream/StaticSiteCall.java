@@ -98,9 +98,25 @@ final class StaticSiteCall extends ForwardingCall {
         } else if (file.startsWith("/") && UrlPath.of(file).isFile()) {
             send(Step.FILE, request.withTarget(file));
         } else {
-            loop.execute(() -> respond(404, Fields.EMPTY));
+            loop.execute(this::refusePath);
         }
         return this;
+    }
+
+    /** Responds to a path that names no file. Templates often double a slash by mistake. */
+    private void refusePath() {
+        String merged = path.replaceAll("//+", "/");
+        boolean isRepaired =
+                !isBucket
+                        && site.isOn()
+                        && merged.startsWith("/")
+                        && UrlPath.of(StaticSite.withIndex(merged)).isFile();
+        String location = isRepaired ? publicUrl(merged) : null;
+        if (location == null) {
+            respond(404, Fields.EMPTY);
+        } else {
+            respond(301, Fields.of("Location", location));
+        }
     }
 
     @Override
@@ -134,7 +150,12 @@ final class StaticSiteCall extends ForwardingCall {
         if (!site.isOn() || path.endsWith("/") || path.endsWith(".html")) {
             return null;
         }
-        String target = path + "/" + request.target().substring(path.length());
+        return publicUrl(path + "/");
+    }
+
+    /** Returns the URL at which visitors reach another path with this request's query, if any. */
+    private @Nullable String publicUrl(String otherPath) {
+        String target = otherPath + request.target().substring(path.length());
         UrlMap urls = caller.urls();
         return urls == null ? target : urls.publicTarget(target);
     }

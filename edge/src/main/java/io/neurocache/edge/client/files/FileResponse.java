@@ -6,6 +6,7 @@ import io.neurocache.edge.http.RequestHead;
 import io.neurocache.edge.http.ResponseHead;
 import io.neurocache.edge.http.UrlPath;
 import io.neurocache.edge.http.rules.ByteRanges;
+import io.neurocache.edge.http.rules.CompressionRules;
 import io.neurocache.edge.http.rules.Conditional;
 import io.neurocache.edge.http.rules.MediaTypes;
 import io.neurocache.edge.http.rules.SurrogateControl;
@@ -33,6 +34,9 @@ record FileResponse(ResponseHead head, long offset, long length) {
             return bodyless(204, Fields.of("Allow", "GET, HEAD, OPTIONS"));
         }
         var whole = new ResponseHead(200, fields(request, file, site, nowMillis));
+        if (file.size() > MAX_CACHED_BYTES && !request.fields().contains("Range")) {
+            whole = compressible(request, whole, file.size());
+        }
         return switch (Conditional.evaluate(request, whole, Conditional.Role.ORIGIN, nowMillis)) {
             case NOT_MODIFIED -> bodyless(304, Conditional.notModifiedFields(whole.fields()));
             case PRECONDITION_FAILED -> bodyless(412, Fields.of("Content-Length", "0"));
@@ -70,6 +74,14 @@ record FileResponse(ResponseHead head, long offset, long length) {
             fields.add("Content-Security-Policy", "sandbox");
         }
         return fields.build();
+    }
+
+    /** Weakens the entity tag if that lets the node compress a file that it does not store. */
+    private static ResponseHead compressible(RequestHead request, ResponseHead whole, long size) {
+        ResponseHead weak = whole.withFields(CompressionRules.withWeakTag(whole.fields()));
+        return CompressionRules.isCompressibleInPassing(request.fields(), weak, size)
+                ? weak
+                : whole;
     }
 
     /** Several ranges get the whole file, from which the cache can cut them if it is stored. */

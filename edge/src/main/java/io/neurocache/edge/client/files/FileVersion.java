@@ -19,7 +19,7 @@ import java.util.function.Function;
  * @param modified the modification time, which tools such as rsync copy from another file
  * @param changed when the content or the attributes last changed. Programs cannot set this time.
  */
-record FileVersion(long inode, long size, Instant modified, Instant changed, int mode, int links) {
+record FileVersion(long inode, long size, Instant modified, Instant changed, int mode) {
     private static final int TYPE_MASK = 0xf000;
     private static final int REGULAR_FILE = 0x8000;
     private static final int READABLE_BY_OTHERS = 4;
@@ -33,7 +33,7 @@ record FileVersion(long inode, long size, Instant modified, Instant changed, int
         Map<String, Object> all =
                 Files.readAttributes(
                         file,
-                        "unix:ino,size,lastModifiedTime,ctime,mode,nlink",
+                        "unix:ino,size,lastModifiedTime,ctime,mode",
                         LinkOption.NOFOLLOW_LINKS);
         Function<String, Object> value = name -> Objects.requireNonNull(all.get(name));
         return new FileVersion(
@@ -41,8 +41,7 @@ record FileVersion(long inode, long size, Instant modified, Instant changed, int
                 (long) value.apply("size"),
                 ((FileTime) value.apply("lastModifiedTime")).toInstant(),
                 ((FileTime) value.apply("ctime")).toInstant(),
-                (int) value.apply("mode"),
-                (int) value.apply("nlink"));
+                (int) value.apply("mode"));
     }
 
     boolean isRegularFile() {
@@ -54,15 +53,11 @@ record FileVersion(long inode, long size, Instant modified, Instant changed, int
     }
 
     /**
-     * Returns whether the content is unchanged since an earlier version of the same inode. A new
-     * hard link or mode explains a new change time, and deployments often cause both.
+     * Returns whether the content is unchanged since an earlier version of the same inode. The
+     * change time says nothing about that, because deployments routinely run chmod and chown.
      */
     boolean hasContentOf(FileVersion earlier) {
-        return size == earlier.size
-                && modified.equals(earlier.modified)
-                && (changed.equals(earlier.changed)
-                        || links != earlier.links
-                        || mode != earlier.mode);
+        return size == earlier.size && modified.equals(earlier.modified);
     }
 
     /**

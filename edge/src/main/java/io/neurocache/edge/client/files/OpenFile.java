@@ -32,7 +32,7 @@ final class OpenFile implements AutoCloseable {
 
     private final Path path;
     private final FileChannel channel;
-    private FileVersion version;
+    private final FileVersion version;
 
     /** Reports that a file has changed while it was being opened or read. */
     static final class ChangedException extends IOException {
@@ -181,7 +181,6 @@ final class OpenFile implements AutoCloseable {
             if (!current.hasContentOf(version)) {
                 throw new ChangedException(path);
             }
-            version = current;
             return data.retain();
         } finally {
             data.release();

@@ -152,7 +152,8 @@ public final class CompressionRules {
         return ofPassing(withWeakTag(original));
     }
 
-    private static Fields withWeakTag(Fields fields) {
+    /** Returns the same headers with a weak entity tag in place of a strong one. */
+    public static Fields withWeakTag(Fields fields) {
         String tag = fields.first("ETag");
         return tag == null || EntityTags.isWeak(tag)
                 ? fields

@@ -51,21 +51,30 @@ class OpenFileTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"", "new", "longer"})
-    void rewritingIsNoticedEvenIfTheTimeIsPreserved(String text) throws IOException {
+    void rewritingAbortsADownload(String text) throws IOException {
         try (OpenFile file = create()) {
             Path path = Files.writeString(root.resolve("a"), text);
-            // The change time advances only with the next tick of the kernel's clock.
-            do {
-                Files.setLastModifiedTime(path, FileTime.from(file.version().modified()));
-            } while (FileVersion.read(path).changed().equals(file.version().changed()));
-            assertThat(FileVersion.read(path).tag(0)).isNotEqualTo(file.version().tag(0));
+            Files.setLastModifiedTime(path, FileTime.from(file.version().modified().plusMillis(1)));
             assertThatThrownBy(() -> read(file)).isInstanceOf(OpenFile.ChangedException.class);
         }
     }
 
     @Test
+    void aNewChangeTimeChangesTheTagButAbortsNoDownload() throws IOException {
+        try (OpenFile file = create()) {
+            Path path = root.resolve("a");
+            // The change time advances only with the next tick of the kernel's clock.
+            do {
+                Files.setPosixFilePermissions(path, Files.getPosixFilePermissions(path));
+            } while (FileVersion.read(path).changed().equals(file.version().changed()));
+            assertThat(FileVersion.read(path).tag(0)).isNotEqualTo(file.version().tag(0));
+            assertThat(read(file)).isEqualTo("old");
+        }
+    }
+
+    @Test
     void aTagLastsOnlyOnceAnotherWriteWouldChangeTheTimestamps() {
-        var version = new FileVersion(1, 1, Instant.EPOCH, Instant.ofEpochSecond(10), 0, 1);
+        var version = new FileVersion(1, 1, Instant.EPOCH, Instant.ofEpochSecond(10), 0);
         assertThat(version.tag(10_500)).isNotEqualTo(version.tag(11_500));
         assertThat(version.tag(13_000))
                 .isEqualTo(version.tag(14_000))
