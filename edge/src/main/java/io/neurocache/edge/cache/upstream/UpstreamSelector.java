@@ -264,11 +264,7 @@ public final class UpstreamSelector {
         PeerSet edges = peerSet;
         Route route = client.route();
         List<Step> steps = new ArrayList<>();
-        if (first == Hop.ORIGIN
-                || route == null
-                || route.isDirectory()
-                || client.head().authority().isEmpty()
-                || edges.others().isEmpty()) {
+        if (first == Hop.ORIGIN || route == null || !mayComeFromPeer(client, route, edges)) {
             return new FetchPath(steps);
         }
         String key = client.key();
@@ -303,6 +299,12 @@ public final class UpstreamSelector {
                     Hop.SHIELD);
         }
         return new FetchPath(steps);
+    }
+
+    private static boolean mayComeFromPeer(ClientRequest client, Route route, PeerSet edges) {
+        return !route.isDirectory()
+                && !client.head().authority().isEmpty()
+                && !edges.others().isEmpty();
     }
 
     /**
