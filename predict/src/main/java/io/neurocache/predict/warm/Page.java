@@ -194,6 +194,7 @@ final class Page {
         if (isRenewed) {
             renderedAt = isFromOrigin(response.source()) ? now : now + REFRESH_SECONDS;
             unbooked++;
+            origin.count(0, 1);
         }
         if (response.lifetimeSeconds() > 0) {
             stored(response, now);
@@ -246,6 +247,7 @@ final class Page {
             // The first request is booked together with the second.
             plain = ++plainRenders == 2 ? 2 : 1;
             plainExpires = now + PageWarmer.PLAIN_SECONDS;
+            origin.count(1, 0);
         }
         if (isEstablished()) {
             origin.book(plain, unbooked);

@@ -78,13 +78,17 @@ final class Savings {
         this.balance = STARTING_CREDIT / nodes;
     }
 
+    /** Adds renders to the statistics, which include those that are not booked yet. */
+    void count(int plain, int real) {
+        plainRenders += plain;
+        renders += real;
+    }
+
     /**
      * Adds the renders that a plain cache would have caused, and subtracts the real ones. The
      * balance is limited to what two edits can use, so that a busy month does not pay for a burst.
      */
     void book(int plain, int real) {
-        plainRenders += plain;
-        renders += real;
         long limit = Math.max(balance, STARTING_CREDIT + 2L * pages);
         balance = Math.clamp(balance + plain - real, -STARTING_CREDIT, limit);
     }
@@ -167,6 +171,7 @@ final class Savings {
         givingWaySince = now;
         if (response.source() != Source.PEER) {
             prefetches++;
+            count(0, 1);
             book(0, 1);
         }
         if (response.lifetimeSeconds() == 0 || seconds > SLOW_SECONDS) {

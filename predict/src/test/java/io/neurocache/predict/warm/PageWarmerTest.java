@@ -83,6 +83,13 @@ class PageWarmerTest {
     }
 
     @Test
+    void theStatisticsIncludeTheFirstVisitsToAPage() {
+        visitAll(List.of("/", "/", "/"), PERSON);
+        assertThat(warmer().stats().renders()).isEqualTo(2);
+        assertThat(warmer().stats().plainRenders()).isEqualTo(1);
+    }
+
+    @Test
     void oneClientCannotHaveAPageRefreshed() {
         for (int i = 0; i < 5; i++) {
             site.visit("/mine", 7, PERSON);
