@@ -364,19 +364,22 @@ class PresetPagesTest {
     void aFailedRefreshWithoutTheVisitorsCookiesIsNotTakenForAnOutage() throws Exception {
         headers = LINKED + "\r\nCache-Control: public, max-age=1, stale-while-revalidate=10";
         start("preset: none");
-        toNode = refusal("dropped");
+        toNode = refusal("503");
+        content = "old";
         rig.pass(Duration.ofSeconds(2));
         visit();
+        visit();
+        content = "new";
 
         // The next refresh is a visitor's request without its cookie, and outlasts the stale
         // window.
-        rig.pass(Duration.ofSeconds(6));
+        rig.pass(Duration.ofSeconds(8));
         toVisitors = refusal("503");
         latency = Duration.ofMillis(2_500);
         assertThat(visit("Cookie", "_ga=1")).isEqualTo("old");
         toVisitors = null;
         latency = Duration.ZERO;
-        rig.pass(Duration.ofSeconds(1));
+        rig.pass(Duration.ofMillis(1_200));
 
         assertThat(visit("Cookie", "_ga=2")).isEqualTo("new");
     }
