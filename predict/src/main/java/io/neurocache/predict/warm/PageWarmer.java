@@ -126,11 +126,14 @@ public final class PageWarmer {
         now = Math.max(now, time);
     }
 
-    /** Reports that a client's request has missed the cache. Refreshes then give way to it. */
+    /**
+     * Reports that a client's request has missed the cache. Refreshes give way to a request for a
+     * page, but not to one for a file, which does not occupy the application.
+     */
     public void missed(Request request, double time) {
         setTime(time);
         Savings origin = origins.get(request.origin());
-        if (origin != null) {
+        if (origin != null && request.role() == Request.Role.PAGE) {
             origin.giveWay(now);
         }
     }

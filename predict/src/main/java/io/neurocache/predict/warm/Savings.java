@@ -31,6 +31,9 @@ final class Savings {
     /** The longest delay that misses can cause, so that a busy site is still warmed slowly. */
     private static final double MAX_GIVE_WAY_SECONDS = 10;
 
+    /** A render of at most this length holds up no visitor for long, so it needs no rest. */
+    private static final double FAST_SECONDS = 1;
+
     /** A render that takes longer than this shows that the origin is struggling. */
     private static final double SLOW_SECONDS = 10;
 
@@ -167,7 +170,9 @@ final class Savings {
         // half of the time. A single slow render says little, so the faster of the last two counts.
         double seconds = Math.min(response.waitedSeconds(), lastSeconds);
         lastSeconds = response.waitedSeconds();
-        restUntil = Math.max(restUntil, now + Math.min(seconds, SLOW_SECONDS));
+        if (seconds > FAST_SECONDS) {
+            restUntil = Math.max(restUntil, now + Math.min(seconds, SLOW_SECONDS));
+        }
         givingWaySince = now;
         if (response.source() != Source.PEER) {
             prefetches++;

@@ -123,7 +123,7 @@ class PageWarmerTest {
     }
 
     @Test
-    void theOriginRestsForAsLongAsEachRefreshTook() {
+    void aSlowOriginRestsForAsLongAsEachRefreshTook() {
         makeKnown(pages("/", 5));
         site.renderSeconds = 3;
         site.edit();
@@ -131,6 +131,18 @@ class PageWarmerTest {
         double first = site.prefetches.getFirst().time();
         assertThat(site.prefetches.stream().map(each -> each.time() - first))
                 .containsExactly(0.0, 6.0, 12.0, 18.0, 24.0);
+    }
+
+    @Test
+    void fastRefreshesNeitherRestNorGiveWayToRequestsForFiles() {
+        makeKnown(pages("/", 5));
+        site.edit();
+        var file = new Request("/a.png", "origin", 1, Request.Role.FILE, false, FetchCost.DEFAULT);
+        for (int i = 0; i < 8; i++) {
+            warmer().missed(file, site.now);
+            site.pass(.5);
+        }
+        assertThat(prefetched()).hasSize(5);
     }
 
     @Test
