@@ -3,7 +3,7 @@
 
 All caches run at the same time and receive the same requests, each in front of its own stand-in
 for WordPress. They share a clock, which libfaketime moves ahead whenever they
-have nothing to do. A week of a small blog takes about ten minutes.
+have nothing to do. A week of a small blog can take most of an hour on a busy machine.
 
 The results are printed as a Markdown table. They exclude the first quarter of the replay, during
 which the caches fill.
