@@ -69,7 +69,8 @@ final class PageMarks {
 
     /** Returns whether a visitor has got a page without marks, and no recent page has had any. */
     synchronized boolean areAbsent(String site) {
-        return sites.get(site) instanceof Site known && !known.hasMarks;
+        Site known = sites.get(site);
+        return known != null && !known.hasMarks;
     }
 
     /** Learns from a page that a visitor or the node itself has received. */
@@ -84,7 +85,8 @@ final class PageMarks {
     }
 
     private boolean hadMarksWithin(String site, Duration period) {
-        return sites.get(site) instanceof Site known
+        Site known = sites.get(site);
+        return known != null
                 && known.hasMarks
                 && clock.millis() - known.seenMillis < period.toMillis();
     }
