@@ -3,7 +3,6 @@ package io.neurocache.neuroctl.cache;
 import static java.util.stream.Gatherers.windowFixed;
 
 import io.neurocache.cluster.admin.AdminJson;
-import io.neurocache.cluster.admin.AdminReply;
 import io.neurocache.cluster.protocol.Limits;
 import io.neurocache.neuroctl.command.Action;
 import io.neurocache.neuroctl.command.CacheName;
@@ -172,13 +171,13 @@ public sealed interface PrefetchCommand extends Action {
         }
 
         private static CacheName onlySite(Io io) throws IOException {
-            List<AdminReply.Site> sites = io.edge().sites();
-            if (sites.size() != 1) {
+            if (io.edge().sites().size() != 1) {
                 throw CommandException.usage(
                         "the log does not contain host names", "add --site https://example.com");
             }
-            io.info("using " + sites.getFirst().url());
-            return CacheName.of(sites.getFirst().url());
+            String home = new OnlySite(io).url("/");
+            io.info("using " + home);
+            return CacheName.of(home);
         }
 
         /**

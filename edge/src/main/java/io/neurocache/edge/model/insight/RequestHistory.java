@@ -88,10 +88,17 @@ public final class RequestHistory {
     }
 
     void add(String key, Outcome outcome) {
-        if (CacheKey.isPage(key)) {
+        if (CacheKey.isPage(key) && (!isLocal(key) || lastPage.isEmpty() || isLocal(lastPage))) {
             lastPage = key;
         }
         update(key, entry -> entry.add(outcome, 1));
+    }
+
+    private static boolean isLocal(String page) {
+        int host = CacheKey.schemeLength(page) + "//".length();
+        return page.startsWith("localhost", host)
+                || page.startsWith("127.", host)
+                || page.startsWith("[::1]", host);
     }
 
     /**
@@ -100,7 +107,7 @@ public final class RequestHistory {
      */
     public void addHits(String key, int count) {
         // After a restart with a warm cache, every request may be a hit.
-        if (lastPage.isEmpty() && CacheKey.isPage(key)) {
+        if (CacheKey.isPage(key) && (lastPage.isEmpty() || (isLocal(lastPage) && !isLocal(key)))) {
             lastPage = key;
         }
         update(
@@ -156,7 +163,8 @@ public final class RequestHistory {
 
     /**
      * Returns the most recently requested URL that was not a cache hit. If there is no such URL,
-     * returns the first URL whose hits were recorded, or an empty string.
+     * returns the first URL whose hits were recorded, or an empty string. A URL on this machine,
+     * such as that of a health check, never displaces a public one.
      */
     public String lastPage() {
         return lastPage;

@@ -62,6 +62,14 @@ class RequestHistoryTest {
     }
 
     @Test
+    void aLocalRequestDoesNotHideThePublicHost() {
+        history.add("http://127.0.0.1:8088/", Outcome.MISS);
+        history.addHits(PAGE, 1);
+        history.add("http://localhost:8088/health", Outcome.MISS);
+        assertEquals(PAGE, history.lastPage());
+    }
+
+    @Test
     void countsAStaleHitOnce() {
         history.addStaleHit(PAGE);
         history.addStaleHit(PAGE);
