@@ -24,6 +24,9 @@ import org.jspecify.annotations.Nullable;
 final class PrivacyRules {
     private static final String OUTSIDE_ADDRESS = "192.88.99.1";
 
+    /** Eight requests may seek the right version, and a minute of refusals takes a dozen. */
+    private static final int MAX_REMAINDER_REQUESTS = 20;
+
     /** Matches the addresses, browsers and referrers of the {@link SiteVisitors}. */
     private static final Pattern TRACE_OF_VISITOR = Pattern.compile("198\\.51\\.100\\.|visitor");
 
@@ -106,8 +109,8 @@ final class PrivacyRules {
             // A film with a lifetime takes one request for each slice, and another one if a slice
             // fails.
             boolean isSliced = page.isFilm() && onceGivenLifetime.contains(page.number());
-            boolean isExempt = isSliced || asksForRemainder(request);
-            if (!isExempt && arrivals.merge(visit, 1, Integer::sum) > 1) {
+            int allowed = asksForRemainder(request) ? MAX_REMAINDER_REQUESTS : 1;
+            if (!isSliced && arrivals.merge(visit, 1, Integer::sum) > allowed) {
                 world.violated("NoRepeatedRequest", request + " arrives again for " + page);
             }
         }
