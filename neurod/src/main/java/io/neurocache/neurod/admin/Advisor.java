@@ -46,6 +46,11 @@ record Advisor(@Nullable Site site, boolean isOnlySite, boolean isForPages) {
     /** The header to suggest for a response that needs a lifetime. */
     static final String LIFETIME = "CDN-Cache-Control: max-age=60";
 
+    /** What to do about a page that passes through because of a form. */
+    static final String FOR_FORMS =
+            "This keeps the form working. If it works without a session, add its action to the"
+                    + " site's ignore-forms setting.";
+
     /** Stands for all the obstacles that the generic preset removes. */
     private static final Obstacle NEEDS_PRESET = new Obstacle(Kind.NO_LIFETIME, "");
 
@@ -219,6 +224,7 @@ record Advisor(@Nullable Site site, boolean isOnlySite, boolean isForPages) {
                             null);
             case NO_LIFETIME ->
                     new Advice("The origin does not specify a lifetime", addLifetime(preset), null);
+            case FORM -> new Advice("Pages have a form that may need a session", FOR_FORMS);
             case NODE_REFUSED ->
                     new Advice(
                             "The origin refuses the node's own request",
@@ -308,7 +314,7 @@ record Advisor(@Nullable Site site, boolean isOnlySite, boolean isForPages) {
         String how =
                 preset == null
                         ? "set default-ttl on its route, or have the origin send this header:"
-                        : "have the origin send this header, but only for these paths:";
+                        : "have the origin send this header with the affected pages only:";
         return new Change("If all guests get the same response, " + how, LIFETIME, Target.RESPONSE);
     }
 
@@ -324,7 +330,9 @@ record Advisor(@Nullable Site site, boolean isOnlySite, boolean isForPages) {
                 caution
                         + "If all guests get the same one, "
                         + (preset == null ? override(header) : "")
-                        + "have the origin send them this header instead:",
+                        + (isForCdns(header)
+                                ? "have the origin send them this header instead:"
+                                : "have the origin add this header to their responses:"),
                 isForCdns(header) ? header.replaceFirst(":.*", ": max-age=60") : LIFETIME,
                 Target.RESPONSE);
     }

@@ -290,10 +290,7 @@ final class NotStored {
                     Change.of(
                             "Let the firewall admit the node's own requests, which come from"
                                     + " 192.88.99.1.");
-            case FORM ->
-                    Change.of(
-                            "This keeps the form working. If it works without a session, add its"
-                                    + " action to the site's ignore-forms setting.");
+            case FORM -> Change.of(Advisor.FOR_FORMS);
             case DEGRADED -> Change.of("Check Ghost's log for slow queries.");
             case NOT_REUSABLE -> withLifetime(report, status);
             case STATUS ->

@@ -37,7 +37,7 @@ class AdvisorTest {
                 .contains("ten hours", "stop sending this header")
                 .doesNotContain("-ttl", "auto");
         assertThat(remedy(Kind.NO_LIFETIME, "", preset))
-                .contains("only for these paths")
+                .contains("affected pages only")
                 .doesNotContain("-ttl");
     }
 

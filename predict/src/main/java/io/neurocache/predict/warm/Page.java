@@ -87,7 +87,7 @@ final class Page {
     private double renderedAt = LONG_AGO;
 
     /**
-     * When the latest copy that a stale hit has refreshed would have expired, which identifies it.
+     * The expiration time of the last stale copy that caused a refresh. It identifies that copy.
      */
     private double refreshedExpires = LONG_AGO;
 

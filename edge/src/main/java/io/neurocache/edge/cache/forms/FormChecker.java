@@ -148,7 +148,7 @@ public final class FormChecker implements CallWrapper {
                     FormFinder.actions(response, html).stream()
                             .distinct()
                             .map(action ->
-                                    action.equals(FormFinder.ESSENTIAL) ? action : pathOf(action))
+                                    action.equals(FormProblems.ESSENTIAL) ? action : pathOf(action))
                             .filter(path -> !isIgnored(path))
                             .toList();
             problems.pageRead(route.site(), url.target(), actions, response.contains("Set-Cookie"));
@@ -156,7 +156,7 @@ public final class FormChecker implements CallWrapper {
         }
 
         private boolean isIgnored(String path) {
-            return !path.equals(FormFinder.ESSENTIAL)
+            return !path.equals(FormProblems.ESSENTIAL)
                     && Glob.anyMatches(
                             route.get(RouteKey.IGNORE_FORMS), UrlPath.of(path).literal());
         }

@@ -3,6 +3,7 @@ package io.neurocache.edge.cache.forms;
 import io.neurocache.edge.http.Cookies;
 import io.neurocache.edge.http.Fields;
 import io.neurocache.edge.http.Tokens;
+import io.neurocache.edge.model.insight.FormProblems;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.HashMap;
@@ -21,9 +22,6 @@ import java.util.regex.Pattern;
  * missed breaks. It takes time in proportion to the length of the page.
  */
 final class FormFinder {
-    /** Takes the place of an action that no setting may ignore, such as that of a login form. */
-    static final String ESSENTIAL = "'essential'";
-
     private static final int MAX_ACTIONS = 1024;
     private static final int MAX_COOKIES = 16;
 
@@ -99,7 +97,7 @@ final class FormFinder {
             boolean isHiddenValue =
                     type.equals("hidden") && !control.getOrDefault("value", "").isEmpty();
             if (type.equals("password")) {
-                action = ESSENTIAL;
+                action = FormProblems.ESSENTIAL;
             }
             hasHiddenValue |= isHiddenValue;
             controls.add(Control.of(type, control));
@@ -126,7 +124,8 @@ final class FormFinder {
     /**
      * Returns the actions of the forms that may need the visitor's session, as they are written in
      * the page. A form needs none if the page sets no cookie and the form has no hidden value. An
-     * empty action stands for the page itself, and the result may include {@link #ESSENTIAL}.
+     * empty action stands for the page itself, and the result may include {@link
+     * FormProblems#ESSENTIAL}.
      *
      * @param html the decoded body, with one character for each byte
      */
@@ -144,7 +143,7 @@ final class FormFinder {
             actions.add("");
         }
         if (actions.size() >= MAX_ACTIONS || repeatsSession(response, html)) {
-            actions.add(ESSENTIAL);
+            actions.add(FormProblems.ESSENTIAL);
         }
         return actions;
     }
@@ -194,7 +193,8 @@ final class FormFinder {
         return Cookies.setBy(response).stream()
                 .filter(pair -> !CSRF_NAME.matcher(Cookies.name(pair)).find())
                 .map(pair -> pair.substring(pair.indexOf('=') + 1))
-                .filter(value -> value.length() >= MIN_SESSION_CHARS)
+                .filter(value ->
+                        value.length() >= MIN_SESSION_CHARS && !value.matches("(/|%2F|http).*"))
                 .limit(MAX_COOKIES)
                 .anyMatch(value ->
                         html.contains(value)

@@ -47,6 +47,8 @@ public record Obstacle(Kind kind, String name) {
         /** The named response header, with its value, forbids reusing the response. */
         FORBIDDEN,
         NO_LIFETIME,
+        /** The page has a form that may need its visitor's session. */
+        FORM,
         /** The node's own request got nothing that could be stored. */
         NODE_REFUSED,
         /** The named rule turns the cache off. */
@@ -132,6 +134,7 @@ public record Obstacle(Kind kind, String name) {
             case NO_STORE, PRIVATE -> new Obstacle(Kind.FORBIDDEN, lifetimeHeader(response));
             case NOT_REUSABLE -> neverFresh(response);
             case ONE_REQUEST -> ofOneRequest(route, response);
+            case FORM -> new Obstacle(Kind.FORM, "");
             case NODE_REFUSED -> new Obstacle(Kind.NODE_REFUSED, "");
             case OBSERVED -> new Obstacle(Kind.OBSERVED, "");
             case FIRST_VISIT ->

@@ -23,6 +23,9 @@ import org.jspecify.annotations.Nullable;
  * class is thread-safe.
  */
 public final class FormProblems {
+    /** Takes the place of an action that no setting may ignore, such as that of a login form. */
+    public static final String ESSENTIAL = "'essential'";
+
     private static final long KEPT_NANOS = Duration.ofHours(1).toNanos();
     private static final int MAX_PAGES = 256;
     private static final int MAX_ACTIONS = 4;
@@ -49,7 +52,8 @@ public final class FormProblems {
     /**
      * At least four of five pages have a form.
      *
-     * @param action the action that most of those pages share, or an empty string if there is none
+     * @param action the action that most of those pages share, which may be {@link #ESSENTIAL}, or
+     *     an empty string if there is none
      */
     public record FormsEverywhere(String site, String action) implements Problem {}
 
@@ -82,7 +86,11 @@ public final class FormProblems {
             String site, String target, List<String> actions, boolean setsCookie) {
         var pages = sites.computeIfAbsent(site, _ -> new Site()).pages;
         List<String> kept =
-                actions.stream().map(FormProblems::plain).distinct().limit(MAX_ACTIONS).toList();
+                actions.stream()
+                        .map(action -> action.equals(ESSENTIAL) ? action : plain(action))
+                        .distinct()
+                        .limit(MAX_ACTIONS)
+                        .toList();
         pages.putLast(target.hashCode(), new Page(pathOf(target).hashCode(), kept, setsCookie));
         if (pages.size() > MAX_PAGES) {
             pages.pollFirstEntry();

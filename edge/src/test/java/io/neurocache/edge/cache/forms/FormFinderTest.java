@@ -3,6 +3,7 @@ package io.neurocache.edge.cache.forms;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.neurocache.edge.http.Fields;
+import io.neurocache.edge.model.insight.FormProblems;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -65,7 +66,7 @@ class FormFinderTest {
     @ParameterizedTest
     @ValueSource(strings = {"<form action=/a><input type=password>", "{'id':'0123456789abcdef01'}"})
     void aLoginOrARepeatedSessionIsEssential(String html) {
-        assertThat(FormFinder.actions(SESSION, html)).containsExactly(FormFinder.ESSENTIAL);
+        assertThat(FormFinder.actions(SESSION, html)).containsExactly(FormProblems.ESSENTIAL);
     }
 
     @Test
@@ -78,7 +79,7 @@ class FormFinderTest {
     void aFloodOfFormsDoesNotHideTheLastOne() {
         String html = "<form method=post action=/a>".repeat(2000) + "<form method=post action=/b>";
         assertThat(FormFinder.actions(SESSION, html))
-                .contains(FormFinder.ESSENTIAL)
+                .contains(FormProblems.ESSENTIAL)
                 .hasSizeLessThan(2000);
     }
 

@@ -207,9 +207,7 @@ public record SiteEditor(String text) {
         if (candidates.size() == 1 && standsFor(host, candidates.getFirst())) {
             return candidates.getFirst();
         }
-        Check.argument(
-                !host.isEmpty(),
-                "name the site, unless there is exactly one; neuroctl site list shows their names");
+        Check.argument(!host.isEmpty(), "name the site; neuroctl site list shows the names");
         return candidates.stream()
                 .filter(site ->
                         scalars(site.getKeyNode()).stream().anyMatch(host::equalsIgnoreCase))

@@ -139,13 +139,22 @@ final class TrafficCheck {
                             site,
                             "Nearly every page of %s has a form that may need a session, so hardly any page is cached."
                                     .formatted(HostMap.inWords(site)),
-                            "A form that needs a session, as every login form does, belongs on a page of its own. If the form needs none, run: neuroctl site set '%s' %s"
-                                    .formatted(
-                                            site,
-                                            action.isEmpty()
-                                                    ? "'ignore-forms=/**' --path PAGES"
-                                                    : "ignore-forms+=" + action));
+                            hintForForms(site, action));
         };
+    }
+
+    private static String hintForForms(String site, String action) {
+        if (action.equals(FormProblems.ESSENTIAL)) {
+            return "The pages have a login form or repeat their session ID, which ignore-forms"
+                    + " cannot override. Move the login form to a page of its own, and have the"
+                    + " application keep its session only in a cookie.";
+        }
+        return "If the form needs a session, move it to a page of its own. Otherwise, run: neuroctl site set '%s' %s"
+                .formatted(
+                        site,
+                        action.isEmpty()
+                                ? "'ignore-forms=/**' --path PAGES"
+                                : "ignore-forms+=" + action);
     }
 
     private static Finding tooManyCookies(String site) {
