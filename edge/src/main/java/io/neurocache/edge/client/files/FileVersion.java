@@ -7,6 +7,7 @@ import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -65,7 +66,10 @@ record FileVersion(long inode, long size, Instant modified, Instant changed, int
      * new timestamps, so its tag does not match any later one.
      */
     String tag(long nowMillis) {
-        long tickMillis = changed.getNano() == 0 ? COARSE_TICK_MILLIS : FINE_TICK_MILLIS;
+        long tickMillis =
+                changed.equals(changed.truncatedTo(ChronoUnit.SECONDS))
+                        ? COARSE_TICK_MILLIS
+                        : FINE_TICK_MILLIS;
         boolean isRecent = Math.abs(nowMillis - changed.toEpochMilli()) < tickMillis;
         String text = List.of(inode, size, modified, changed, isRecent ? nowMillis : 0).toString();
         return '"' + HexFormat.of().formatHex(Sha256.of(text), 0, 12) + '"';

@@ -13,6 +13,7 @@ import java.nio.file.attribute.FileTime;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Instant;
 import java.util.List;
+import java.util.Objects;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -24,7 +25,11 @@ class OpenFileTest {
 
     private OpenFile create() throws IOException {
         Files.writeString(root.resolve("a"), "old");
-        return OpenFile.open(new Directory(root.toString(), List.of()), "/a");
+        return open(new Directory(root.toString(), List.of()));
+    }
+
+    private static OpenFile open(Directory directory) throws IOException {
+        return Objects.requireNonNull(OpenFile.open(directory, "/a"));
     }
 
     static String read(OpenFile file) throws IOException {
@@ -99,8 +104,8 @@ class OpenFileTest {
         var outside = new Directory(link, List.of(bound.toString()));
 
         Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-r--r--"));
-        OpenFile.open(inside, "/a").close();
-        OpenFile.open(new Directory(link, List.of(link)), "/a").close();
+        open(inside).close();
+        open(new Directory(link, List.of(link))).close();
         assertThatThrownBy(() -> OpenFile.open(outside, "/a")).hasMessageContaining("--file-dirs");
         Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-r-----"));
         assertThatThrownBy(() -> OpenFile.open(inside, "/a")).hasMessageContaining("all users");
