@@ -49,7 +49,8 @@ record Advisor(@Nullable Site site, boolean isOnlySite, boolean isForPages) {
     /** What to do about a page that passes through because of a form. */
     static final String FOR_FORMS =
             "This keeps the form working. If it works without a session, add its action to the"
-                    + " site's ignore-forms setting.";
+                    + " site's ignore-forms setting. If most pages have the form, neuroctl status"
+                    + " prints the command.";
 
     /** Stands for all the obstacles that the generic preset removes. */
     private static final Obstacle NEEDS_PRESET = new Obstacle(Kind.NO_LIFETIME, "");

@@ -51,6 +51,10 @@ final class FormFinder {
     private static final List<String> SESSION_MARKUP =
             List.of(" wire:", "data-phx-session", "client_id=", "http-equiv=\"refresh\"");
 
+    /** Matches the option with which an inline script sends a write. */
+    private static final Pattern FETCH_METHOD =
+            Pattern.compile("method: ?[\"'](?i:post|put|patch|delete)");
+
     private static final Pattern CSRF_NAME = Pattern.compile("(?i)csrf|xsrf");
     private static final Pattern TOKEN_NAME = Pattern.compile("(?i)csrf|xsrf|token");
 
@@ -139,7 +143,9 @@ final class FormFinder {
                     .limit(MAX_ACTIONS)
                     .forEach(found -> actions.add(found.group(1) == null ? "" : found.group(1)));
         }
-        if (setsCookie && SESSION_MARKUP.stream().anyMatch(html::contains)) {
+        if (setsCookie
+                && (SESSION_MARKUP.stream().anyMatch(html::contains)
+                        || FETCH_METHOD.matcher(html).find())) {
             actions.add("");
         }
         if (actions.size() >= MAX_ACTIONS || repeatsSession(response, html)) {

@@ -45,7 +45,8 @@ public final class FormProblems {
     /**
      * The application has rejected a write from a page that guests get without its cookie.
      *
-     * @param page the path of that page, or an empty string if it cannot be named
+     * @param page the path of that page, a pattern for several such pages, or an empty string if it
+     *     cannot be named
      */
     public record WriteRejected(String site, String page, int status) implements Problem {}
 
@@ -118,9 +119,20 @@ public final class FormProblems {
                         : known.pages.values().stream()
                                 .filter(page -> path.isEmpty() || page.pathHash == path.hashCode());
         if (suspects.anyMatch(Page::losesCookie)) {
-            known.rejected = new WriteRejected(site, plain(path), status);
+            String earlier = known.rejected == null ? "" : known.rejected.page;
+            known.rejected = new WriteRejected(site, widened(earlier, plain(path)), status);
             known.rejectedNanos = nanoTime.getAsLong();
         }
+    }
+
+    /**
+     * Returns a pattern for the folder if two different pages in it have failed, or else the page.
+     */
+    private static String widened(String earlier, String page) {
+        String folder = page.substring(0, page.lastIndexOf('/', page.length() - 2) + 1);
+        boolean isSibling =
+                folder.length() > 1 && earlier.startsWith(folder) && !earlier.equals(page);
+        return isSibling ? folder + "**" : page;
     }
 
     private static String pathOf(String target) {

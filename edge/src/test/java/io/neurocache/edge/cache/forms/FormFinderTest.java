@@ -34,6 +34,7 @@ class FormFinderTest {
     @ValueSource(
             strings = {
                 "<form wire:submit=save>",
+                "<script>fetch('/vote', { method: 'POST' })</script>",
                 "<a href=/auth?client_id=1&state=2>",
                 "<a data-turbo-method=\"delete\">"
             })

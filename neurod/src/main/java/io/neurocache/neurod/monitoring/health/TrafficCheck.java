@@ -129,7 +129,7 @@ final class TrafficCheck {
                                             HostMap.inWords(site),
                                             status,
                                             page.isEmpty() ? "the page with the form" : page),
-                            "If guests should be able to write there, let that page pass through: neuroctl site set '%s' cache=off%s --path %s"
+                            "If guests should be able to write there, check that ignore-forms does not list the form, or let the page pass through: neuroctl site set '%s' cache=off%s --path '%s'"
                                     .formatted(
                                             site,
                                             page.equals("/") ? " exact=on" : "",

@@ -32,6 +32,15 @@ class FormFindingsTest {
     void aRejectedWriteFromTheHomePageDoesNotTurnOffTheWholeSite() {
         problems.pageRead("example.com", "/", List.of(), true);
         problems.writeRejected("example.com", "/", 403);
-        assertThat(hint()).endsWith("cache=off exact=on --path /");
+        assertThat(hint()).endsWith("cache=off exact=on --path '/'");
+    }
+
+    @Test
+    void rejectedWritesFromSeveralPagesNameTheirFolder() {
+        for (String page : List.of("/posts/1/", "/posts/2/", "/posts/3/")) {
+            problems.pageRead("example.com", page, List.of(), true);
+            problems.writeRejected("example.com", page, 403);
+        }
+        assertThat(hint()).endsWith("cache=off --path '/posts/**'");
     }
 }
