@@ -288,10 +288,6 @@ public record Diagnosis(
     }
 
     /**
-     * Returns the diagnosis for a URL whose route permits caching, so that the outcome depends on
-     * the origin's response.
-     */
-    /**
      * Gives no advice about caching, because a directory has no application that it could spare.
      */
     private static Diagnosis ofDirectory(UrlReport report) {
@@ -311,6 +307,10 @@ public record Diagnosis(
                 Change.NOTHING);
     }
 
+    /**
+     * Returns the diagnosis for a URL whose route permits caching, so that the outcome depends on
+     * the origin's response.
+     */
     private static Diagnosis ofResponse(UrlReport report, long now) {
         StoredCopy copy = report.copy();
         if (copy != null) {

@@ -7,7 +7,6 @@ import io.neurocache.neurod.monitoring.traffic.PageCounts;
 import io.neurocache.neurod.monitoring.traffic.PageView;
 import io.neurocache.neurod.monitoring.traffic.SampledRequest;
 import java.util.List;
-import java.util.stream.Stream;
 
 /**
  * Reports how many of a site's page views did not wait for the application, and why most of the
@@ -72,6 +71,6 @@ final class PageViews {
                 text.toString(),
                 url,
                 affected,
-                Stream.ofNullable(advice.fix()).toList());
+                advice.fix() == null ? List.of() : List.of(advice.fix()));
     }
 }

@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -57,7 +58,10 @@ class FragmentsTest {
                 VirtualEdge rig = VirtualEdge.start(folder, origin)) {
             for (int round = 0; round < 2; round++) {
                 String common =
-                        library + " true " + COMPANIONS.get(library).replace("%d", "" + round);
+                        library
+                                + " true "
+                                + Objects.requireNonNull(COMPANIONS.get(library))
+                                        .replace("%d", "" + round);
                 assertThat(rig.get("/list", common.split(" ")).body()).isEqualTo("true null");
                 for (String part : List.of("a", "b")) {
                     String[] headers = String.join(" ", common, selector, part).split(" ");

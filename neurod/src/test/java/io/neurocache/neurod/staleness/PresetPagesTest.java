@@ -352,7 +352,7 @@ class PresetPagesTest {
         rig.pass(Duration.ofHours(2));
         latency = Duration.ofSeconds(301);
         rig.get("/page");
-        rig.suspend(Duration.ofSeconds(300));
+        rig.suspend(Duration.ofMinutes(5));
         rig.pass(Duration.ofSeconds(2));
 
         assertThat(state()).isEqualTo(State.FRESH);

@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -57,7 +58,8 @@ final class DirectoriesTest {
         Origins allowed =
                 settings.parseClusterOrigins(
                         "sites: { a: %s, b: /etc/neurocache/www }".formatted(www));
-        assertThat(allowed.routes().all()).allMatch(each -> each.rule().directory().isConfined());
+        assertThat(allowed.routes().all())
+                .allMatch(each -> Objects.requireNonNull(each.rule().directory()).isConfined());
         String text = "sites: { a: " + path.replace("ROOT", root.toString()) + " }";
         assertThatThrownBy(() -> settings.checkClusterOrigins(text))
                 .hasMessageContaining("--file-dirs");
