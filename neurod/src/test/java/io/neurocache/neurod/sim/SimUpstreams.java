@@ -41,6 +41,9 @@ final class SimUpstreams implements OriginClient, PeerClient {
     /** For each member, the time at which a request to it failed. */
     private final Map<Integer, Long> failedNanos = new HashMap<>();
 
+    /** The index of the last purge when this node first passed on each visit. */
+    private final Map<Integer, Long> purgeIndexByVisit = new HashMap<>();
+
     SimUpstreams(NodeSimulation simulation, int id) {
         this.simulation = simulation;
         this.id = id;
@@ -241,7 +244,7 @@ final class SimUpstreams implements OriginClient, PeerClient {
         private final String upstream;
         private final RequestHead request;
         private final OriginListener listener;
-        private final long purgeIndex = simulation.lastPurgeIndex();
+        private final long purgeIndex;
         private Runnable whenCanceled = () -> {};
         private Runnable afterHead = () -> {};
         private boolean hasHead;
@@ -252,6 +255,9 @@ final class SimUpstreams implements OriginClient, PeerClient {
             this.upstream = upstream;
             this.request = request;
             this.listener = listener;
+            this.purgeIndex =
+                    purgeIndexByVisit.computeIfAbsent(
+                            Application.visitOf(request), _ -> simulation.lastPurgeIndex());
         }
 
         void head(ResponseHead head) {
