@@ -598,7 +598,7 @@ class FindingsTest {
         assertThat(change("/").toString())
                 .contains("stop sending")
                 .doesNotContain("ttl", "max-age");
-        assertThat(change("/a.css").text()).contains("only for these paths").doesNotContain("ttl");
+        assertThat(change("/a.css").text()).contains("affected pages only").doesNotContain("ttl");
     }
 
     @Test
