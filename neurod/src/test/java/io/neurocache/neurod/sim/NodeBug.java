@@ -99,13 +99,13 @@ enum NodeBug implements SimulatedBug {
             "public long index() { return [index];",
             "Math.max(index, activePurges.last())"),
     PURGED_RESPONSE_IS_PUBLISHED(
-            5141,
+            5823,
             NodeBug::isStrict,
             "edge/store/Variants.java",
             "if ([!purgeGuard.mayPublish()])",
             "false"),
     PENDING_PURGE_IS_IGNORED(
-            1851,
+            2386,
             plan -> isStrict(plan) && plan.hasSlowDisks(),
             "edge/store/Variants.java",
             "if ([purges.isEmpty()] ||",
@@ -164,7 +164,7 @@ enum NodeBug implements SimulatedBug {
             "[driver.readLazily(pendingRequest);]",
             "pendingRequest.confirmed(driver.node().commitIndex());"),
     NEW_LEADER_DOES_NOT_WAIT(
-            53630,
+            66550,
             plan -> hasPartitions(plan) && plan.leaseMillis() > 800,
             "cluster/server/LeaseTable.java",
             "[each.hold(nowNanos);]",

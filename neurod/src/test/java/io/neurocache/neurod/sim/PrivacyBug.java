@@ -73,7 +73,7 @@ enum PrivacyBug implements SimulatedBug {
 
     // Rule 5
     VISITOR_REMOVES_THE_COPY(
-            1440, "edge/http/rules/SharingRules.java", "[!sender.isVisitor()]", "true"),
+            1676, "edge/http/rules/SharingRules.java", "[!sender.isVisitor()]", "true"),
 
     // The node's own request
     OWN_REQUEST_KEEPS_A_HEADER(
