@@ -330,6 +330,12 @@ class OutageTest {
         try (FakeOrigin origin =
                         FakeOrigin.inMemory(FakeOrigin.each((_, with) -> with.awaitEnd()));
                 VirtualEdge rig = VirtualEdge.start(folder, origin)) {
+            // The default timeout coincides with a round of health checks, and either may run
+            // first.
+            var rule =
+                    Rules.of(Glob.of("**"), List.of(origin.address()))
+                            .with(RouteKey.RESPONSE_TIMEOUT, Duration.ofSeconds(31));
+            rig.edge().activate(new Routes(List.of(rule)));
             rig.edge().prefetch(List.of("a"));
             rig.settle();
             rig.passUntil(() -> rig.edge().activeFills() == 0, () -> "still running");
