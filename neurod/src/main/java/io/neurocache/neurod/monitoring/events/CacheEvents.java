@@ -135,45 +135,34 @@ final class CacheEvents {
      * Forces the next call to {@link #publishState} to publish the metrics and the entire slab map.
      */
     void repeatState() {
+        lastSample = null;
         lastStats = null;
         occupied = new int[0];
     }
 
     /**
-     * Publishes any changes to the metrics, the slab map and the eviction policy. This method is
+     * Publishes any changes to the metrics, the slab map and the eviction policy. If no new metrics
+     * have been collected, this method only repeats the previous metrics every {@link
+     * #IDLE_SECONDS} seconds, because the dashboard cannot calculate rates across a long gap. It is
      * called at most once a second.
      *
      * @param elapsedSeconds the time since the previous call
      */
-    void publishState(long elapsedSeconds) {
-        seconds += elapsedSeconds;
-        publishChanges(metrics.get());
-    }
-
-    /**
-     * Publishes the state of an idle node, in place of {@link #publishState}. If no new metrics
-     * have been collected, this method skips the slab map and repeats the previous metrics, because
-     * the dashboard cannot calculate rates across a long gap.
-     */
     @SuppressWarnings("ReferenceEquality") // New metrics are always a new object.
-    void publishIdleState(long elapsedSeconds) {
+    void publishState(long elapsedSeconds) {
         seconds += elapsedSeconds;
         ObjectNode sample = metrics.get();
         if (sample != lastSample) {
-            publishChanges(sample);
+            lastSample = sample;
+            stats(sample);
+            map();
+            policy();
         } else if (seconds >= IDLE_SECONDS) {
             seconds = 0;
             // This sample's uptime is out of date, so publish the next new sample without delay.
             lastStats = null;
             publisher.accept(new EventBody.Stats(sample));
         }
-    }
-
-    private void publishChanges(ObjectNode sample) {
-        lastSample = sample;
-        stats(sample);
-        map();
-        policy();
     }
 
     /**

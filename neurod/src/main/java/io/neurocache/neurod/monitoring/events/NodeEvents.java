@@ -59,6 +59,7 @@ public final class NodeEvents implements AutoCloseable {
     private final ClusterAccess cluster;
     private volatile int leader = HardState.NONE;
     private volatile boolean isStarted;
+    private volatile Runnable membersListener = () -> {};
 
     // These fields are accessed only by the event bus thread.
     private long summaryNanos = System.nanoTime();
@@ -130,6 +131,7 @@ public final class NodeEvents implements AutoCloseable {
             public void membersChanged(List<Reply.Member> members) {
                 projection.members = List.copyOf(members);
                 activity.record();
+                barrier.run(membersListener);
                 barrier.run(() -> raft.members(members, leader == self));
             }
 
@@ -148,6 +150,24 @@ public final class NodeEvents implements AutoCloseable {
                 onFailure.accept(message);
             }
         };
+    }
+
+    /** Returns whether the cluster has a member other than this node. */
+    public boolean hasPeers() {
+        return projection.members.size() != 1;
+    }
+
+    /** Sets the listener that is called after the members have changed. It must not block. */
+    public void onMembersChanged(Runnable listener) {
+        membersListener = listener;
+    }
+
+    /**
+     * Returns whether a client is reading the event stream of this node or of a peer. Call this
+     * method on the event bus thread.
+     */
+    public boolean isWatched() {
+        return eventBus.readers() > 0 || peerEventSync.hasWatchedPeer();
     }
 
     public Activity activity() {
@@ -231,12 +251,7 @@ public final class NodeEvents implements AutoCloseable {
             cache.publishRequests();
         }
         if (nowNanos - stateNanos >= STATE_NANOS) {
-            long seconds = (nowNanos - stateNanos) / STATE_NANOS;
-            if (activity.isIdle()) {
-                cache.publishIdleState(seconds);
-            } else {
-                cache.publishState(seconds);
-            }
+            cache.publishState((nowNanos - stateNanos) / STATE_NANOS);
             stateNanos = nowNanos;
             archive.tick().forEach(eventBus::publish);
             notifier.tick(clock.millis(), isInCharge());
@@ -245,11 +260,10 @@ public final class NodeEvents implements AutoCloseable {
     }
 
     private long nanosToNextTick(long nowNanos) {
-        boolean isAlone = projection.members.size() == 1;
-        if (!isAlone || eventBus.readers() > 0 || notifier.isSending()) {
+        if (hasPeers() || eventBus.readers() > 0 || notifier.isSending()) {
             activity.record();
         }
-        if (!isAlone || hasRecentHits) {
+        if (hasPeers() || hasRecentHits) {
             return SUMMARY_NANOS;
         }
         // A node without peers to poll or hits to count only has to publish its state.

@@ -160,6 +160,11 @@ final class PeerEventSync {
         return hasNewWatcher;
     }
 
+    /** Returns whether a reachable peer said in its last poll that it is watched. */
+    boolean hasWatchedPeer() {
+        return peers.values().stream().anyMatch(peer -> peer.isWatched && peer.isUp);
+    }
+
     private void handle(PeerMessage message, long nowNanos) {
         PeerState from = peers.get(message.from());
         if (from == null) {

@@ -5,7 +5,7 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Decides when a node collects all of its metrics for the event stream and the history. Collecting
- * them every second would account for most of an idle node's CPU use. Requests for {@code /metrics}
+ * them every second would account for most of a quiet node's CPU use. Requests for {@code /metrics}
  * and {@code /metrics.json} always get current values, regardless of this schedule.
  *
  * <p>This class is not thread-safe.
@@ -13,7 +13,7 @@ import java.util.concurrent.TimeUnit;
 final class CollectionSchedule {
     /** How closely the metrics are being followed. */
     enum Demand {
-        /** A client is reading the event stream. */
+        /** A client is reading the event stream of this node or of a peer. */
         WATCHED,
         /** The node has peers to report to, or has recently been active. */
         NORMAL,

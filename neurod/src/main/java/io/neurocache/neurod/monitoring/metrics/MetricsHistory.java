@@ -7,7 +7,6 @@ import io.neurocache.base.Histogram;
 import io.neurocache.edge.client.OriginStats;
 import io.neurocache.neurod.common.http.Query;
 import io.neurocache.neurod.common.http.RequestException;
-import io.neurocache.neurod.monitoring.events.Activity;
 import io.neurocache.neurod.monitoring.metrics.HistoryRows.Resolution;
 import io.neurocache.raft.wire.JsonRecords;
 import java.io.DataInputStream;
@@ -79,7 +78,7 @@ public final class MetricsHistory {
     static final int MAX_ORIGINS = 8;
 
     /**
-     * The counts in a peer's report are spread evenly over the time since its previous report, up
+     * The counts in a node's sample are spread evenly over the time since its previous sample, up
      * to this many seconds.
      */
     private static final int MAX_REPORT_SECONDS = 25;
@@ -226,28 +225,16 @@ public final class MetricsHistory {
                 subtract(numbers, before, grown, firstColumn(node, i));
             }
         }
-        if (node == self) {
-            addIdleRows(rows, last.second, second, grown.length);
-        }
-        int parts = node == self ? 1 : Math.clamp(second - last.second, 1, MAX_REPORT_SECONDS);
+        long gap = second - last.second;
+        // This node was paused if it took no sample for so long, and the history must show that.
+        boolean wasPaused = node == self && gap > MAX_REPORT_SECONDS;
+        int parts = wasPaused ? 1 : Math.clamp(gap, 1, MAX_REPORT_SECONDS);
         for (int part = 1; part <= parts; part++) {
             long[] counts = new long[grown.length];
             for (int i = 0; i < grown.length; i++) {
                 counts[i] = grown[i] * part / parts - grown[i] * (part - 1) / parts;
             }
             rows.add(second - parts + part, counts);
-        }
-    }
-
-    /**
-     * Adds empty rows for the seconds between two samples of an idle node. A longer gap is left
-     * unfilled, because the process was probably paused.
-     */
-    private static void addIdleRows(HistoryRows rows, long previous, long current, int width) {
-        if (current - previous <= Activity.IDLE_METRICS_SECONDS + 1) {
-            for (long second = previous + 1; second < current; second++) {
-                rows.add(second, new long[width]);
-            }
         }
     }
 

@@ -6,7 +6,6 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.neurocache.cluster.server.ClusterServer;
 import io.neurocache.edge.Edge;
 import io.neurocache.edge.model.coherence.Cluster;
-import io.neurocache.edge.model.exchange.Outcome;
 import io.neurocache.neurod.cluster.acme.CertificateManager;
 import io.neurocache.neurod.monitoring.events.NodeEvents;
 import io.neurocache.neurod.monitoring.health.ClusterHealth;
@@ -125,44 +124,47 @@ public final class NodeMetrics implements AutoCloseable {
     }
 
     /**
-     * Adds a sample to the history and returns the contents of {@code /metrics.json}. Call this
+     * Returns the contents of {@code /metrics.json}, and keeps the history up to date. Call this
      * method on the event bus thread, once a second unless the node is idle. The method keeps
      * returning the same object until the {@link CollectionSchedule} calls for new values.
      */
     public ObjectNode sample() {
         long now = System.nanoTime();
-
-        updateSites();
         parts.traffic.advance(now);
-        List<Object> urgent =
-                List.of(
-                        parts.edge.traffic().total().requests(Outcome.OF_VISITORS),
-                        health.problems());
-        List<Object> background =
-                List.of(
-                        parts.raft.requests().operations(),
-                        last == null
-                                ? Map.of()
-                                : last.sample.byOrigin(
-                                        origin -> parts.edge.originStats(origin).calls()));
-        if (schedule.isDue(demand(), urgent, background, now) || last == null) {
+        Demand demand = demand();
+        List<Object> background = demand == Demand.IDLE ? backgroundWork() : List.of();
+        if (schedule.isDue(demand, health.problems(), background, now) || last == null) {
             last = read(now);
-        } else {
-            // Keep the window moving, so that old latencies expire on time.
+            addToHistory(last);
+        } else if (demand == Demand.IDLE) {
+            // The last values are still valid, but old latencies have to expire, and a gap in the
+            // history would look like downtime.
             lastMinute.advance(now, last.sample.timers);
+            addToHistory(last);
         }
-        Reading reading = last;
+        return last.stats;
+    }
+
+    /** Returns the counters of the work that a node can do while it counts as idle. */
+    private List<Object> backgroundWork() {
+        return List.of(
+                parts.raft.requests().operations(),
+                last == null
+                        ? Map.of()
+                        : last.sample.byOrigin(origin -> parts.edge.originStats(origin).calls()));
+    }
+
+    private void addToHistory(Reading reading) {
         history.sample(
                 reading.columns,
                 reading.sample.byOrigin(
                         origin -> MetricsHistory.columns(parts.edge.originStats(origin))),
                 parts.events.projection().statsOfOthers(),
                 System.currentTimeMillis());
-        return reading.stats;
     }
 
     private Demand demand() {
-        if (parts.events.bus().readers() > 0) {
+        if (parts.events.isWatched()) {
             return Demand.WATCHED;
         }
         return parts.events.activity().isIdle() ? Demand.IDLE : Demand.NORMAL;

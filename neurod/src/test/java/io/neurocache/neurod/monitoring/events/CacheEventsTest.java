@@ -110,9 +110,9 @@ class CacheEventsTest {
     void anIdleNodeRepeatsItsMetricsAndRefreshesThemWhenItWakes() {
         events.publishState(1);
         recorder.drain();
-        events.publishIdleState(9);
+        events.publishState(9);
         assertEquals(List.of(), recorder.drainText());
-        events.publishIdleState(1);
+        events.publishState(1);
         assertEquals("\"stats\":" + metrics, recorder.drainOne().members());
         metrics = metrics.replace("\"up\":1", "\"up\":12");
         events.publishState(1);

@@ -93,12 +93,23 @@ class MetricsHistoryTest {
     @Test
     void anIdleNodeHasNoGapsButAPausedNodeDoes() throws Exception {
         MetricsHistory history = open();
-        run(history, START, 1, 7);
+        run(history, START, 1, 0);
         run(history, START + 5, 1, 3);
         run(history, START + 50, 1, 0);
 
         assertEquals(
-                List.of(0L, 0L, 0L, 0L, 7L, 3L),
+                List.of(0L, 0L, 0L, 0L, 0L, 3L),
+                first(read(history, period(START, START + 60, 1)), "nodes"));
+    }
+
+    @Test
+    void spreadsTheRequestsBetweenTwoSamplesEvenly() throws Exception {
+        MetricsHistory history = open();
+        run(history, START, 1, 11);
+        run(history, START + 5, 1, 0);
+
+        assertEquals(
+                List.of(2L, 2L, 2L, 2L, 3L),
                 first(read(history, period(START, START + 60, 1)), "nodes"));
     }
 
