@@ -26,6 +26,7 @@ import io.neurocache.neurod.cluster.EdgeMembership;
 import io.neurocache.neurod.cluster.RaftCluster;
 import io.neurocache.neurod.cluster.RaftSettings;
 import io.neurocache.neurod.cluster.Shields;
+import io.neurocache.neurod.cluster.UnreportedHits;
 import io.neurocache.neurod.cluster.acme.CertificateManager;
 import io.neurocache.neurod.cluster.join.Joiner;
 import io.neurocache.neurod.cluster.recognition.Applications;
@@ -100,6 +101,7 @@ final class Node implements AutoCloseable {
     private final PopularObjects popular;
     private final EdgeMembership membership;
     private final RingObserver requests;
+    private final UnreportedHits hits;
     private final OptionalAccessLog accessLog;
     private final Closers parts = new Closers();
 
@@ -183,6 +185,7 @@ final class Node implements AutoCloseable {
         this.events = recorders.events();
         this.accessLog = recorders.accessLog();
         this.requests = recorders.requests();
+        this.hits = administration.hits();
         this.membership = member.membership();
         this.tokens = member.tokens();
         this.certificateManager = member.certificateManager();
@@ -230,9 +233,11 @@ final class Node implements AutoCloseable {
      * samples as events.
      */
     private void startReporting(Closers open) {
+        var peers = new CatalogReporter.Peers(events::hasPeers, membership::zoneSize);
         var reporter =
                 new CatalogReporter(
-                        raft, cluster, settings.id(), membership::zoneSize, edge, System::nanoTime);
+                        raft, cluster, settings.id(), peers, hits, edge, System::nanoTime);
+        events.onMembersChanged(reporter::wake);
         reporter.start();
         prediction.followCluster();
         events.start(edge, metrics::sample, reporter::addHits);

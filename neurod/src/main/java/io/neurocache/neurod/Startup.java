@@ -23,6 +23,7 @@ import io.neurocache.neurod.cluster.EdgeMembership;
 import io.neurocache.neurod.cluster.RaftCatalog;
 import io.neurocache.neurod.cluster.RaftCluster;
 import io.neurocache.neurod.cluster.RaftSettings;
+import io.neurocache.neurod.cluster.UnreportedHits;
 import io.neurocache.neurod.cluster.acme.CertificateManager;
 import io.neurocache.neurod.cluster.join.JoinApi;
 import io.neurocache.neurod.cluster.join.Joiner;
@@ -392,6 +393,7 @@ final class Startup {
             ClusterConfig clusterConfig,
             Joiner joiner,
             CookieReplicator cookies,
+            UnreportedHits hits,
             OperatorHandler operators) {}
 
     Administration createAdministration(
@@ -406,6 +408,7 @@ final class Startup {
                         joiner, (text, note) -> archive.add(EventArchive.Kind.CLUSTER, text, note));
         CookieReplicator cookies =
                 createCookieReplicator(foundation, monitoring.metrics().parts().edge());
+        var hits = new UnreportedHits();
         var operators =
                 new OperatorHandler(
                         monitoring.metrics(),
@@ -413,8 +416,9 @@ final class Startup {
                         clusterConfig,
                         settings,
                         joinApi,
-                        cookies);
-        return new Administration(clusterConfig, joiner, cookies, operators);
+                        cookies,
+                        hits);
+        return new Administration(clusterConfig, joiner, cookies, hits, operators);
     }
 
     private CookieReplicator createCookieReplicator(Foundation foundation, Edge edge) {

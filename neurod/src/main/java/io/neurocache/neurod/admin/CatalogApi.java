@@ -17,6 +17,7 @@ import io.neurocache.edge.http.UrlText;
 import io.neurocache.edge.model.exchange.Exchange;
 import io.neurocache.neurod.admin.ObjectSearch.Page;
 import io.neurocache.neurod.cluster.TopEntries;
+import io.neurocache.neurod.cluster.UnreportedHits;
 import io.neurocache.neurod.common.http.BlockingRequests;
 import io.neurocache.neurod.common.http.Query;
 import io.neurocache.neurod.common.http.RequestException;
@@ -30,6 +31,7 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HexFormat;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -46,15 +48,14 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
-import java.util.function.ToDoubleFunction;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Serves the admin endpoints that list and look up cached objects. The most requested objects come
- * from the catalog, a replicated record of which nodes hold which objects. All other objects are
- * found by querying every node.
+ * from the catalog, a replicated record of which nodes hold which objects, and from the hits that
+ * this node has not reported to it. All other objects are found by querying every node.
  *
  * <p>The handlers are called on an event loop after the client has been authorized, and hand their
  * work to other threads.
@@ -97,6 +98,7 @@ final class CatalogApi {
 
     private final Edge edge;
     private final ClusterServer cluster;
+    private final UnreportedHits hits;
     private final RelayApi relay;
     private final Function<Exchange, Scope> scopes;
 
@@ -143,9 +145,15 @@ final class CatalogApi {
         void accept(Listing listing) throws RequestException, IOException, InterruptedException;
     }
 
-    CatalogApi(Edge edge, ClusterServer cluster, RelayApi relay, Function<Exchange, Scope> scopes) {
+    CatalogApi(
+            Edge edge,
+            ClusterServer cluster,
+            UnreportedHits hits,
+            RelayApi relay,
+            Function<Exchange, Scope> scopes) {
         this.edge = edge;
         this.cluster = cluster;
+        this.hits = hits;
         this.relay = relay;
         this.scopes = scopes;
     }
@@ -177,23 +185,53 @@ final class CatalogApi {
 
     void top(Exchange exchange, Query query) throws RequestException {
         Selection selection = select(exchange, query);
+        int limit = query.count("limit", DEFAULT_TOP, MAX_TOP);
         boolean isByBytes = query.text("by").equals("bytes");
-        ToDoubleFunction<CacheEntry> rank =
-                entry ->
-                        selection.matches(entry.key().text())
-                                ? (double) entry.accessCount()
-                                        * (isByBytes ? entry.object().size() : 1)
-                                : -1;
-        new TopEntries(cluster, query.count("limit", DEFAULT_TOP, MAX_TOP), rank)
-                .find((best, isComplete) -> {
-                    List<CachedObject> objects = best.stream().map(CatalogApi::shown).toList();
-                    Responses.json(exchange, new Top(objects, isComplete));
-                });
+        Rank rank = (requests, size) -> (double) requests * (isByBytes ? size : 1);
+        lookupsOf(exchange)
+                .start(exchange, () -> Responses.json(exchange, top(selection, rank, limit)));
     }
 
-    private static CachedObject shown(CacheEntry entry) {
+    /** Computes an object's rank from its number of requests and its size in bytes. */
+    private interface Rank {
+        double of(long requests, long size);
+    }
+
+    private Top top(Selection selection, Rank rank, int limit)
+            throws IOException, InterruptedException {
+        var catalog =
+                new TopEntries(
+                                cluster,
+                                limit,
+                                each -> rank.of(each.accessCount(), each.object().size()))
+                        .matching(entry -> selection.matches(entry.key().text()));
+        Top listed =
+                await(done ->
+                        catalog.find((best, isComplete) ->
+                                done.accept(
+                                        new Top(
+                                                best.stream().map(CatalogApi::listed).toList(),
+                                                isComplete))));
+        Map<String, CachedObject> candidates = new LinkedHashMap<>();
+        listed.objects().forEach(each -> candidates.put(each.key(), each));
+        if (relay.members().size() == 1) {
+            List<String> keys = List.copyOf(hits.mostHit(MAX_TOP, selection::matches).keySet());
+            lookUp(keys).forEach(each -> candidates.put(each.key(), copy(each)));
+        }
+        Comparator<CachedObject> order =
+                Comparator.comparingDouble(each -> rank.of(each.requests(), each.size()));
+        List<CachedObject> best =
+                withRequests(List.copyOf(candidates.values())).stream()
+                        .sorted(order.reversed())
+                        .limit(limit)
+                        .map(each -> with(each, UrlText.of(each.key()), each.requests()))
+                        .toList();
+        return new Top(best, listed.complete());
+    }
+
+    private static CachedObject listed(CacheEntry entry) {
         return new CachedObject(
-                UrlText.of(entry.key().text()),
+                entry.key().text(),
                 entry.object().size(),
                 HexFormat.of().formatHex(entry.object().hash().array()),
                 TimeUnit.SECONDS.toMillis(entry.object().expires()),
@@ -203,23 +241,34 @@ final class CatalogApi {
 
     /** Lists objects with their full keys, which may contain secrets. */
     void list(Exchange exchange, Query query) throws RequestException {
-        Receiver receiver = found -> Responses.json(exchange, withRequests(found));
+        Receiver receiver =
+                found -> {
+                    List<CachedObject> objects = withRequests(found.objects());
+                    Responses.json(
+                            exchange, new Listing(objects, found.more(), found.missingNodes()));
+                };
         search(exchange, query, select(exchange, query), query.text("after"), receiver);
     }
 
-    private Listing withRequests(Listing listing) throws IOException, InterruptedException {
-        List<ByteString> keys =
-                listing.objects().stream().map(each -> ByteString.utf8(each.key())).toList();
+    /**
+     * Gives each object its count in the catalog, plus the hits that this node has not reported.
+     */
+    private List<CachedObject> withRequests(List<CachedObject> objects)
+            throws IOException, InterruptedException {
+        List<ByteString> keys = objects.stream().map(each -> ByteString.utf8(each.key())).toList();
         Map<String, Long> requests = new HashMap<>();
         for (int i = 0; i < keys.size(); i += MAX_TOP) {
             List<ByteString> some = keys.subList(i, Math.min(keys.size(), i + MAX_TOP));
             List<CacheEntry> entries = await(done -> cluster.findCacheEntries(some, done));
             entries.forEach(entry -> requests.put(entry.key().text(), entry.accessCount()));
         }
-        Stream<CachedObject> objects =
-                listing.objects().stream()
-                        .map(each -> with(each, each.key(), requests.getOrDefault(each.key(), 0L)));
-        return new Listing(objects.toList(), listing.more(), listing.missingNodes());
+        return objects.stream()
+                .map(each ->
+                        with(
+                                each,
+                                each.key(),
+                                requests.getOrDefault(each.key(), 0L) + hits.of(each.key())))
+                .toList();
     }
 
     private static CachedObject with(CachedObject object, String key, long requests) {
@@ -244,7 +293,7 @@ final class CatalogApi {
                             "The object was not found, but nodes " + missing + " did not reply.");
         }
         Comparator<CachedObject> likely = Comparator.comparingInt(each -> keys.indexOf(each.key()));
-        CachedObject best = Collections.min(withRequests(listing).objects(), likely);
+        CachedObject best = Collections.min(withRequests(listing.objects()), likely);
         StoredObject own = lookUp(List.of(best.key())).stream().findAny().orElse(null);
         Copy here = own == null ? null : new Copy(own.isFresh(), own.storedAtMillis(), own.bytes());
         return new Found(with(best, UrlText.of(best.key()), best.requests()), missing, here);
@@ -296,13 +345,20 @@ final class CatalogApi {
         Duration timeout =
                 Duration.ofMillis(
                         query.count("timeout", DEFAULT_TIMEOUT_MILLIS, MAX_TIMEOUT_MILLIS));
-        int max = selection.isKey ? 16 : 4;
-        (selection.isKey ? lookups : scans)
-                .computeIfAbsent(
-                        scopes.apply(exchange), _ -> new BlockingRequests("object-search", max))
+        (selection.isKey ? lookupsOf(exchange) : scansOf(exchange))
                 .start(
                         exchange,
                         () -> receiver.accept(search.run(nodes(selection, after), timeout)));
+    }
+
+    private BlockingRequests lookupsOf(Exchange exchange) {
+        return lookups.computeIfAbsent(
+                scopes.apply(exchange), _ -> new BlockingRequests("object-search", 16));
+    }
+
+    private BlockingRequests scansOf(Exchange exchange) {
+        return scans.computeIfAbsent(
+                scopes.apply(exchange), _ -> new BlockingRequests("object-search", 4));
     }
 
     private SortedMap<Integer, ObjectSearch.Source> nodes(Selection selection, String after)

@@ -29,6 +29,7 @@ import io.neurocache.edge.model.insight.UrlReport;
 import io.neurocache.neurod.cluster.ClusterConfig;
 import io.neurocache.neurod.cluster.EdgeMembership;
 import io.neurocache.neurod.cluster.Probe;
+import io.neurocache.neurod.cluster.UnreportedHits;
 import io.neurocache.neurod.cluster.join.JoinApi;
 import io.neurocache.neurod.cluster.recognition.CookieReplicator;
 import io.neurocache.neurod.common.config.Origins;
@@ -143,7 +144,8 @@ public final class OperatorHandler implements ExchangeHandler {
             ClusterConfig config,
             Settings settings,
             JoinApi joinApi,
-            CookieReplicator cookies) {
+            CookieReplicator cookies,
+            UnreportedHits hits) {
         NodeMetrics.Parts parts = metrics.parts();
         this.metrics = metrics;
         this.edge = parts.edge();
@@ -158,7 +160,7 @@ public final class OperatorHandler implements ExchangeHandler {
         this.configApi =
                 new ConfigApi(config, members, cluster.fences(), settings, configs, relayApi);
         this.reloads = new ReloadApi(configApi::confirmReload);
-        this.catalogApi = new CatalogApi(edge, cluster, relayApi, this::checkedScope);
+        this.catalogApi = new CatalogApi(edge, cluster, hits, relayApi, this::checkedScope);
         this.trafficApi = new TrafficApi(parts, metrics::sites, relayApi, () -> origins);
         this.diagnosticsApi =
                 new DiagnosticsApi(settings.dataDirectory(), settings.peerTransport());

@@ -30,6 +30,7 @@ import java.util.SequencedMap;
 import java.util.SequencedSet;
 import java.util.Set;
 import java.util.concurrent.Future;
+import java.util.function.BooleanSupplier;
 import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -50,15 +51,16 @@ import org.slf4j.LoggerFactory;
  *   <li>An object is among those with the most hits. The nodes of a zone share a budget of {@value
  *       #MAX_LISTED} such keys per minute, so the delay between a node's reports grows with the
  *       size of its last report and with the number of nodes. {@linkplain LongUrls Long keys} are
- *       never listed, because any client can create them.
+ *       never listed, because any client can create them. A node without peers postpones these
+ *       reports until another node joins, because only other nodes need them.
  *   <li>The node performs its once-a-minute review of the catalog. A review removes the entries for
  *       objects that the node has evicted. If the node has more than {@value #MAX_LISTED} entries,
  *       the review removes the oldest ones too. The review also makes up for reports that were lost
  *       to a crash or a full queue.
  * </ul>
  *
- * <p>{@link #addHits} is thread-safe. Reports and reviews run on the edge's worker thread, with at
- * most one request to the cluster in flight.
+ * <p>{@link #addHits} and {@link #wake} are thread-safe. Reports and reviews run on the edge's
+ * worker thread, with at most one request to the cluster in flight.
  */
 public final class CatalogReporter {
     /**
@@ -73,10 +75,7 @@ public final class CatalogReporter {
     private static final int TICKS_PER_MINUTE = (int) Duration.ofMinutes(1).dividedBy(TICK);
     private static final int MIN_DELAY_TICKS = (int) Duration.ofSeconds(5).dividedBy(TICK);
 
-    /**
-     * The maximum number of keys whose hits are counted. It is also the queue length at which
-     * changes to uploaded objects are no longer queued.
-     */
+    /** The queue length at which changes to uploaded objects are no longer queued. */
     private static final int MAX_KEYS = 8 * MAX_LISTED;
 
     /**
@@ -108,7 +107,8 @@ public final class CatalogReporter {
     private final ClusterAccess raft;
     private final Cluster cluster;
     private final int member;
-    private final IntSupplier zoneSize;
+    private final Peers peers;
+    private final UnreportedHits hits;
     private final CacheInspector cache;
     private final EdgeCore edge;
     private final Worker worker;
@@ -120,11 +120,6 @@ public final class CatalogReporter {
      * this}.
      */
     private @Nullable Future<?> pause;
-
-    /**
-     * The number of hits per key since the popular keys were last queued. Guarded by {@code this}.
-     */
-    private final Map<String, Integer> hits = new HashMap<>();
 
     /** The queue of keys to report, with their hit counts. Guarded by {@code this}. */
     private final SequencedMap<String, Integer> due = new LinkedHashMap<>();
@@ -185,23 +180,34 @@ public final class CatalogReporter {
                             .thenComparingLong(CacheEntry::accessCount));
 
     /**
+     * Describes the other nodes. Both functions may be called on any thread and must not block.
+     *
+     * @param exist tests whether the cluster has another member in any zone. Call {@link #wake}
+     *     when that changes.
+     * @param zoneSize supplies the number of nodes in this zone, including this node
+     */
+    public record Peers(BooleanSupplier exist, IntSupplier zoneSize) {}
+
+    /**
      * Creates a reporter that runs from the call to {@link #start} until the edge is closed.
      *
      * @param member this node's ID
-     * @param zoneSize supplies the number of nodes in this zone, including this node
+     * @param hits the table in which the reporter counts hits until it reports them
      * @param nanoClock a monotonic clock in nanoseconds
      */
     public CatalogReporter(
             ClusterAccess raft,
             Cluster cluster,
             int member,
-            IntSupplier zoneSize,
+            Peers peers,
+            UnreportedHits hits,
             EdgeCore edge,
             LongSupplier nanoClock) {
         this.raft = raft;
         this.cluster = cluster;
         this.member = member;
-        this.zoneSize = zoneSize;
+        this.peers = peers;
+        this.hits = hits;
         this.cache = edge.inspector();
         this.edge = edge;
         this.worker = edge.inspections();
@@ -245,34 +251,22 @@ public final class CatalogReporter {
         }
     }
 
-    /**
-     * Adds {@code count} hits to a key, unless the key is {@linkplain LongUrls long}. If too many
-     * keys are being counted, the less popular half is dropped.
-     */
-    public synchronized void addHits(String key, int count) {
-        if (LongUrls.isLong(key)) {
-            return;
+    /** Adds {@code count} hits to a key, unless the key is {@linkplain LongUrls long}. */
+    public void addHits(String key, int count) {
+        if (!LongUrls.isLong(key)) {
+            hits.add(key, count);
         }
-        hits.merge(key, count, CatalogReporter::sum);
-        wake();
-        if (hits.size() > MAX_KEYS) {
-            takeMostHit(hits.size() / 2).forEach(this::addHits);
+        if (hasHitsToReport()) {
+            wake();
         }
+    }
+
+    private boolean hasHitsToReport() {
+        return peers.exist.getAsBoolean() && !hits.isEmpty();
     }
 
     private static int sum(int one, int other) {
         return Math.clamp((long) Math.max(0, one) + Math.max(0, other), 0, Integer.MAX_VALUE);
-    }
-
-    /** Returns the {@code count} keys with the most hits and resets all hit counts. */
-    private Map<String, Integer> takeMostHit(int count) {
-        Map<String, Integer> most = new LinkedHashMap<>();
-        hits.entrySet().stream()
-                .sorted(Map.Entry.<String, Integer>comparingByValue().reversed())
-                .limit(count)
-                .forEach(each -> most.put(each.getKey(), each.getValue()));
-        hits.clear();
-        return most;
     }
 
     private void scheduleTick() {
@@ -281,10 +275,10 @@ public final class CatalogReporter {
 
     /**
      * Schedules the next tick. If no work is waiting, the reporter pauses until the next review,
-     * unless a hit, an upload or a disk failure wakes it earlier.
+     * unless a hit, an upload, a new member or a disk failure wakes it earlier.
      */
     private synchronized void pauseIfIdle() {
-        if (due.isEmpty() && hits.isEmpty() && tick < reviewTick && !hasNewDiskFailure()) {
+        if (due.isEmpty() && !hasHitsToReport() && tick < reviewTick && !hasNewDiskFailure()) {
             pause =
                     worker.schedule(
                             () -> {
@@ -302,7 +296,8 @@ public final class CatalogReporter {
         return reviewedFailures < edge.diskFailures().size();
     }
 
-    private void wake() {
+    /** Makes an idle reporter look for work. This method does not block. */
+    public void wake() {
         if (endPause()) {
             scheduleTick();
         }
@@ -551,14 +546,14 @@ public final class CatalogReporter {
     }
 
     private synchronized Map<String, Integer> takeBatch() {
-        if (tick >= roundTick && !hits.isEmpty() && hasRoom()) {
-            Map<String, Integer> most = takeMostHit(MAX_LISTED);
+        if (tick >= roundTick && hasHitsToReport() && hasRoom()) {
+            Map<String, Integer> most = hits.takeMostHit(MAX_LISTED);
             most.forEach(this::markDue);
             long places =
                     most.keySet().stream()
                             .mapToLong(key -> Math.ceilDiv(key.length(), CHARS_PER_PLACE))
                             .sum();
-            long delayTicks = places * TICKS_PER_MINUTE * zoneSize.getAsInt() / MAX_LISTED;
+            long delayTicks = places * TICKS_PER_MINUTE * peers.zoneSize.getAsInt() / MAX_LISTED;
             maxDelayTicks = Math.min(2 * maxDelayTicks, Integer.MAX_VALUE);
             roundTick = tick + Math.min(maxDelayTicks, Math.max(MIN_DELAY_TICKS, delayTicks));
         }

@@ -22,7 +22,6 @@ public final class TopEntries {
 
     private final ClusterAccess cluster;
     private final int limit;
-    private final ToDoubleFunction<CacheEntry> rank;
     private final Comparator<CacheEntry> order;
     private final PriorityQueue<CacheEntry> best;
     private Predicate<CacheEntry> filter = _ -> true;
@@ -32,17 +31,16 @@ public final class TopEntries {
      * Creates a search.
      *
      * @param limit the maximum number of entries to return
-     * @param rank computes the rank of an entry, or a negative value to exclude the entry
+     * @param rank computes the rank of an entry
      */
     public TopEntries(ClusterAccess cluster, int limit, ToDoubleFunction<CacheEntry> rank) {
         this.cluster = cluster;
         this.limit = limit;
-        this.rank = rank;
         this.order = Comparator.comparingDouble(rank);
         this.best = new PriorityQueue<>(order);
     }
 
-    /** Restricts this search by a condition that, unlike the rank, is evaluated once per entry. */
+    /** Restricts this search to the entries that meet a condition. */
     public TopEntries matching(Predicate<CacheEntry> condition) {
         filter = condition;
         return this;
@@ -108,7 +106,7 @@ public final class TopEntries {
     }
 
     private void add(CacheEntry entry) {
-        if (!entry.edges().isEmpty() && rank.applyAsDouble(entry) >= 0 && filter.test(entry)) {
+        if (!entry.edges().isEmpty() && filter.test(entry)) {
             best.add(entry);
         }
         if (best.size() > limit) {

@@ -66,6 +66,7 @@ class CatalogReporterTest {
     private VirtualEdge edge;
     private CatalogReporter reporter;
     private boolean hasLeader = true;
+    private boolean hasPeers = true;
     private int zoneSize = 1;
     private int clockReadings;
     private Runnable afterListing = () -> {};
@@ -114,7 +115,8 @@ class CatalogReporterTest {
                         new Server(),
                         edge.cluster(),
                         1,
-                        () -> zoneSize,
+                        new CatalogReporter.Peers(() -> hasPeers, () -> zoneSize),
+                        new UnreportedHits(),
                         edge.edge(),
                         this::readClock);
         reporter.start();
@@ -184,6 +186,34 @@ class CatalogReporterTest {
         clockReadings = 0;
         edge.pass(REVIEW.multipliedBy(3));
         assertThat(clockReadings).isEqualTo(3);
+    }
+
+    @Test
+    void aLoneNodeKeepsItsHitsUntilAnotherNodeJoins() throws IOException {
+        hasPeers = false;
+        fill("a");
+        edge.pass(SECOND);
+        clockReadings = 0;
+        for (int second = 0; second < 100; second++) {
+            reporter.addHits("a", 1);
+            edge.pass(SECOND);
+        }
+        assertThat(reports).isEmpty();
+        assertThat(clockReadings).as("wakeups, of which one is the review").isEqualTo(1);
+
+        hasPeers = true;
+        reporter.wake();
+        edge.pass(CatalogReporter.TICK);
+        assertThat(hits("a")).isEqualTo(100);
+    }
+
+    @Test
+    void aLoneNodeStillReportsItsUploads() throws IOException {
+        hasPeers = false;
+        edge.pass(SECOND);
+        upload("a");
+        edge.pass(CatalogReporter.TICK);
+        assertThat(reports).hasSize(1);
     }
 
     @Test

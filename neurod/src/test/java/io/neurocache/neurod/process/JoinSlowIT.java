@@ -16,6 +16,7 @@ import io.neurocache.cluster.client.GuestClient;
 import io.neurocache.cluster.client.RaftClient;
 import io.neurocache.cluster.protocol.Consistency;
 import io.neurocache.cluster.protocol.Reply;
+import io.neurocache.edge.testing.FakeOrigin;
 import io.neurocache.raft.ByteString;
 import io.neurocache.raft.auth.PortSecurity;
 import io.neurocache.raft.auth.SharedSecret;
@@ -127,6 +128,38 @@ class JoinSlowIT {
         for (NeurodProcess node : nodes) {
             assertThat(node.log()).doesNotContain(token).doesNotContain(secret("a"));
             assertThat(node.log()).doesNotContain(" ERROR ");
+        }
+    }
+
+    @Test
+    void aNodeThatJoinsALoneNodeCopiesItsPopularObjects() throws Exception {
+        String response =
+                "HTTP/1.1 200 OK\r\nCache-Control: max-age=3600\r\nContent-Length: 2\r\n\r\nok";
+        try (FakeOrigin origin = FakeOrigin.start(FakeOrigin.always(response))) {
+            NeurodProcess a = host("a", "--prefetch-budget=25%");
+            NeurodProcess b = host("b", "--prefetch-budget=25%");
+            nodes.forEach(NeurodProcess::awaitReady);
+            neuroctl(
+                    a,
+                    0,
+                    "config",
+                    "apply",
+                    NeurodProcess.origins(folder, origin.address()).toString());
+            for (int i = 0; i < 5; i++) {
+                assertEquals(200, send(a, "GET", "/cache/popular", "").statusCode());
+            }
+            int fetches = origin.requests().size();
+
+            neuroctl(b, 0, "join", invite(a, "1h"));
+
+            b.await(
+                    () ->
+                            text(assertDoesNotThrow(() -> send(b, "GET", "/metrics.json", "")))
+                                    .contains("\"copied_objects\":1"),
+                    "the new node has copied the object");
+            assertThat(send(b, "GET", "/cache/popular", "").headers().firstValue("Cache-Status"))
+                    .hasValueSatisfying(status -> assertThat(status).contains("; hit"));
+            assertThat(origin.requests()).hasSize(fetches);
         }
     }
 

@@ -43,6 +43,7 @@ import io.neurocache.neurod.cluster.EdgeMembership;
 import io.neurocache.neurod.cluster.Probe;
 import io.neurocache.neurod.cluster.RaftCatalog;
 import io.neurocache.neurod.cluster.RaftCluster;
+import io.neurocache.neurod.cluster.UnreportedHits;
 import io.neurocache.neurod.common.config.Eviction;
 import io.neurocache.neurod.monitoring.health.ClusterHealth;
 import io.neurocache.neurod.monitoring.health.SimulatedWatchdog;
@@ -207,7 +208,10 @@ final class SimEdge implements EdgeEnvironment, EdgeClock {
                         core::isEmpty,
                         this::publishPeers);
 
-        reporter = new CatalogReporter(server, cluster, id, () -> 1, core, world::nowNanos);
+        var others = new CatalogReporter.Peers(() -> true, () -> 1);
+        reporter =
+                new CatalogReporter(
+                        server, cluster, id, others, new UnreportedHits(), core, world::nowNanos);
         popular =
                 new PopularObjects(
                         server,
