@@ -12,7 +12,7 @@ The script requires Linux and openssl. The load measurement also needs a hard li
 files. It lowers max-connections to 400, which frees enough file descriptors for the key-value clients.
 Clients that fall behind schedule skip puts during the warm-up, but never during the measurement.
 
-To measure a node as the Debian package runs it, build it and create its AOT cache first:
+To measure a node as the packages run it, build it and create its AOT cache first:
 
   ./mvnw -pl neurod,bench -am -DskipTests package && bin/make-aot-cache
 """

@@ -314,8 +314,7 @@ def netty(server):
     server.name, server.has_cache, server.has_h3, server.has_jit = "bare Netty", False, True, True
     classpath = ":".join(map(str, [server.home, *ROOT.glob("target/neurocache/lib/netty-*.jar")]))
     subprocess.run([jdk_tool("javac"), "-cp", classpath, "-d", server.home, ROOT / "bench/BareNetty.java"], check=True)
-    server.run(jdk_tool("java"), f"@{ROOT}/bin/neurod.options", f"@{ROOT}/bin/serial.options",
-               "-XX:+UseTransparentHugePages", "-cp", classpath,
+    server.run(jdk_tool("java"), f"@{ROOT}/bin/neurod.options", "-cp", classpath,
                "BareNetty", server.port, ORIGIN_PORT, server.work, port=server.port)
 
 
@@ -715,7 +714,7 @@ def run(options, cleanup):
 
 
 def build(directory):
-    """Builds neurod if necessary, and gives it a current AOT cache, as the Debian package does."""
+    """Builds neurod if necessary, and gives it a current AOT cache, as the packages have."""
     command = [f"{directory}/neurod", "--version"]
     subprocess.run(command, check=True, stdout=sys.stderr, env=os.environ | {"NEURO_AOT": "never"})
     if os.environ.get("NEURO_AOT") == "never":
@@ -744,7 +743,7 @@ def parse_options(parser):
                         help="the directory that contains neurod (default: this clone's bin)")
     parser.add_argument("--before", type=Path, metavar="BIN", help="the bin directory of another build to compare with")
     options = parser.parse_args()
-    if options.rounds < MIN_ROUNDS:
+    if "rounds" in options and options.rounds < MIN_ROUNDS:
         parser.error(f"--rounds must be at least {MIN_ROUNDS}")
     if len(CORES) < 2:
         sys.exit("this benchmark requires at least two CPU cores")

@@ -390,7 +390,6 @@ public final class Daemon {
         Heartbeat heartbeat =
                 new Heartbeat("main", Heartbeat.Role.BACKGROUND, /* timeoutSeconds= */ 45);
         node.health.watch(() -> List.of(heartbeat));
-        HeapTrim heap = new HeapTrim();
         var observations =
                 new ObservationPrinter(
                         node.edge,
@@ -414,7 +413,6 @@ public final class Daemon {
             try {
                 if (System.nanoTime() - maintainedNanos >= MAINTENANCE_PERIOD.toNanos()) {
                     maintainedNanos = System.nanoTime();
-                    heap.trim(HeapTrim.requestsOf(node.edge));
                     node.checkpoint();
                     observations.printNews();
                 }

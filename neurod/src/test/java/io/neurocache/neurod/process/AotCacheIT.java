@@ -19,22 +19,28 @@ import org.junit.jupiter.api.io.TempDir;
 class AotCacheIT {
     @TempDir private Path release;
 
-    /**
-     * The cache's objects must fit into the initial old generation, and their size differs between
-     * training runs. The test takes 2 MB away from that generation, so that it fails well before
-     * installations do.
-     */
     @Test
     @Timeout(value = 10, unit = TimeUnit.MINUTES)
-    void theSmallestHeapHasRoomToSpareForTheCache() throws Exception {
-        shell("cp -R \"$PROJECT/bin\" .");
-        shell("cp -R \"$PROJECT/target/neurocache/lib\" \"$PROJECT/target/neurocache/demo\" .");
-        shell("bin/make-aot-cache");
+    void theCachesWorkOnOtherMachines() throws Exception {
+        shell("mkdir built && cp -R \"$PROJECT/bin\" built");
+        shell("cp -R \"$PROJECT/target/neurocache/lib\" \"$PROJECT/target/neurocache/demo\" built");
+        shell("built/bin/make-aot-cache && built/bin/make-aot-cache neuroctl && mv built moved");
 
-        String options = "@bin/serial.options -Xmn14m -XX:AOTMode=on -XX:+PrintCommandLineFlags";
-        String output = shell("NEURO_JAVA_OPTS='" + options + "' bin/neurod --version");
+        for (String program : List.of("neurod", "neuroctl")) {
+            for (String machine :
+                    List.of("-XX:ActiveProcessorCount=1 -XX:MaxRAM=512m", "-Xmx16g", "-Xmx30g")) {
+                // With AOTMode=on, the JVM exits if it cannot use the cache.
+                String options = machine + " -XX:AOTMode=on -XX:+PrintCommandLineFlags";
+                assertThat(version(program, options)).contains("-XX:AOTCache=");
+            }
+            assertThat(version(program, "-XX:+AOTAdapterCaching -Xlog:aot+codecache+init"))
+                    .as("the cache must have no machine code, which would depend on the CPU")
+                    .contains("AOT Code Cache is empty");
+        }
+    }
 
-        assertThat(output).contains("-XX:AOTCache=");
+    private String version(String program, String options) throws Exception {
+        return shell("NEURO_JAVA_OPTS='" + options + "' moved/bin/" + program + " --version");
     }
 
     private String shell(String command) throws Exception {

@@ -10,6 +10,8 @@ import io.neurocache.testing.Subprocess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -72,58 +74,40 @@ class LauncherIT {
 
     @ParameterizedTest
     @CsvSource({
-        "3, '', serial.options",
-        "4, '', -cp",
-        "2, -XX:+UseG1GC, -XX:+UseG1GC",
-        "32, '', -XX:ErgoHeapSizeLimit=8192m",
-        "128, '', -XX:ErgoHeapSizeLimit=16384m"
+        "1, -cp",
+        "8, -cp",
+        "32, -XX:ErgoHeapSizeLimit=8192m",
+        "128, -XX:ErgoHeapSizeLimit=16384m"
     })
-    void coreCountSelectsCollectorAndHeap(int cores, String own, String added) throws Exception {
+    void coreCountSelectsTheHeapLimit(int cores, String added) throws Exception {
         Files.createFile(Files.createDirectory(root.resolve("lib")).resolve("neurod.jar"));
         Files.writeString(root.resolve("jdk/bin/java"), "#!/bin/sh\necho \"${2##*/}\"\n");
         Path nproc = Files.writeString(root.resolve("jdk/bin/nproc"), "#!/bin/sh\necho " + cores);
         assertTrue(nproc.toFile().setExecutable(true));
         String path = nproc.getParent() + ":" + System.getenv("PATH");
-        assertEquals(added + "\n", run(0, "neurod", Map.of("PATH", path, "NEURO_JAVA_OPTS", own)));
-    }
-
-    @ParameterizedTest
-    @CsvSource({
-        "echo 'always [madvise] never', '', true",
-        "echo 'always [madvise] never', -XX:-UseTransparentHugePages, false",
-        "echo 'always madvise [never]', '', false",
-        "exit 1, '', false"
-    })
-    void requestsHugePagesWhereTheKernelOffersThem(String kernel, String own, boolean isRequested)
-            throws Exception {
-        Files.createFile(Files.createDirectory(root.resolve("lib")).resolve("neurod.jar"));
-        Files.writeString(root.resolve("jdk/bin/java"), "#!/bin/sh\necho \"$@\"\n");
-        Path cat = Files.writeString(root.resolve("jdk/bin/cat"), "#!/bin/sh\n" + kernel);
-        assertTrue(cat.toFile().setExecutable(true));
-        String path = cat.getParent() + ":" + System.getenv("PATH");
-
-        String options = run(0, "neurod", Map.of("PATH", path, "NEURO_JAVA_OPTS", own));
-
-        assertEquals(isRequested, options.contains("-XX:+UseTransparentHugePages"), options);
+        assertEquals(added + "\n", run(0, "neurod", Map.of("PATH", path)));
     }
 
     @Test
-    void savedNativeLibrariesAreUsedUntilAJarChanges() throws Exception {
-        Path jar =
-                Files.createFile(Files.createDirectory(root.resolve("lib")).resolve("neurod.jar"));
-        Files.createFile(Files.createDirectory(root.resolve("jdk/lib")).resolve("modules"));
+    void theAotCacheOfAPackageIsUsedUntilAJarChanges() throws Exception {
         Files.writeString(root.resolve("jdk/bin/java"), "#!/bin/sh\necho \"$@\"\n");
         Path libraries = Files.createDirectory(root.resolve("neurod.aot.native")).toRealPath();
-        Path cache = Files.writeString(root.resolve("neurod.aot"), "cache");
+        FileTime packaged = FileTime.from(Instant.parse("2026-01-01T00:00:00Z"));
+        Path cache = Files.writeString(root.resolve("neurod.aot"), "cache").toRealPath();
+        Files.setLastModifiedTime(cache, packaged);
+        // Unpack the jar after the cache. The file system's clock may take a moment to advance.
+        Path jar = Files.createDirectory(root.resolve("lib")).resolve("neurod.jar");
+        do {
+            Files.setLastModifiedTime(Files.writeString(jar, "a jar"), packaged);
+        } while (Files.getAttribute(jar, "unix:ctime")
+                .equals(Files.getAttribute(cache, "unix:ctime")));
         Map<String, String> environment = Map.of("NEURO_AOT", "");
 
-        assertThat(run(0, "neurod", environment)).contains("-Djava.library.path=" + libraries);
+        assertThat(run(0, "neurod", environment))
+                .contains("-XX:AOTCache=" + cache, "-Djava.library.path=" + libraries);
 
-        // The file system's clock may not have advanced since the cache was written.
-        do {
-            Files.writeString(jar, "a new version");
-        } while (Files.getLastModifiedTime(jar).equals(Files.getLastModifiedTime(cache)));
-        assertThat(run(0, "neurod", environment)).doesNotContain("java.library.path");
+        Files.writeString(jar, "a new version");
+        assertThat(run(0, "neurod", environment)).doesNotContain("AOTCache", "java.library.path");
     }
 
     /** Creates a checkout in which the given script replaces Maven. */

@@ -51,7 +51,6 @@ final class PackagedNeurod {
         return List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "@" + OPTIONS,
-                "@" + OPTIONS.resolveSibling("serial.options"),
                 "-XX:TieredStopAtLevel=1",
                 "-Dio.netty.leakDetection.level=simple",
                 "-cp",
