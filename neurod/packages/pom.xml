@@ -11,9 +11,10 @@
   <packaging>pom</packaging>
   <name>NeuroCache packages</name>
 
-  <!-- Builds the release archive from the unpacked release and a bundled Java runtime. The .deb and the
-       container image are built from that archive. This module requires Debian or Ubuntu with buildah and
-       helm, and builds only for the host's CPU architecture. -->
+  <!-- Builds the release archive from the unpacked release, a bundled Java runtime and the ahead-of-time (AOT)
+       caches for that runtime. The .deb and the container image are built from that archive. This module
+       requires Debian or Ubuntu with buildah, curl and helm, and builds only for the host's CPU
+       architecture. -->
   <properties>
     <packages.folder>${maven.multiModuleProjectDirectory}/target/packages</packages.folder>
     <packages.name>neurocache-${packages.version}-linux-${packages.arch}</packages.name>
@@ -126,18 +127,17 @@
         <artifactId>maven-assembly-plugin</artifactId>
         <executions>
           <execution>
-            <id>archive</id>
-            <phase>prepare-package</phase>
+            <id>staging</id>
+            <phase>compile</phase>
             <goals>
               <goal>single</goal>
             </goals>
             <configuration>
               <descriptors>src/assembly/archive.xml</descriptors>
-              <outputDirectory>${packages.folder}</outputDirectory>
-              <finalName>${packages.name}</finalName>
+              <outputDirectory>${project.build.directory}</outputDirectory>
+              <finalName>staging</finalName>
               <appendAssemblyId>false</appendAssemblyId>
               <attach>false</attach>
-              <tarLongFileMode>posix</tarLongFileMode>
             </configuration>
           </execution>
         </executions>
@@ -250,6 +250,33 @@
             </configuration>
           </execution>
           <execution>
+            <id>archive</id>
+            <phase>prepare-package</phase>
+            <goals>
+              <goal>run</goal>
+            </goals>
+            <configuration>
+              <target>
+                <property name="top" value="neurocache-${packages.version}" />
+                <!-- The JVM rejects an AOT cache if a jar's modification time differs from the one that it
+                     recorded, so the jars get their final time first. All packages must keep that time. -->
+                <apply executable="touch" parallel="true" failonerror="true">
+                  <arg value="--date=${project.build.outputTimestamp}" />
+                  <fileset dir="target/staging" includes="**/*.jar" />
+                </apply>
+                <exec executable="${basedir}/target/staging/${top}/bin/make-aot-cache" failonerror="true" />
+                <exec executable="${basedir}/target/staging/${top}/bin/make-aot-cache" failonerror="true">
+                  <arg value="neuroctl" />
+                </exec>
+                <exec executable="tar" dir="target/staging" failonerror="true">
+                  <arg value="--file=${packages.folder}/${packages.name}.tar.gz" />
+                  <arg line="--create --gzip --sort=name --mtime=${project.build.outputTimestamp} --exclude=*.lock" />
+                  <arg line="--owner=root:0 --group=root:0 --mode=go=u,go-w ${top}" />
+                </exec>
+              </target>
+            </configuration>
+          </execution>
+          <execution>
             <id>image-chart-checksums</id>
             <phase>package</phase>
             <goals>
@@ -261,6 +288,7 @@
                   <property name="archive" value="${packages.folder}/${packages.name}.tar.gz" />
                   <property name="image" value="${packages.folder}/${packages.name}.oci.tar" />
                   <property name="version" value="${packages.version}" />
+                  <property name="time" value="${project.build.outputTimestamp}" />
                   <property name="commit" value="${commit.id}" />
                   <property name="libraries" value="${system.libraries}" />
                   <property name="loader" value="${system.loader}" />

@@ -2,7 +2,7 @@
 <assembly xmlns="http://maven.apache.org/ASSEMBLY/2.2.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:schemaLocation="http://maven.apache.org/ASSEMBLY/2.2.0 https://maven.apache.org/xsd/assembly-2.2.0.xsd">
   <id>archive</id>
   <formats>
-    <format>tar.gz</format>
+    <format>dir</format>
   </formats>
   <baseDirectory>neurocache-${packages.version}</baseDirectory>
   <fileSets>
@@ -25,8 +25,8 @@
         <exclude>%regex[bin/[^.]*]</exclude>
         <exclude>lib/*${foreign.natives}*.jar</exclude>
         <exclude>lib/*osx*.jar</exclude>
-        <!-- Exclude the files that "neurod train" and bin/make-aot-cache may have created on the build
-             machine. -->
+        <!-- Exclude the files that "neurod train" and bin/make-aot-cache may have created in the
+             checkout. The archive gets its own AOT caches, because they depend on the runtime. -->
         <exclude>lib/trainer/**</exclude>
         <exclude>*.aot*</exclude>
         <exclude>*.aot*/**</exclude>

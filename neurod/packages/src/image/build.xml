@@ -10,8 +10,23 @@
     <exec executable="tar" dir="${root}/${home}" failonerror="true">
       <arg value="--file=${archive}" />
       <arg line="--extract --strip-components=1 --wildcards --no-wildcards-match-slash" />
-      <arg line="*/runtime */lib */bin/*.options */bom.json */LICENSE" />
+      <arg line="*/runtime */lib */neurod.aot */neurod.aot.native */bin/*.options */bom.json */LICENSE" />
     </exec>
+
+    <!-- Add the options that bin/launch would pass. The AOT cache requires the jars in sorted order, which a
+         wildcard in the class path does not guarantee. -->
+    <pathconvert property="class.path">
+      <sort>
+        <fileset dir="${root}/${home}/lib" includes="*.jar" />
+      </sort>
+      <fileset dir="${root}/${home}/lib/onnxruntime" />
+      <map from="${root}" to="" />
+    </pathconvert>
+    <echo file="${root}/${home}/bin/neurod.options" append="true">
+-XX:AOTCache=/${home}/neurod.aot -Xlog:aot=off -Xlog:cds=off
+-Djava.library.path=/${home}/neurod.aot.native
+-cp ${class.path}
+</echo>
 
     <!-- Copy the build machine's C and C++ libraries and their licenses. Their versions are recorded in
          dpkg's status file so that vulnerability scanners can find them. -->
@@ -52,8 +67,12 @@
     <mkdir dir="target/image/data" />
     <chmod perm="1777" file="${root}/tmp" type="dir" />
     <chmod perm="755" dir="${root}" includes="${loader} usr/bin/neuroctl" />
+    <!-- buildah gives every file this modification time. The AOT cache requires the jars to keep theirs. -->
+    <exec executable="date" outputproperty="seconds" failonerror="true">
+      <arg line="--date=${time} +%s" />
+    </exec>
     <exec executable="buildah" failonerror="true">
-      <arg line="--root target/image/storage --storage-driver vfs build --quiet --timestamp 0 --disable-compression=false" />
+      <arg line="--root target/image/storage --storage-driver vfs build --quiet --timestamp ${seconds} --disable-compression=false" />
       <arg line="--label org.opencontainers.image.version=${version} --label org.opencontainers.image.revision=${commit}" />
       <arg value="--tag=oci-archive:${image}:localhost/neurocache:${version}" />
       <arg line="--file src/image/Containerfile target/image" />
