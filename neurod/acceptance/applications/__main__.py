@@ -26,6 +26,7 @@ from day import comparison
 from node import ORIGIN_PORT, SITE
 from readme import check_readme
 from report import Table
+from sites import build as build_with_aot_cache
 from system import BUILD, REPOSITORY, SUITE, Failure, expect, expect_clean_logs, install_debian_packages, run
 
 APPLICATIONS = {"wordpress": WordPress, "mediawiki": MediaWiki, "django": Django, "nextjs": NextJs, "astro": Astro}
@@ -81,7 +82,9 @@ def main():
             soak.prepare(comparison.SITES[name] for name in names)
         elif options.day:
             comparison.install_tools()
-            prepare(comparison.SITES[name] for name in names)
+            # The build would create the AOT cache in the background, while the day is already being measured.
+            prepare((comparison.SITES[name] for name in names), build_env={"NEURO_AOT": "never"})
+            build_with_aot_cache(BUILD / "bin")
         elif options.delays:
             delays.install_tools(names)
             prepare(delays.SITES[name] for name in names)
@@ -93,12 +96,12 @@ def main():
         os.execvp("unshare", [*unshare, sys.executable, "-Bu", SUITE, "--isolated", *sys.argv[1:]])
 
 
-def prepare(subjects):
+def prepare(subjects, build_env=None):
     for subject in subjects:
         subject.install()
     if BUILD == REPOSITORY and os.environ.get("NEURO_BUILD") != "never":
         print("== building NeuroCache")
-        run(REPOSITORY / "bin/build")
+        run(REPOSITORY / "bin/build", env=build_env)
 
 
 def check(names):
