@@ -50,9 +50,9 @@ class Cache(ExitStack, ABC):
         return sum(int(ticks) for times in fields for ticks in times) / os.sysconf("SC_CLK_TCK")
 
     def memory_mib(self):
-        """Returns the resident memory of the cache's processes, and counts the pages that they share only once."""
+        """Returns the anonymous and the mapped memory of the cache's processes. Shared pages count only once."""
         files = "".join(_read_process_tree(self.program.process.pid, "smaps_rollup"))
-        return sum(map(int, re.findall(r"^Pss: +(\d+)", files, re.MULTILINE))) / 1024
+        return [sum(map(int, re.findall(rf"Pss_(?:{kinds}): +(\d+)", files))) / 1024 for kinds in ("Anon", "File|Shmem")]
 
     def _configure(self, suffix):
         """Copies the common configuration and the site's own part to a directory that the cache's user can read."""

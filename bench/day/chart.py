@@ -11,7 +11,8 @@ PANELS = {
     "outdated pages": ("Outdated pages", "fewer is better"),
     "errors during the outage": ("Errors in an outage", "fewer is better"),
     "pages served from the cache": ("Pages from cache", "more is better"),
-    "time per page view, p50": ("Median page view", "less is better"),
+    "after a start: time per page view, p50": ("Page view after a start", "median, less is better"),
+    "warm: time per page view, p50": ("Page view when warm", "median, less is better"),
 }
 LEFT, TOP, PANEL_WIDTH, BAR_WIDTH, LINE_HEIGHT, SITE_HEIGHT = 190, 84, 160, 92, 15, 57
 STYLE = """

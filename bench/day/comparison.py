@@ -106,8 +106,8 @@ class Comparison:
                 gateway.start()
                 replay = Replay(site, gateway, cache, [*self.clicks, *traffic.scan(self.seconds)], self.recordings)
                 cache.start()
-                replay.run(self.seconds, await_others)
-                return replay.column(), [*replay.problems(), *cache.finish()]
+                column = replay.run(self.seconds, await_others)
+                return column, [*replay.problems(), *cache.finish()]
         except BaseException:
             barrier.abort()
             raise

@@ -1,5 +1,6 @@
 """Records page views in Chromium, so that many visitors can replay them without running a browser."""
 
+import copy
 import json
 import re
 import shutil
@@ -50,6 +51,11 @@ class Recording:
         self.script_cookies = {
             cookie["name"]: cookie["value"] for cookie in view["cookies"]
             if cookie["name"] not in earlier_cookies and cookie["name"] + "=" not in set_by_server}
+
+    def without_background_requests(self):
+        recording = copy.copy(self)
+        recording.requests = [request for request in self.requests if request.is_file]
+        return recording
 
 
 def record(site, clicks):

@@ -1,5 +1,6 @@
 """Takes one cache and its own copy of a site through the day."""
 
+import itertools
 import threading
 import time
 from functools import partial
@@ -8,10 +9,15 @@ from multiprocessing.pool import ThreadPool
 from application import edition_text
 from browser import NETWORK_ERRORS, Browser
 from day.gateway import RELEASES
-from day.score import Score
+from day.score import Score, Usage
 from day.traffic import EDITOR, GUEST, NETWORK, SCANNER, Click, Person
 from day.visitor import SlowDownloader, Visitor
-from system import Failure
+from system import Failure, expect
+
+# A JVM compiles a method once it has been called often enough, so requests make a node warm, and time does not.
+WARM_UP_REQUESTS = 20_000
+# This share of the day is replayed to measure the warm cache.
+WARM_SHARE = 0.25
 
 
 class Replay:
@@ -29,7 +35,10 @@ class Replay:
         self.score = Score(site, clicks)
 
     def run(self, seconds, await_others):
-        """Replays the day. Before each period, it calls `await_others` with the period's number."""
+        """Replays the day, warms the cache up, and replays the day's end. Returns the cache's column of the table.
+
+        Before each period, it calls `await_others` with the period's number.
+        """
         # The pages that are stored after the second edit reach an age of two minutes during the outage. An edit
         # may purge the whole cache, so the long time until the third edit ensures that the cache overflows.
         events = {
@@ -39,21 +48,45 @@ class Replay:
         for number, (event, start, end) in enumerate(zip(events.values(), times, times[1:])):
             event()
             await_others(number)
-            cpu_seconds = self.cache.cpu_seconds()
-            play([click for click in self.clicks if start <= click.time < end], self._visit, start)
-            self.score.add_usage(self.cache.cpu_seconds() - cpu_seconds, self.cache.memory_mib())
+            self._play(start, end)
+        column = self._counts() | self.score.usage.rows("after a start")
 
-    def column(self):
-        """Returns the cache's column of the table."""
-        scanners = {click.person.address for click in self.clicks if click.person.role == SCANNER}
-        others = [address for address in self.gateway.rejected_addresses() if address not in scanners]
-        return self.score.column() | {"rate-limited requests, except the scanner's": len(others)}
+        # The warm-up keeps the machine busy, so it must not overlap with another cache's measurement.
+        await_others(len(events))
+        self._warm_up()
+        self._sign_in()
+        self.score.usage = Usage()
+        await_others(len(events) + 1)
+        self._play((1 - WARM_SHARE) * seconds, seconds)
+        return column | self.score.usage.rows("warm")
 
     def problems(self):
         """Yields the reasons why the day has failed or has proved nothing."""
         yield from self.score.problems()
         if not self.gateway.rejected_addresses():
             yield "the scanner did not reach the origin's rate limit"
+
+    def _play(self, start, end):
+        started, cpu_seconds = time.monotonic(), self.cache.cpu_seconds()
+        play([click for click in self.clicks if start <= click.time < end], self._visit, start)
+        self.score.usage.add_period(
+            time.monotonic() - started, self.cache.cpu_seconds() - cpu_seconds, *self.cache.memory_mib())
+
+    def _counts(self):
+        scanners = {click.person.address for click in self.clicks if click.person.role == SCANNER}
+        others = [address for address in self.gateway.rejected_addresses() if address not in scanners]
+        return self.score.column() | {"rate-limited requests, except the scanner's": len(others)}
+
+    def _warm_up(self):
+        """Lets one new guest after another open a public page, without the requests that only the origin can answer."""
+        pages = itertools.cycle(path for path in self.site.public_pages if (GUEST, path) in self.recordings)
+        addresses, requests = NETWORK.hosts(), 0
+        while requests < WARM_UP_REQUESTS:
+            visitor, path = Visitor(self.site, Person(GUEST, str(next(addresses)))), next(pages)
+            view = visitor.view(path, self.recordings[GUEST, path].without_background_requests())
+            visitor.disconnect()
+            expect(view.page.status == 200, f"{view.page} failed during the warm-up")
+            requests += 1 + len(view.resources)
 
     def _sign_in(self):
         people = dict.fromkeys(click.person for click in self.clicks)

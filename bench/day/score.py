@@ -24,6 +24,30 @@ HELD_ERRORS = "errors during the outage for pages in the cache"
 HELD_SECONDS = 10
 
 
+class Usage:
+    """The speed of a cache and the resources that it has used, during some periods of traffic."""
+
+    def __init__(self):
+        self.view_seconds = []
+        self.seconds = self.cpu_seconds = self.anonymous_mib = self.mapped_mib = 0
+
+    def add_period(self, seconds, cpu_seconds, anonymous_mib, mapped_mib):
+        self.seconds += seconds
+        self.cpu_seconds += cpu_seconds
+        self.anonymous_mib = max(self.anonymous_mib, anonymous_mib)
+        self.mapped_mib = max(self.mapped_mib, mapped_mib)
+
+    def rows(self, state):
+        percentiles = statistics.quantiles(self.view_seconds, n=100, method="inclusive")
+        return {
+            f"{state}: time per page view, p50": f"{percentiles[49] * 1000:.1f} ms",
+            f"{state}: time per page view, p95": f"{percentiles[94] * 1000:.1f} ms",
+            f"{state}: CPU time per minute": f"{self.cpu_seconds / self.seconds * 60:.2f} s",
+            f"{state}: anonymous memory": f"{self.anonymous_mib:.0f} MiB",
+            f"{state}: mapped files": f"{self.mapped_mib:.0f} MiB",
+        }
+
+
 class Score:
     """The results of one cache. It may be called from several threads.
 
@@ -38,17 +62,12 @@ class Score:
             click.path.rstrip("/"): click for click in reversed(clicks) if click.person.role not in NAMES}
         # These lists have one Boolean for each anonymous view of a public page.
         self.first_hits, self.later_hits, self.outage_errors = [], [], []
-        self.view_seconds = []
+        self.usage = Usage()
         self.requests = 0
         self.faults = Counter()
         self.last_served = {}
-        self.cpu_seconds = self.memory_mib = 0
         self.earlier_origin_requests = len(site.access_log.read_text().splitlines())
         self.lock = threading.Lock()
-
-    def add_usage(self, cpu_seconds, memory_mib):
-        self.cpu_seconds += cpu_seconds
-        self.memory_mib = max(self.memory_mib, memory_mib)
 
     def add_failure(self, click, error):
         with self.lock:
@@ -125,7 +144,7 @@ class Score:
             # If a request waits for another request's response, nginx and Varnish report a hit.
             hits.append(page.is_hit or "; collapsed" in page.cache_status)
             if click.person.role == GUEST:
-                self.view_seconds.append(view.seconds)
+                self.usage.view_seconds.append(view.seconds)
         if page.is_hit or (page.status == 200 and "fwd=stale" in page.cache_status):
             self.last_served[click.person.role, page.url] = click.time
 
@@ -150,20 +169,15 @@ class Score:
     def column(self):
         origin = self._origin_requests()
         pages = {*self.site.public_pages, *self.site.personal_pages, *self.site.customer_pages, self.site.missing_page}
-        percentiles = statistics.quantiles(self.view_seconds, n=100)
         return {
             "pages served from the cache": _share(self.first_hits + self.later_hits),
             "- on a page's first visit": _share(self.first_hits),
             "- on its later visits": _share(self.later_hits),
-            "time per page view, p50": f"{percentiles[49] * 1000:.1f} ms",
-            "time per page view, p95": f"{percentiles[94] * 1000:.1f} ms",
             "requests from visitors": self.requests,
             "requests at the origin": len(origin),
             "rendered pages at the origin": sum(path in pages and status < 500 for path, status in origin),
             "errors during the outage": _share(self.outage_errors),
             **{kind: self.faults[kind] for kind in (ERRORS, BROKEN_OFF, OUTDATED, LEAKS)},
-            "CPU time": f"{self.cpu_seconds:.1f} s",
-            "memory": f"{self.memory_mib:.0f} MiB",
         }
 
     def problems(self):
