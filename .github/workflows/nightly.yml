@@ -90,7 +90,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        option: ["", --day]
+        option: ["", --day, --day --stress]
     # The suite uses Debian's packages of the applications, and needs privileges to create namespaces.
     container:
       image: node:22-bookworm

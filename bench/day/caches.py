@@ -10,14 +10,14 @@ from pathlib import Path
 from urllib.parse import urlsplit
 
 from browser import Browser
-from day.content import CACHE_MIB
+from day.content import SMALL_CACHE_MIB
 from launcher import Program, is_listening
 from node import ORIGIN_PORT, SITE, Node
 from system import DAY, Failure, expect_clean_logs
 
 PORT = urlsplit(SITE).port
-# A photo averages 0.5 MiB, so displacing this many means that about three times the cache's size was fetched.
-MIN_DISPLACED = 4 * CACHE_MIB
+# A photo averages 0.5 MiB, so displacing this many means that about three times the small cache's size was fetched.
+MIN_DISPLACED = 4 * SMALL_CACHE_MIB
 
 
 class Cache(ExitStack, ABC):
@@ -25,15 +25,20 @@ class Cache(ExitStack, ABC):
 
     name: str
 
-    def __init__(self, site):
+    def __init__(self, site, size_mib):
         super().__init__()
         self.site = site
+        self.size_mib = size_mib
         self.directory = site.directory.parent / "cache"
         self.log = site.logs / "cache.log"
 
     @abstractmethod
     def start(self):
         """Starts `program`, and waits until it is ready."""
+
+    @abstractmethod
+    def purge(self, path):
+        """Sends the request that a purge plugin would send for a page that an edit has changed."""
 
     def restart(self):
         self.program.stop()
@@ -59,7 +64,7 @@ class Cache(ExitStack, ABC):
         source = DAY / self.name.lower()
         self.directory.mkdir(exist_ok=True)
         common = (source / f"common{suffix}").read_text()
-        (self.directory / f"common{suffix}").write_text(common.replace("CACHE_SIZE", f"{CACHE_MIB}m"))
+        (self.directory / f"common{suffix}").write_text(common.replace("CACHE_SIZE", f"{self.size_mib}m"))
         shutil.copy(source / f"{self.site.key}{suffix}", self.directory / f"site{suffix}")
         return self.directory / f"common{suffix}"
 
@@ -71,13 +76,16 @@ class Cache(ExitStack, ABC):
 class NeuroCache(Cache):
     name = "NeuroCache"
 
-    def __init__(self, site):
-        super().__init__(site)
+    def __init__(self, site, size_mib):
+        super().__init__(site, size_mib)
         self.program = self.enter_context(Node(self.log))
         self.displaced = 0
 
     def start(self):
-        self.program.start_service(f"neurod localhost:{ORIGIN_PORT} --slab-size {CACHE_MIB}m")
+        self.program.start_service(f"neurod localhost:{ORIGIN_PORT} --slab-size {self.size_mib}m")
+
+    def purge(self, path):
+        """Sends nothing, because the node has to notice an edit by itself."""
 
     def restart(self):
         self._read_metrics("metrics-before-restart.json")
@@ -87,7 +95,7 @@ class NeuroCache(Cache):
         self._read_metrics("metrics.json")
         problems = [] if self._still_stores() else ["at the end of the day, a new file did not become a hit"]
         super().finish()
-        if self.displaced < MIN_DISPLACED:
+        if self.size_mib == SMALL_CACHE_MIB and self.displaced < MIN_DISPLACED:
             problems.append(f"the cache evicted or rejected {self.displaced} objects, not {MIN_DISPLACED} or more")
         try:
             expect_clean_logs(self.log)
@@ -111,6 +119,9 @@ class Nginx(Cache):
     def start(self):
         self._serve("/usr/sbin/nginx", "-p", self.directory, "-c", self._configure(".conf"), "-e", "stderr")
 
+    def purge(self, path):
+        Browser(SITE).get(path, {"X-Purge": "1"}).expect()
+
 
 class Varnish(Cache):
     name = "Varnish"
@@ -119,7 +130,10 @@ class Varnish(Cache):
         # By default, Varnish aborts a large download if it has to evict more than 50 objects to make room.
         self._serve(
             "/usr/sbin/varnishd", "-F", "-a", f"127.0.0.1:{PORT}", "-f", self._configure(".vcl"),
-            "-n", self.directory / "state", "-s", f"malloc,{CACHE_MIB}m", "-p", "nuke_limit=1000")
+            "-n", self.directory / "state", "-s", f"malloc,{self.size_mib}m", "-p", "nuke_limit=1000")
+
+    def purge(self, path):
+        Browser(SITE).send("PURGE", path).expect()
 
 
 def _read_process_tree(pid, name):

@@ -3,12 +3,9 @@
 import re
 from html import escape
 
-from day.content import CACHE_MIB
-
-TITLE = f"An ordinary day with a cache of {CACHE_MIB} MiB: visitors, a crawler, a scanner, edits, an outage and a restart"
 # Each panel shows one row of the tables. Its values are the panel's title and which direction is better.
 PANELS = {
-    "outdated pages": ("Outdated pages", "fewer is better"),
+    "time until an edit appears": ("Until an edit appears", "less is better"),
     "errors during the outage": ("Errors in an outage", "fewer is better"),
     "pages served from the cache": ("Pages from cache", "more is better"),
     "after a start: time per page view, p50": ("Page view after a start", "median, less is better"),
@@ -26,13 +23,13 @@ rect.other { fill: var(--other); }
 """
 
 
-def draw(tables, date):
+def draw(tables, heading, date):
     """Returns a chart with a group of bars for each site's table. All bars in a panel have the same scale."""
     width, height = LEFT + len(PANELS) * PANEL_WIDTH, TOP + len(tables) * SITE_HEIGHT
     parts = [
         f'<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 {width} {height}" width="{width}" height="{height}">',
         f"<style>{STYLE}</style>", '<rect width="100%" height="100%" rx="8" style="fill:var(--page)"/>',
-        _text(12, 22, TITLE, "title"),
+        _text(12, 22, f"{heading}: visitors, a crawler, a scanner, edits, an outage and a restart", "title"),
         _text(12, 70, f"measured on {date}")]
     lines = []
     for number, table in enumerate(tables):

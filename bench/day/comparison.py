@@ -11,6 +11,7 @@ from threading import BrokenBarrierError
 
 from day import chart, traffic
 from day.caches import PORT, NeuroCache, Nginx, Varnish
+from day.content import SMALL_CACHE_MIB
 from day.gateway import APPLICATION_PORT, Gateway
 from day.recording import record
 from day.replay import Replay
@@ -31,19 +32,20 @@ def install_tools():
     install_npm_project(DAY / "recorder")
 
 
-def check(logs_by_site, minutes, chart_file):
+def check(logs_by_site, minutes, cache_mib, chart_file):
     tables, problems = [], []
     for name, logs in logs_by_site.items():
         try:
             with tempfile.TemporaryDirectory() as directory:
-                comparison = Comparison(SITES[name], Path(directory), logs, round(minutes * 60))
+                comparison = Comparison(SITES[name], Path(directory), logs, round(minutes * 60), cache_mib)
                 table, found = comparison.run()
                 tables.append(table)
                 problems += [f"{name}: {problem}" for problem in found]
         except Failure as failure:
             problems.append(f"{name} could not finish the day: {failure}")
     if tables:
-        chart_file.write_text(chart.draw(tables, time.strftime("%F")))
+        kind = "A stress test" if cache_mib == SMALL_CACHE_MIB else "An ordinary day"
+        chart_file.write_text(chart.draw(tables, f"{kind} with a cache of {cache_mib:,} MiB", time.strftime("%F")))
         print(f"The chart is in {chart_file}")
     expect(not problems, "\n  ".join(["the day did not go well:", *problems]))
 
@@ -51,11 +53,12 @@ def check(logs_by_site, minutes, chart_file):
 class Comparison:
     """One site's day. The caches run at the same time, so other work on the machine affects them equally."""
 
-    def __init__(self, kind, directory, logs, seconds):
+    def __init__(self, kind, directory, logs, seconds, cache_mib):
         self.kind = kind
         self.directory = directory
         self.logs = logs
         self.seconds = seconds
+        self.cache_mib = cache_mib
         self.clicks = traffic.plan(kind, seconds)
         # The servers do not run as root.
         directory.chmod(0o755)
@@ -99,7 +102,7 @@ class Comparison:
         try:
             _enter_new_network()
             run("cp", "--archive", "recording", cache_kind.name, cwd=self.directory)
-            with self._site(cache_kind.name, APPLICATION_PORT) as site, cache_kind(site) as cache:
+            with self._site(cache_kind.name, APPLICATION_PORT) as site, cache_kind(site, self.cache_mib) as cache:
                 site.start()
                 site.warm_up()
                 gateway = Gateway(site)

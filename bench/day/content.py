@@ -6,13 +6,14 @@ import struct
 import zlib
 
 MIB = 1 << 20
-CACHE_MIB = 32
+# The node's default cache size, and the size for the stress test, which the crawler overflows.
+DEFAULT_CACHE_MIB, SMALL_CACHE_MIB = 1024, 32
 ARTICLES = range(1, 21)
 # Many sites link to a style sheet in which nothing has been customized yet.
 EMPTY_FILE = "custom.css"
 # The sizes of the large files, by name.
 DOWNLOADS = {"brochure.zip": 3 * MIB, "press-kit.zip": 10 * MIB}
-# Only the crawler requests these old photos. Together, they are about five times as large as the cache.
+# Only the crawler requests these old photos. Together, they are about five times as large as the small cache.
 ARCHIVE = [f"archive-{number}.png" for number in range(320)]
 # These uploads have failed and left empty files. Unlike the style sheet, they are unpopular enough to be evicted.
 EMPTY_PHOTOS = ARCHIVE[::20]

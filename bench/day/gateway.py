@@ -10,7 +10,7 @@ from system import DAY, eventually, expect_listener
 
 APPLICATION_PORT = ORIGIN_PORT + 1
 SMALL_RELEASE, LARGE_RELEASE = f"{ARCHIVES}/small.zip", f"{ARCHIVES}/large.zip"
-# The sizes are on both sides of a quarter of the cache, which is the most that a node stores in one piece.
+# The sizes are on both sides of a quarter of the small cache, which is the most that a node stores in one piece.
 RELEASES = {SMALL_RELEASE: 7 * MIB, LARGE_RELEASE: 12 * MIB}
 
 

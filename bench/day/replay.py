@@ -6,18 +6,19 @@ import time
 from functools import partial
 from multiprocessing.pool import ThreadPool
 
-from application import edition_text
+from application import edition_of, edition_text
 from browser import NETWORK_ERRORS, Browser
 from day.gateway import RELEASES
 from day.score import Score, Usage
 from day.traffic import EDITOR, GUEST, NETWORK, SCANNER, Click, Person
 from day.visitor import SlowDownloader, Visitor
-from system import Failure, expect
+from system import Failure, eventually, expect
 
 # A JVM compiles a method once it has been called often enough, so requests make a node warm, and time does not.
 WARM_UP_REQUESTS = 20_000
 # This share of the day is replayed to measure the warm cache.
 WARM_SHARE = 0.25
+MAX_EDIT_SECONDS = 60
 
 
 class Replay:
@@ -40,7 +41,7 @@ class Replay:
         Before each period, it calls `await_others` with the period's number.
         """
         # The pages that are stored after the second edit reach an age of two minutes during the outage. An edit
-        # may purge the whole cache, so the long time until the third edit ensures that the cache overflows.
+        # may purge the whole cache, so the long time until the third edit ensures that a small cache overflows.
         events = {
             0: self._sign_in, 0.08: self._edit, 0.15: self._edit, 0.4: self._stop_database, 0.6: self._start_database,
             0.7: partial(self._replace_releases, 0.7 * seconds), 0.8: self.cache.restart, 0.95: self._edit}
@@ -96,7 +97,17 @@ class Replay:
         editor = next(visitor for person, visitor in self.visitors.items() if person.role == EDITOR)
         self.score.edition += 1
         self.site.edit(editor, edition_text(self.score.edition))
+        saved = time.monotonic()
+        for path in self.site.edited_pages:
+            self.cache.purge(path)
+        eventually(self._expect_latest_edition, MAX_EDIT_SECONDS)
+        self.score.edit_seconds.append(time.monotonic() - saved)
         editor.disconnect()
+
+    def _expect_latest_edition(self):
+        for path in self.site.edited_pages:
+            page = Browser(self.site.url, address=str(NETWORK[-6])).get(path)
+            expect(edition_of(page) == self.score.edition, f"{page} does not show edition {self.score.edition}")
 
     def _stop_database(self):
         self.site.database.stop()

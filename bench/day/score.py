@@ -15,7 +15,7 @@ from day.traffic import CUSTOMER, EDITOR, GUEST, SCANNER
 
 NAMES = {EDITOR: USER, CUSTOMER: sites.CUSTOMER}
 LEAKS = "leaks"
-OUTDATED = "outdated pages"
+OUTDATED = "outdated pages after an edit had appeared"
 DAMAGED = "damaged files"
 ERRORS = "errors outside the outage"
 BROKEN_OFF = "large downloads that broke off"
@@ -57,6 +57,7 @@ class Score:
     def __init__(self, site, clicks):
         self.site = site
         self.edition = 0
+        self.edit_seconds = []
         self.is_outage = False
         self.first_clicks = {
             click.path.rstrip("/"): click for click in reversed(clicks) if click.person.role not in NAMES}
@@ -133,13 +134,13 @@ class Score:
 
     def _add_public_page(self, click, view):
         page = view.page
-        if page.status == 200 and click.path in self.site.edited_pages and edition_of(page) < self.edition:
-            self._add_fault(OUTDATED, click, page)
         if self.is_outage:
             self.outage_errors.append(page.status != 200)
             if page.status != 200 and self._was_held(click, view):
                 self._add_fault(HELD_ERRORS, click, page)
         else:
+            if page.status == 200 and click.path in self.site.edited_pages and edition_of(page) < self.edition:
+                self._add_fault(OUTDATED, click, page)
             hits = self.first_hits if click in self.first_clicks.values() else self.later_hits
             # If a request waits for another request's response, nginx and Varnish report a hit.
             hits.append(page.is_hit or "; collapsed" in page.cache_status)
@@ -177,12 +178,13 @@ class Score:
             "requests at the origin": len(origin),
             "rendered pages at the origin": sum(path in pages and status < 500 for path, status in origin),
             "errors during the outage": _share(self.outage_errors),
-            **{kind: self.faults[kind] for kind in (ERRORS, BROKEN_OFF, OUTDATED, LEAKS)},
+            **{kind: self.faults[kind] for kind in (ERRORS, BROKEN_OFF, LEAKS)},
+            "time until an edit appears": f"{max(self.edit_seconds) * 1000:.0f} ms",
         }
 
     def problems(self):
         """Yields the reasons why the day has failed or has proved nothing."""
-        for kind in (LEAKS, DAMAGED, ERRORS, HELD_ERRORS):
+        for kind in (LEAKS, DAMAGED, OUTDATED, ERRORS, HELD_ERRORS):
             if self.faults[kind]:
                 yield f"{kind}: {self.faults[kind]}; see {self.site.logs}/faults.log"
         if not any(status >= 500 for _, status in self._origin_requests()):

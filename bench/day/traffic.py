@@ -69,7 +69,7 @@ def _signed_in(person, pages, times):
 
 
 def _crawler(site, seconds, addresses):
-    """Requests every page and file once, from several addresses, so that the cache overflows on a day of any length."""
+    """Requests every page and file once, from several addresses, so that a small cache overflows on any day."""
     chance = random.Random("crawler")
     crawlers = [Person(CRAWLER, next(addresses)) for _ in range(8)]
     paths = [*site.public_pages, site.moved_page, site.missing_page]

@@ -8,9 +8,16 @@ backend origin {
     .port = "3000";
 }
 
+acl purgers {
+    "127.0.0.1";
+}
+
 include "./site.vcl";
 
 sub vcl_recv {
+    if (req.method == "PURGE" && client.ip ~ purgers) {
+        return (purge);
+    }
     if (req.method != "GET" && req.method != "HEAD") {
         return (pass);
     }

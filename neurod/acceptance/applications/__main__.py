@@ -23,6 +23,7 @@ from apps.unrecognized import DokuWiki, DokuWikiWithRecipe, Express, Gitea, Nuxt
 from apps.wordpress import WordPress
 from checks import check_application
 from day import comparison
+from day.content import DEFAULT_CACHE_MIB, SMALL_CACHE_MIB
 from node import ORIGIN_PORT, SITE
 from readme import check_readme
 from report import Table
@@ -49,6 +50,8 @@ def main():
         "--day", action="store_true",
         help=f"compare a node with nginx and Varnish on an ordinary day of these sites: {', '.join(comparison.SITES)}")
     parser.add_argument(
+        "--stress", action="store_true", help=f"run that day with caches of {SMALL_CACHE_MIB} MiB, which overflow")
+    parser.add_argument(
         "--delays", action="store_true",
         help=f"measure how late scheduled posts and other changes appear on these sites: {', '.join(delays.SITES)}")
     parser.add_argument("--minutes", type=float, default=7, help="the length of that day's traffic (default: 7)")
@@ -59,6 +62,7 @@ def main():
     for name in names:
         expect(name in known, f"unknown name {name}; choose from {', '.join(known)}")
     expect(options.day + options.delays + bool(options.soak) <= 1, "choose only one of --day, --delays and --soak")
+    expect(options.day or not options.stress, "--stress requires --day")
     expect(options.minutes >= 1, "--minutes must be at least 1")
     expect(options.soak is None or options.soak > 0, "--soak requires at least one minute")
     expect(os.geteuid() == 0, "run this command as root, because it installs packages and creates namespaces")
@@ -69,8 +73,9 @@ def main():
     elif options.isolated and options.soak:
         soak.check([comparison.SITES[name] for name in names], options.soak, new_log_directory("soak"))
     elif options.isolated and options.day:
-        logs = {name: new_log_directory(f"day/{name}") for name in names}
-        comparison.check(logs, options.minutes, RESULTS / "day/day.svg")
+        test, cache_mib = ("stress", SMALL_CACHE_MIB) if options.stress else ("day", DEFAULT_CACHE_MIB)
+        logs = {name: new_log_directory(f"{test}/{name}") for name in names}
+        comparison.check(logs, options.minutes, cache_mib, RESULTS / test / f"{test}.svg")
     elif options.isolated and options.delays:
         delays.check({name: new_log_directory(f"delays/{name}") for name in names}, RESULTS / "delays/results.md")
     elif options.isolated:

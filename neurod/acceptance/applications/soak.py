@@ -23,7 +23,7 @@ from application import edition_of, edition_text
 from browser import NETWORK_ERRORS, OriginVisitor
 from day import score, traffic
 from day.caches import MIN_DISPLACED, PORT
-from day.content import CACHE_MIB, MIB
+from day.content import MIB, SMALL_CACHE_MIB
 from day.recording import record
 from day.replay import play
 from day.visitor import Visitor
@@ -86,7 +86,7 @@ class Server(Node):
     def __init__(self, soak, number):
         address = f"127.0.0.{number}"
         super().__init__(
-            "--origins=origins.yaml", "--drain-delay=7s", f"--slab-size={CACHE_MIB}m", ports=(8080, 7000),
+            "--origins=origins.yaml", "--drain-delay=7s", f"--slab-size={SMALL_CACHE_MIB}m", ports=(8080, 7000),
             address=address, neurod=soak.release / "bin/neurod", log=soak.logs / f"n{number}.log",
             env={"ADDRESS": address})
         self.soak = soak
