@@ -1,6 +1,6 @@
 # The configuration that all sites share. In each site's file, bypass_private_requests passes the requests that must
-# not use the cache, and set_page_lifetime prepares a page for storing. Varnish's built-in rules run after these, and
-# do not store private responses or responses that set a cookie.
+# not use the cache. Varnish's built-in rules run after these, and do not store private responses or responses that set
+# a cookie.
 vcl 4.1;
 
 backend origin {
@@ -29,13 +29,6 @@ sub vcl_recv {
     }
     unset req.http.Cookie;
     set req.url = regsub(req.url, "\?((utm_\w+|gclid|fbclid)=[^&]*&?)+$", "");
-
-    # An expired copy is served for the default ten seconds while it is refreshed, or for a day after an error.
-    if (req.restarts == 0) {
-        set req.grace = 10s;
-    } else {
-        set req.grace = 1d;
-    }
 }
 
 sub vcl_backend_response {
@@ -45,41 +38,29 @@ sub vcl_backend_response {
     if (bereq.uncacheable) {
         return (deliver);
     }
-    # Abandoning the fetch keeps the expired copy, and leads to vcl_synth with status 503.
-    if (beresp.status >= 500 || beresp.status == 429) {
+    # A failed refresh must not replace the expired copy.
+    if (bereq.is_bgfetch && (beresp.status >= 500 || beresp.status == 429)) {
         return (abandon);
     }
+    # Edits are purged, so pages can be fresh for long. An expired copy is served while it is refreshed.
     set beresp.grace = 1d;
-    if (!bereq.http.X-File) {
-        if (beresp.status == 200 || beresp.status == 301 || beresp.status == 308 || beresp.status == 404) {
-            call set_page_lifetime;
+    if (bereq.http.X-File) {
+        if (beresp.status == 200) {
+            set beresp.ttl = 1d;
         }
-    } else if (beresp.status == 200 && !beresp.http.Cache-Control) {
-        set beresp.ttl = 1d;
+    } else if (beresp.status == 200 || beresp.status == 301 || beresp.status == 308 || beresp.status == 404) {
+        set beresp.ttl = 1h;
     }
 }
 
 sub vcl_backend_error {
-    if (!bereq.uncacheable) {
+    if (bereq.is_bgfetch) {
         return (abandon);
     }
 }
 
-sub vcl_synth {
-    if (resp.status == 503 && req.restarts == 0) {
-        return (restart);
-    }
-}
-
-sub vcl_miss {
-    # There is no expired copy, and the origin has just failed, so a second request would be pointless.
-    if (req.restarts > 0) {
-        return (synth(503));
-    }
-}
-
 sub vcl_deliver {
-    if (obj.hits > 0 && req.restarts == 0) {
+    if (obj.hits > 0) {
         set resp.http.Cache-Status = "Varnish; hit";
     } else {
         set resp.http.Cache-Status = "Varnish; fwd=miss";

@@ -4,7 +4,3 @@ sub bypass_private_requests {
         return (pass);
     }
 }
-
-sub set_page_lifetime {
-    set beresp.ttl = 10m;
-}

@@ -4,8 +4,3 @@ sub bypass_private_requests {
         return (pass);
     }
 }
-
-sub set_page_lifetime {
-    # Next.js gives its pages a lifetime of a year, and does not announce edits.
-    set beresp.ttl = 10s;
-}

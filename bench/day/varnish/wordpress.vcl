@@ -5,8 +5,9 @@ sub bypass_private_requests {
     }
 }
 
-sub set_page_lifetime {
+sub vcl_backend_response {
     # Polylang sets its cookie on every page, although the URL already determines the language.
-    unset beresp.http.Set-Cookie;
-    set beresp.ttl = 10m;
+    if (!bereq.uncacheable) {
+        unset beresp.http.Set-Cookie;
+    }
 }
