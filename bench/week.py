@@ -84,6 +84,7 @@ class WordPress(http.server.ThreadingHTTPServer):
         self.lock = threading.Lock()
         self.counts = Counter()
         self.last_active = 0
+        self.page_headers = {}
         threading.Thread(target=self.serve_forever, daemon=True).start()
 
     def count(self, name):
@@ -105,7 +106,8 @@ class WordPressHandler(http.server.BaseHTTPRequestHandler):
             headers = {"Content-Type": "text/html; charset=UTF-8", "Render": self.server.count("renders"),
                        "Link": f'<http://{HOST}/wp-json/>; rel="https://api.w.org/"'}
             text = f"Edition {content.edition}, version {content.version(self.path)}"
-            self.respond(200, headers, f"<html><head></head><body><p>{text}</p>{FILLER}</body></html>")
+            page = f"<html><head></head><body><p>{text}</p>{FILLER}</body></html>"
+            self.respond(200, headers | self.server.page_headers, page)
         else:
             self.poll(path)
 
@@ -165,12 +167,19 @@ class Cache:
                 self.errors[response.status] += 1
             return response.headers, response.read().decode()
 
+    def allow_stale(self, lifetime, grace):
+        """Lets the cache serve an expired page while it refreshes it. Only the origin can limit this time for nginx."""
+        if grace:
+            self.origin.page_headers = {"Cache-Control": f"s-maxage={lifetime}, stale-while-revalidate={grace}"}
+
     def after_edit(self):
         """Does what a purge plugin would do, if the cache has one."""
 
 
 class Nginx(Cache):
-    def start(self, cleanup, clock, lifetime, purges):
+    def start(self, cleanup, clock, lifetime, purges, grace=0):
+        self.allow_stale(lifetime, grace)
+        refresh = "proxy_cache_background_update on" if grace else "proxy_cache_use_stale updating"
         server = sites.Server(cleanup, Path(cleanup.enter_context(tempfile.TemporaryDirectory())), self.port,
                               sites.ALL_CORES, clock.env)
         self.purged_directory = server.home / "cache" if purges else None
@@ -182,7 +191,7 @@ class Nginx(Cache):
                 location / {{
                     proxy_pass http://127.0.0.1:{self.origin.server_port}; proxy_set_header Host $host;
                     proxy_cache all; proxy_cache_key $page; proxy_cache_valid 200 {lifetime}s;
-                    proxy_cache_lock on; proxy_cache_use_stale updating;
+                    proxy_cache_lock on; {refresh};
                 }}
             }}""")
 
@@ -193,7 +202,8 @@ class Nginx(Cache):
 
 
 class Varnish(Cache):
-    def start(self, cleanup, clock, lifetime, purges):
+    def start(self, cleanup, clock, lifetime, purges, grace=0):
+        self.allow_stale(lifetime, grace)
         self.purges = purges
         home = Path(cleanup.enter_context(tempfile.TemporaryDirectory()))
         (home / "site.vcl").write_text(f"""vcl 4.1;
@@ -307,14 +317,13 @@ class Replay:
         self.settle()
 
     def settle(self):
-        """Waits until the nodes have sent the requests that they want to send in the background."""
+        """Waits until the caches have sent the requests that they want to send in the background."""
         def is_quiet():
-            last_active = max([self.last_active, *(node.origin.last_active for node in self.nodes)])
+            last_active = max([self.last_active, *(cache.origin.last_active for cache in self.caches)])
             return time.monotonic() - last_active > QUIET_SECONDS
 
-        if self.nodes:
-            wait_until(lambda: is_quiet() and all(node.is_idle() for node in self.nodes) and is_quiet(),
-                       "the nodes are still busy")
+        wait_until(lambda: is_quiet() and all(node.is_idle() for node in self.nodes) and is_quiet(),
+                   "the caches are still busy")
 
     def view(self, request):
         renders = [cache.origin.counts["renders"] for cache in self.caches]
@@ -369,12 +378,16 @@ def wait_until(condition, problem):
 def rows(options):
     """Returns the class and the settings of the cache in each row. The first row is the baseline for the renders."""
     short, long = {"lifetime": 10 * MINUTE, "purges": False}, {"lifetime": 10 * HOUR, "purges": True}
+    # These are the times of the node's WordPress preset.
+    refreshed = {"lifetime": HOUR, "grace": 9 * HOUR, "purges": True}
     node = {"neurod": options.bin / "neurod"}
     return {
         "nginx, ten minutes": (Nginx, short),
         "Varnish, ten minutes": (Varnish, short),
         "nginx, ten hours and purges": (Nginx, long),
         "Varnish, ten hours and purges": (Varnish, long),
+        "nginx, the same with refreshes after one hour": (Nginx, refreshed),
+        "Varnish, the same with refreshes after one hour": (Varnish, refreshed),
         "NeuroCache without prefetching": (NeuroCache, node | {"options": ["--prefetch-budget", "0"]}),
         "NeuroCache with counting in place of GPT-2": (NeuroCache, node | {"model": "rate"}),
         "NeuroCache by default": (NeuroCache, node),
