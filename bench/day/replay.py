@@ -7,7 +7,7 @@ from functools import partial
 from multiprocessing.pool import ThreadPool
 
 from application import edition_of, edition_text
-from browser import NETWORK_ERRORS, Browser
+from browser import NETWORK_ERRORS, Browser, OriginVisitor
 from day.gateway import RELEASES
 from day.score import Score, Usage
 from day.traffic import EDITOR, GUEST, NETWORK, SCANNER, Click, Person
@@ -112,6 +112,9 @@ class Replay:
     def _stop_database(self):
         self.site.database.stop()
         self.score.is_outage = True
+        # A cache that holds every page sends no request that would prove the outage.
+        pages = (OriginVisitor(self.site).get(path) for path in self.site.edited_pages)
+        expect(any(page.status >= 500 for page in pages), "the outage caused no errors at the origin")
 
     def _start_database(self):
         self.site.database.start()

@@ -183,12 +183,10 @@ class Score:
         }
 
     def problems(self):
-        """Yields the reasons why the day has failed or has proved nothing."""
+        """Yields the reasons why the day has failed."""
         for kind in (LEAKS, DAMAGED, OUTDATED, ERRORS, HELD_ERRORS):
             if self.faults[kind]:
                 yield f"{kind}: {self.faults[kind]}; see {self.site.logs}/faults.log"
-        if not any(status >= 500 for _, status in self._origin_requests()):
-            yield "the outage caused no errors at the origin"
 
     def _origin_requests(self):
         """Returns the path and the status of each request that has reached the origin during the day."""
