@@ -46,7 +46,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * A node's data directory, which this process keeps locked until {@link #close} is called. The
- * files in it are listed in docs/reference/configuration.md.
+ * files in it are listed in docs/reference/neurod.md.
  *
  * <p>This class is confined to the daemon's main thread, except that any thread may call the
  * methods that return paths.

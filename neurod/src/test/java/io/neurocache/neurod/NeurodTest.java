@@ -255,7 +255,7 @@ final class NeurodTest {
     }
 
     private static String manual() throws Exception {
-        return Files.readString(Path.of("../docs/reference/configuration.md"));
+        return Files.readString(Path.of("../docs/reference/neurod.md"));
     }
 
     @ParameterizedTest

@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The node's configurable limits, each with its unit, default value and allowed range. Exceeding a
- * limit affects individual requests but never stops the daemon. See docs/reference/configuration.md
- * for the effects of setting a limit too low or too high.
+ * limit affects individual requests but never stops the daemon. The limits are documented in
+ * docs/reference/neurod.md.
  */
 public enum Limit {
     MAX_HEADER(Unit.BYTES, 32 << 10, 1 << 10, 1 << 20),

@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  * Defines a route setting in origins.yaml, including its name, parser, range and default, and how
  * values from several rules are combined. These definitions drive the configuration parser, {@code
  * --check-config}, {@code /admin/origins} and {@code explain}. The settings themselves are
- * documented in configuration.md.
+ * documented in configuration.md and settings.md.
  *
  * <p>By default, a setting takes its value from the first rule that sets it and matches the request
  * {@linkplain Match#LITERAL literally}.

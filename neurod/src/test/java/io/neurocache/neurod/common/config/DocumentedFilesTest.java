@@ -1,5 +1,6 @@
 package io.neurocache.neurod.common.config;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -68,12 +69,24 @@ class DocumentedFilesTest {
 
     @Test
     void theReferenceHasEveryKeyOfARoute() throws IOException {
-        List<String> lines =
-                Files.readAllLines(
-                        MarkdownFiles.PROJECT.resolve("docs/reference/configuration.md"));
-        for (RouteKey<?> key : RouteKey.all()) {
-            String start = "| `" + key.name() + "` | ";
-            assertTrue(lines.stream().anyMatch(line -> line.startsWith(start)), start);
+        assertThat(DocumentedKeys.of("origins.yaml").keySet())
+                .containsAll(RouteKey.all().stream().map(RouteKey::name).toList());
+    }
+
+    @Test
+    void everyCommonSettingHasADefaultAndAnExample() throws IOException {
+        List<String> sections =
+                Stream.of(DocumentedKeys.page("configuration.md").split("\n(?=##)", -1))
+                        .filter(section -> section.startsWith("### "))
+                        .toList();
+        assertThat(sections).hasSizeBetween(15, 25);
+        for (String section : sections) {
+            assertThat(section).contains("\n**By default,** ");
+            assertThat(DocumentedKeys.keysIn(section.lines().findFirst().orElseThrow()))
+                    .isNotEmpty()
+                    .allSatisfy(key ->
+                            assertThat(section)
+                                    .containsPattern("```yaml[^`]*\\s" + key + ":[^`]*```"));
         }
     }
 

@@ -4,8 +4,6 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -15,16 +13,14 @@ import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /**
  * Derives the JSON Schema of a configuration file from its parser, so that the two cannot differ.
  * It puts a scalar, a list and a mapping under each key, and infers from the error messages which
- * types, keys and keywords the parser accepts. Descriptions come from the tables of
- * configuration.md.
+ * types, keys and keywords the parser accepts. Descriptions come from the reference, through {@link
+ * DocumentedKeys}.
  */
 final class FileSchema {
-    private static final Path REFERENCE = Path.of("../docs/reference/configuration.md");
     private static final JsonNodeFactory JSON = JsonNodeFactory.instance;
 
     /**
@@ -46,34 +42,18 @@ final class FileSchema {
             Map.of("sites", "{ a: https://a }", "origin", "https://a");
 
     private final Function<String, List<String>> errorsOf;
-    private final Map<String, String> meanings = new LinkedHashMap<>();
+    private final Map<String, String> meanings;
     private final Map<ObjectNode, String> definitions = new LinkedHashMap<>();
 
     /**
      * Prepares a schema.
      *
-     * @param file the file name, which is also its heading in the reference
+     * @param file the file name
      * @param errorsOf parses a file's content and returns the errors
      */
     private FileSchema(String file, Function<String, List<String>> errorsOf) throws IOException {
         this.errorsOf = errorsOf;
-        String part =
-                Files.readString(REFERENCE).split("\n## " + file + "\n", 2)[1].split("\n## ", 2)[0];
-        List<String> rows =
-                Stream.of(part.split("\n\n"))
-                        .filter(table -> table.startsWith("| key |"))
-                        .flatMap(String::lines)
-                        .filter(line -> line.startsWith("| `"))
-                        .toList();
-        for (String row : rows) {
-            String[] cells = row.replaceFirst(" \\|$", "").split(" \\| ", -1);
-            String meaning = cells[cells.length - 1].replaceAll("\\[([^]]+)]\\([^)]+\\)", "$1");
-            Pattern.compile("`([\\w-]+)`")
-                    .matcher(cells[0])
-                    .results()
-                    .forEach(key ->
-                            meanings.merge(key.group(1), meaning, (a, b) -> a + "\n\nOr: " + b));
-        }
+        this.meanings = DocumentedKeys.of(file);
     }
 
     static ObjectNode of(String file, Function<String, List<String>> errorsOf) throws IOException {

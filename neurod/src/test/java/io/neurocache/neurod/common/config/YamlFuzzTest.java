@@ -50,7 +50,13 @@ final class YamlFuzzTest {
 
     static List<Named<byte[]>> documentedExamples() throws IOException {
         List<Named<byte[]>> examples = new ArrayList<>();
-        for (String page : List.of("docs/reference/configuration.md", "docs/guides/sites.md")) {
+        for (String page :
+                List.of(
+                        "docs/reference/configuration.md",
+                        "docs/reference/settings.md",
+                        "docs/reference/routes.md",
+                        "docs/reference/neurod.md",
+                        "docs/guides/sites.md")) {
             for (List<String> lines :
                     MarkdownFiles.blocks(MarkdownFiles.PROJECT.resolve(page), "yaml")) {
                 examples.add(named(page, (String.join("\n", lines) + "\n").getBytes(UTF_8)));
