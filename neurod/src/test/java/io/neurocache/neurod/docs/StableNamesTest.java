@@ -9,50 +9,88 @@ import io.neurocache.neurod.common.config.Options;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
 /**
- * Checks that the names that stability.md has declared stable still exist and are still stable.
+ * Checks that stability.md promises exactly the recorded names, and that all of them still exist.
+ * Any other name is experimental, so adding one to the product does not affect this test.
  *
  * <p>Most names are read from generated files (the schemas, the metrics reference and neuroctl's
- * help), which other tests compare with the code. {@code -Dupdate=true} records new names but does
- * not remove any, so that regenerating those files cannot hide an incompatible change.
+ * help), which other tests compare with the code. {@code -Dupdate=true} records the names that were
+ * added to the page but does not remove any, so that it cannot hide an incompatible change.
  */
 class StableNamesTest {
     private static final Path RECORDED = Path.of("src/test/resources/recorded/stable-names.txt");
     private static final Path REFERENCE = PROJECT.resolve("docs/reference");
 
+    /**
+     * For each column heading in stability.md, the format that makes a recorded name from a name in
+     * the row's first cell and a name in that column.
+     */
+    private static final Map<String, String> COLUMNS =
+            Map.ofEntries(
+                    Map.entry("Command", "%s"),
+                    Map.entry("Options", "%s %s"),
+                    Map.entry("File", "%s"),
+                    Map.entry("Keys", "%s .%s"),
+                    Map.entry("Request", "%s"),
+                    Map.entry("Status codes", "%s %s"),
+                    Map.entry("Request fields", "%s request .%s"),
+                    Map.entry("Response fields", "%s response .%s"),
+                    Map.entry("Protocol", "%s"),
+                    Map.entry("Operations", "%s %s"),
+                    Map.entry("Metric", "metric %s"),
+                    Map.entry("Labels", "metric %s label %s"),
+                    Map.entry("Section", "metrics.json %s"),
+                    Map.entry("Fields", "metrics.json %s.%s"));
+
+    /** The names that exist, whether they are stable or not. */
     private final Set<String> names = new TreeSet<>();
 
-    @Test
-    void recordedNamesAreStillStable() throws IOException {
-        addSettings();
-        addCommands();
-        for (String experimental : namesInSection("Experimental features")) {
-            String wholeName = "[ .]" + Pattern.quote(experimental) + "([ .:]|$)";
-            Pattern pattern = Pattern.compile(wholeName);
-            names.removeIf(name -> pattern.matcher(" " + name).find());
-        }
-        addEndpoints();
-        addMetrics();
-
-        Set<String> recorded = new TreeSet<>(Files.readAllLines(RECORDED));
+    @BeforeAll
+    static void recordNewPromisesIfAsked() throws IOException {
         if (Boolean.getBoolean("update")) {
-            recorded.addAll(names);
+            Set<String> recorded = new TreeSet<>(Files.readAllLines(RECORDED));
+            recorded.addAll(promisedNames());
             Files.write(RECORDED, recorded);
         }
+    }
+
+    @Test
+    void recordedNamesStillExist() throws IOException {
+        addSettings();
+        addCommands();
+        addEndpoints();
+        addKeyValueOperations();
+        addMetrics();
+
+        List<String> recorded = Files.readAllLines(RECORDED);
         assertThat(recorded).isNotEmpty();
         assertThat(recorded.stream().filter(name -> !names.contains(name)))
                 .as(
                         "missing stable names; read stability.md before deleting them from %s",
                         RECORDED)
+                .isEmpty();
+    }
+
+    @Test
+    void thePagePromisesExactlyTheRecordedNames() throws IOException {
+        Set<String> promised = promisedNames();
+        List<String> recorded = Files.readAllLines(RECORDED);
+
+        assertThat(recorded.stream().filter(name -> !promised.contains(name)))
+                .as("recorded names that stability.md no longer lists")
+                .isEmpty();
+        assertThat(promised.stream().filter(name -> !recorded.contains(name)))
+                .as("names in stability.md that are not recorded; run with -Dupdate=true")
                 .isEmpty();
     }
 
@@ -63,13 +101,42 @@ class StableNamesTest {
             assertThat(find("\\b((?:neurocache|process)_\\w+?)(?:_bucket|_sum|_count)?\\b", text))
                     .as(file)
                     .isNotEmpty()
-                    .isSubsetOf(namesInSection("Metrics"));
+                    .map(metric -> "metric " + metric)
+                    .isSubsetOf(promisedNames());
         }
+    }
+
+    /** Returns the names that are formatted as code in the tables of stability.md. */
+    private static Set<String> promisedNames() throws IOException {
+        Set<String> promised = new TreeSet<>();
+        String page = Files.readString(REFERENCE.resolve("stability.md"));
+        for (String table : find("(?m)((?:^\\|.*\n)+)", page)) {
+            List<List<String>> rows = table.lines().map(row -> find("\\|([^|]+)", row)).toList();
+            for (List<String> row : rows) {
+                for (int i = 0; i < row.size(); i++) {
+                    String column = rows.getFirst().get(i).strip();
+                    promised.addAll(namesInCell(column, row.getFirst(), row.get(i)));
+                }
+            }
+        }
+        return promised;
+    }
+
+    private static List<String> namesInCell(String column, String firstCell, String cell) {
+        List<String> found = new ArrayList<>();
+        for (String name : find("`([^`]+)`", cell)) {
+            assertThat(COLUMNS).containsKey(column);
+            for (String owner : find("`([^`]+)`", firstCell)) {
+                found.add(String.format(COLUMNS.get(column), owner, name));
+            }
+        }
+        return found;
     }
 
     private void addSettings() throws IOException {
         for (String file : List.of("nodes", "origins")) {
             JsonNode schema = readJson(file + ".schema.json");
+            names.add(file + ".yaml");
             addProperties(file + ".yaml ", schema, schema);
         }
     }
@@ -95,6 +162,7 @@ class StableNamesTest {
 
     private void addCommands() throws IOException {
         var daemon = Options.parse(List.of(), Map.of()).line().getCommandSpec();
+        names.add("neurod");
         daemon.optionsMap().keySet().forEach(option -> names.add("neurod " + option));
 
         // The list of commands comes from the overview, because the help file of a removed command
@@ -120,10 +188,10 @@ class StableNamesTest {
 
     private void addEndpoints() throws IOException {
         JsonNode api = readJson("openapi.json");
-        for (String path : namesInSection("HTTP API")) {
-            for (Map.Entry<String, JsonNode> method : api.path("paths").path(path).properties()) {
+        for (Map.Entry<String, JsonNode> path : api.path("paths").properties()) {
+            for (Map.Entry<String, JsonNode> method : path.getValue().properties()) {
                 if (method.getValue().has("responses")) {
-                    String name = method.getKey().toUpperCase(Locale.ROOT) + " " + path;
+                    String name = method.getKey().toUpperCase(Locale.ROOT) + " " + path.getKey();
                     addOperation(name, method.getValue(), api);
                 }
             }
@@ -131,29 +199,31 @@ class StableNamesTest {
     }
 
     private void addOperation(String name, JsonNode operation, JsonNode api) {
-        for (JsonNode parameter : operation.path("parameters")) {
-            names.add(name + " parameter " + parameter.path("name").asText());
-        }
+        names.add(name);
         addProperties(name + " request ", operation.path("requestBody").findPath("schema"), api);
         for (Map.Entry<String, JsonNode> response : operation.path("responses").properties()) {
-            String status = name + " " + response.getKey();
-            names.add(status);
-            addProperties(status + " ", response.getValue().findPath("schema"), api);
+            names.add(name + " " + response.getKey());
+            addProperties(name + " response ", response.getValue().findPath("schema"), api);
+        }
+    }
+
+    /** Adds the operations in the examples that {@code ProtocolDocumentTest} sends to a node. */
+    private void addKeyValueOperations() throws IOException {
+        names.add("Raft port");
+        for (List<String> example : MarkdownFiles.blocks(REFERENCE.resolve("protocol.md"), "kv")) {
+            find("(?m)^> .*\"op\":\"(\\w+)\".*\n< .*\"ok\":true", String.join("\n", example))
+                    .forEach(operation -> names.add("Raft port " + operation));
         }
     }
 
     private void addMetrics() throws IOException {
-        List<String> stable = namesInSection("Metrics");
         String page = Files.readString(REFERENCE.resolve("metrics.md"));
         String tables = page.substring(page.indexOf("<!-- Generated"), page.indexOf("<!-- End"));
         for (String table : tables.split("\n### ", -1)) {
-            String section = table.lines().findFirst().orElseThrow();
-            Stream.concat(
-                            find("(?m)^\\| `(\\w+)", table).stream()
-                                    .map(field -> section + "." + field),
-                            find("`((?:neurocache|process)_[^`]+)`", table).stream())
-                    .filter(metric -> stable.contains(metric.replaceFirst("\\{.*", "")))
-                    .forEach(this::addMetric);
+            String section = "metrics.json " + table.lines().findFirst().orElseThrow();
+            names.add(section);
+            find("(?m)^\\| `(\\w+)", table).forEach(field -> names.add(section + "." + field));
+            find("`((?:neurocache|process)_[^`]+)`", table).forEach(this::addMetric);
         }
     }
 
@@ -162,12 +232,6 @@ class StableNamesTest {
         String name = "metric " + metric.replaceFirst("\\{.*", "");
         names.add(name);
         find("[{,](\\w+)", metric).forEach(label -> names.add(name + " label " + label));
-    }
-
-    /** Returns the names that are formatted as code in a section of stability.md. */
-    private static List<String> namesInSection(String heading) throws IOException {
-        String page = Files.readString(REFERENCE.resolve("stability.md"));
-        return find("`([^`]+)`", find("(?s)\n## " + heading + "\n(.*?)\n## ", page).getFirst());
     }
 
     private static JsonNode readJson(String name) throws IOException {
