@@ -12,7 +12,7 @@ While the cluster is running:
        ./playground.sh kill NAME    kill node1, node2, node3 or origin without warning
        ./playground.sh start NAME   start it again; you can name several
        ./playground.sh http3 URL    send a request over HTTP/3, which many builds of curl cannot do
-       ./playground.sh shoppers     compare two shops, one with prefetching and one without
+       ./playground.sh read NAME    open each post in the blog's section "warm" or "cold", and count the waits
 
 environment: NEURO_PORT (8080), NEURO_RAFT_PORT (7000), NEURO_ORIGIN_PORT (9000)
                                     the first ports to try; if a port is taken, the playground picks another
@@ -31,7 +31,8 @@ nodes=(node1 node2 node3)
 processes=(traffic downloads "${nodes[@]}" origin)
 start_deadline_seconds=180
 stop_deadline_seconds=20
-shopping_seconds=8
+# The number of posts in each section of the blog. One node's share of the starting credit can refresh all of them.
+posts=20
 # The optimizing compiler would use more CPU time than it can save in such a short demo.
 quick_jit=-XX:TieredStopAtLevel=1
 
@@ -73,7 +74,7 @@ http3() {
 }
 
 one_fetch() {
-  step "Three nodes need the same page, but only one of them asks the origin."
+  step "Three nodes need the same public page, but only one of them asks the origin."
   run "curl -H 'Host: shop.example' $all_edges'/slow?ms=200'"
   expect "all three nodes served the page" '^this took' 3
   run "curl '$origin/stats?of=/slow?ms=200'"
@@ -98,7 +99,7 @@ purge() {
 }
 
 outage() {
-  step "The origin goes down, but visitors still get their pages, even those that have expired."
+  step "The origin goes down, but visitors still get the cached pages, even those that have expired."
   run "./playground.sh kill origin"
   run "curl -i $edge/short"
   expect "the page was served" '^HTTP/1.1 200'
@@ -123,24 +124,37 @@ failover() {
 }
 
 prediction() {
-  step "The cache predicts which pages will be requested again, and refreshes them before they expire."
-  note "For $shopping_seconds seconds, simulated visitors browse two identical shops, of which only one has prefetching."
-  run "./playground.sh shoppers"
-  # On a busy machine, GPT-2 may have taken so long to load that it needs more visitors.
-  local refreshed='"waits_avoided":[{]"refresh":[1-9]' deadline=$((SECONDS + start_deadline_seconds))
-  until responds "$edge/metrics.json" "$refreshed" || [ "$SECONDS" -ge "$deadline" ] || [ "$failures" -gt 0 ]; do
-    note "No refresh has been used yet, so the visitors keep browsing."
-    run "./playground.sh shoppers"
-  done
-  # Keep the result among the dashboard's events.
-  local comparison=${output//$'\n'/ }
-  as_admin -d "{\"text\":\"Two shops: $comparison\"}" "$edge/admin/annotations" || failed "cannot record the result"
-  output=$(curl "$edge/metrics.json" 2>&1) || true
-  expect "refreshes saved visitors from waiting" "$refreshed"
-  if [[ $output == *'"model":"shipped"'* ]]; then
-    expect "GPT-2 ran on ONNX Runtime" '"forecasts":[1-9]'
+  step "After an edit, the nodes refresh a blog's quiet pages before the next reader arrives."
+  note "The demo site imitates a Ghost blog with two sections of $posts posts, and /cold/ has \"prefetch: off\"."
+  note "Simulated readers open every post and leave. Then an editor publishes something, which expires all pages."
+  # The nodes keep reporting a failure for ten seconds after it has ended, and the first round uses that time. The
+  # second is needed because a post may belong to the node that has just come back.
+  browse_blog 1
+  within "$stop_deadline_seconds" all_nodes_see_each_other || true
+  browse_blog 2
+  run "curl -X POST -H 'Host: blog.example' $edge/ghost/api/admin/posts/"
+  expect "the blog has changed" 'revision 2$'
+  # On a busy machine, a node may have missed the readers of some posts.
+  within "$stop_deadline_seconds" has_refreshed "$posts" || within "$start_deadline_seconds" has_refreshed 1 || true
+  note "Nobody is reading, but the nodes have had the origin render $(total page_prefetches) posts again. Now a reader returns."
+  run "./playground.sh read cold"
+  local cold=$output
+  run "./playground.sh read warm"
+  if [ "${output%% *}" -lt "${cold%% *}" ]; then
+    note "${green}ok:$plain the refreshes spared the reader $((${cold%% *} - ${output%% *})) waits"
   else
-    note "GPT-2 is not running, so a simple rule made the predictions. See $state/node1.log."
+    failed "the refreshes spared the reader no wait"
+  fi
+  output=$cold$'\n'$output
+  expect "every post showed the edit" " $posts showed revision 2" 2
+  note "This blog is new, so the refreshes used its starting credit of 100 renders. Beyond that credit, the nodes spend"
+  note "only the renders that they have saved compared with a ten-minute cache."
+  if ! responds "$edge/metrics.json" '"model":"shipped"'; then
+    note "GPT-2 is not running, so a simple rule chose the order of the refreshes. See $state/node1.log."
+  elif [ "$(total forecasts)" -gt 0 ]; then
+    note "${green}ok:$plain GPT-2, which ranks the pages, ran on ONNX Runtime"
+  else
+    failed "GPT-2 has made no forecast"
   fi
 }
 
@@ -156,10 +170,7 @@ story() {
   wait "$expiry"
   outage
   failover
-  spawn traffic visit_forever
   prediction
-  # The nodes keep reporting a problem for ten seconds after it has ended.
-  within "$stop_deadline_seconds" all_nodes_see_each_other || true
   $neuroctl ui --timeout 1m >"$state/link" &
   link_request=$!
   say
@@ -168,16 +179,19 @@ story() {
 }
 
 next_steps() {
+  spawn traffic visit_forever
   spawn downloads download_forever
   # The node can explain only a page that someone has requested.
   curl -o /dev/null "$edge/private"
   say
-  say "${bold}The cluster is still running, and simulated visitors are browsing shop.example.${plain}"
+  say "${bold}The cluster is still running.$plain"
+  say "   All its traffic is synthetic: scripts browse shop.example and blog.example, and download from files.example."
   if [ -f web/dist/index.html ]; then
     wait "$link_request" || die "cannot get a link to the dashboard"
     say "   Dashboard: $(cat "$state/link")"
     say "   The link works once. To get another, run: $neuroctl ui"
-    say "   The caches fill up within a minute. Then the Prediction page shows the PPO agent learning, compared with LRU."
+    say "   Its Prediction page shows the warm pages. Once the caches are full, it also compares the PPO agent with LRU."
+    say "   The downloads are designed to be hard on LRU. For results on real traffic, see docs/internals/models.md."
   else
     say "   There is no dashboard, because Node.js was not available for the build."
   fi
@@ -310,6 +324,13 @@ all_nodes_see_each_other() {
   done
 }
 
+# total METRIC: prints the sum of a prediction metric over all nodes.
+total() {
+  curl "$all_edges/metrics.json" | grep -o "\"$1\":[0-9]*" | awk -F: '{ sum += $2 } END { print sum + 0 }' || true
+}
+
+has_refreshed() { [ "$(total page_prefetches)" -ge "$1" ]; }
+
 give_up_on() {
   tail -n 20 "$state/$1.log" >&2
   die "$1 did not start. The lines above are the end of $state/$1.log."
@@ -328,24 +349,54 @@ start() {
   for name; do within "$start_deadline_seconds" is_ready "$name" || give_up_on "$name"; done
 }
 
-# Generates traffic for the dashboard. Each visitor loads a product page with its files, and then the news, a
+# as_visitor NUMBER HOST ARGUMENT...: runs curl as the browser of a simulated visitor, who has their own address.
+as_visitor() {
+  local agents=(Firefox/140.0 Chrome/140.0 Safari/605.1)
+  curl -H "X-Forwarded-For: 198.51.100.$1" -A "Mozilla/5.0 ${agents[$1 % 3]}" -H 'Accept: text/html' \
+    -H "Host: $2" "${@:3}"
+}
+
+# browse_blog ROUND: lets a new reader on each node open every post. A node refreshes a page only after two clients
+# have requested it.
+browse_blog() {
+  local node
+  for node in "${nodes[@]}"; do
+    as_visitor "$1${node#node}" blog.example "$(url_of "$node")/{warm,cold}/[1-$posts]/" >/dev/null \
+      || failed "$node did not serve the blog"
+  done
+}
+
+# read_section SECTION: opens each post of a section once. A reader has not waited for the origin if the post came
+# from the cache of the first node or of a peer.
+read_section() {
+  as_visitor 250 blog.example -i "$edge/$1/[1-$posts]/" | awk -v posts="$posts" '
+    tolower($0) ~ /^cache-status:.*(; hit|detail=peer-)/ { cached++ }
+    match($0, /revision [0-9]+/) { shown[substr($0, RSTART, RLENGTH)]++ }
+    END {
+      printf "%d of %d posts had to wait for the origin", posts - cached, posts
+      for (revision in shown) printf ", and %d showed %s", shown[revision], revision
+      print "."
+    }'
+}
+
+# Generates traffic for the dashboard. Each visitor loads two product pages with their files, and then the news, a
 # private page or a broken link. Errors are ignored, because the user may kill processes to see what happens.
 visit_forever() {
-  local node product agents=(Firefox/140.0 Chrome/140.0 Safari/605.1) more=(private missing news news news)
+  local node product more=(private missing news news news)
   while [ -f "$state/ports" ]; do
     for node in "${nodes[@]}"; do
-      product=shop/warm/$((RANDOM % (1 + RANDOM % 10) + 1))
-      curl -H 'Host: shop.example' -H "X-Forwarded-For: 198.51.100.$((RANDOM % 250 + 1))" \
-        -A "Mozilla/5.0 ${agents[RANDOM % 3]}" \
-        "$(url_of "$node")/{shop/warm/1,$product,$product.svg,style.css,app.js,logo.svg,picture.png,short,${more[RANDOM % 5]}}" || true
+      product=shop/$((RANDOM % (1 + RANDOM % 10) + 1))
+      as_visitor $((RANDOM % 250 + 1)) shop.example \
+        "$(url_of "$node")/{shop/1,$product,style.css,app.js,logo.svg,picture.png,short,${more[RANDOM % 5]}}" || true
+      as_visitor $((RANDOM % 250 + 1)) blog.example "$(url_of "$node")/warm/$((RANDOM % posts + 1))/" || true
     done
     sleep 1.5
   done >/dev/null 2>&1
 }
 
-# Requests more files than the caches can hold, so that the eviction agent has something to learn. Half of the
-# requests are for popular files, and the rest are for files that nobody requests again. The popular files fit
-# into the three caches together, but only if the others do not push them out.
+# Requests more files than the caches can hold, so that the nodes have to evict some. Half of the requests are
+# for popular files, and the rest are for files that nobody requests again. The popular files fit into the three
+# caches together, but only if the others do not push them out, as they do under LRU.
 download_forever() {
   local node ids slow_after=$((SECONDS + 90))
   while [ -f "$state/ports" ]; do
@@ -401,8 +452,8 @@ write_configuration() {
       say "  - { id: $id, raft: '127.0.0.1:$((raft_port + id - 1))', edge: '127.0.0.1:$((port + id - 1))' }"
     done
   } >"$state/nodes.yaml"
-  # Addressing the origin as localhost gives /shop/warm/ its own prefetch budget, which the rest of the demo's
-  # traffic does not affect.
+  # Addressing the origin as localhost makes the blog a separate origin. Its refreshes would otherwise give way to the
+  # misses of the other sites.
   cat >"$state/origins.yaml" <<YAML
 trusted-proxies: [127.0.0.1]
 listen: []
@@ -411,12 +462,16 @@ sites:
     origin: http://127.0.0.1:$origin_port
     routes:
       - { path: /short, stale-while-revalidate: auto }
+  blog.example:
+    origin: http://localhost:$origin_port
+    preset: ghost
+    routes:
+      - { path: "/cold/**", prefetch: off }
   files.example: http://127.0.0.1:$origin_port
   "*":
     origin: http://127.0.0.1:$origin_port
     routes:
-      - { path: "/shop/warm/**", origin: "http://localhost:$origin_port" }
-      - { path: ["/shop/cold/**", /short], prefetch: off }
+      - { path: /short, prefetch: off }
 YAML
 }
 
@@ -491,9 +546,9 @@ case "$*" in
     read_configuration
     demo_program Http3Get "${@:2}"
     ;;
-  shoppers)
+  'read warm' | 'read cold')
     read_configuration
-    demo_program Visitors "$edge" "$origin" "$shopping_seconds"
+    read_section "$2"
     ;;
   -h | --help) usage ;;
   *)

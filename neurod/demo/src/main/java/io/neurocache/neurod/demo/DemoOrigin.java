@@ -68,8 +68,7 @@ public final class DemoOrigin implements AutoCloseable {
             // Opening the empty request body lets the server reuse the connection.
             exchange.getRequestBody();
             String method = exchange.getRequestMethod();
-            boolean isRead = method.equals("GET") || method.equals("HEAD");
-            DemoResponse demoResponse = isRead ? site.respond(exchange) : methodNotAllowed();
+            DemoResponse demoResponse = site.respond(exchange);
             String target = exchange.getRequestURI().toString();
             if (!exchange.getRequestURI().getPath().equals("/stats")) {
                 // The archive has so many files that they would crowd out all other counts.
@@ -86,11 +85,6 @@ public final class DemoOrigin implements AutoCloseable {
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt(); // The server is shutting down.
         }
-    }
-
-    private static DemoResponse methodNotAllowed() {
-        return DemoResponse.text(405, DemoResponse.PLAIN, "no-store", "this site is read-only\n")
-                .with("Allow", "GET, HEAD");
     }
 
     /**

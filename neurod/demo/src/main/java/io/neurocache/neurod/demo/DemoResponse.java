@@ -14,6 +14,7 @@ import java.io.IOException;
 @SuppressWarnings("ArrayRecordComponent") // Instances are never compared for equality.
 record DemoResponse(int status, Fields headers, byte[] body, int offset, int count) {
     static final String PLAIN = "text/plain; charset=utf-8";
+    static final String HTML = "text/html; charset=utf-8";
 
     static DemoResponse text(int status, String type, String cacheControl, String text) {
         byte[] body = text.getBytes(UTF_8);

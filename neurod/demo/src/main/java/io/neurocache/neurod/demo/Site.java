@@ -1,18 +1,20 @@
 package io.neurocache.neurod.demo;
 
+import static io.neurocache.neurod.demo.DemoResponse.HTML;
+
 import com.sun.net.httpserver.HttpExchange;
 import io.netty.handler.codec.http.QueryStringDecoder;
 import io.neurocache.cluster.admin.AdminJson;
 import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Holds the demo site's content and produces the response for each path. */
@@ -20,30 +22,22 @@ final class Site {
     static final int VIDEO_BYTES = 20 << 20;
 
     /**
-     * The path prefix of the sample online shop that the demo keeps warm by prefetching. An
-     * identical shop under {@link #COLD_SHOP} serves as the baseline. Products are numbered from 1.
-     */
-    static final String WARM_SHOP = "/shop/warm/";
-
-    static final String COLD_SHOP = "/shop/cold/";
-    static final int PRODUCTS = 10;
-
-    /**
      * The path of an endless collection of files, with which the playground overflows the cache.
      */
     static final String ARCHIVE = "/archive.zip";
 
-    private static final String SHOP_CACHE_CONTROL = "public, max-age=2";
+    private static final Pattern PRODUCT = Pattern.compile("/shop/\\d{1,2}");
     private static final Duration SHOP_DELAY = Duration.ofMillis(100);
 
     private static final int MAX_SLOW_MILLIS = 30_000;
-    private static final String HTML = "text/html; charset=utf-8";
     private static final Map<String, String> GREETINGS =
             Map.of("en", "Good morning\n", "de", "Guten Morgen\n", "fr", "Bonjour\n");
 
     private final Map<String, Page> pages = new HashMap<>();
     private final RequestCounts counts;
     private final AtomicLong edition = new AtomicLong(1);
+    private final AtomicLong sales = new AtomicLong();
+    private final Blog blog = new Blog();
 
     Site(RequestCounts counts) throws IOException {
         this.counts = counts;
@@ -61,17 +55,6 @@ final class Site {
                 "/video.bin", new Page("application/octet-stream", "public, max-age=3600", video));
         pages.put("/short", Page.text("public, max-age=2", "fresh for two seconds\n"));
         pages.put("/private", Page.text("private, max-age=60", "for one reader only\n"));
-        for (int product = 1; product <= PRODUCTS; product++) {
-            addProduct(WARM_SHOP + product);
-            addProduct(COLD_SHOP + product);
-        }
-    }
-
-    private void addProduct(String path) throws IOException {
-        String html =
-                "<!doctype html><title>Product</title><img alt=\"\" src=\"" + path + ".svg\">\n";
-        pages.put(path, new Page(HTML, SHOP_CACHE_CONTROL, html.getBytes(StandardCharsets.UTF_8)));
-        pages.put(path + ".svg", new Page("image/svg+xml", SHOP_CACHE_CONTROL, read("/logo.svg")));
     }
 
     private void addFile(String path, String type, String cacheControl) throws IOException {
@@ -89,19 +72,36 @@ final class Site {
 
     DemoResponse respond(HttpExchange exchange) throws InterruptedException {
         String path = exchange.getRequestURI().getPath();
-        Map<String, List<String>> query =
-                new QueryStringDecoder(exchange.getRequestURI()).parameters();
+        return switch (exchange.getRequestMethod()) {
+            case "GET", "HEAD" -> get(path, exchange);
+            case "POST" -> path.equals(Blog.ADMIN_API) ? blog.edit() : methodNotAllowed();
+            default -> methodNotAllowed();
+        };
+    }
+
+    private static DemoResponse methodNotAllowed() {
+        return DemoResponse.text(405, DemoResponse.PLAIN, "no-store", "this path is read-only\n")
+                .with("Allow", "GET, HEAD");
+    }
+
+    private DemoResponse get(String path, HttpExchange exchange) throws InterruptedException {
         Page page = pages.get(path.equals("/") ? "/index.html" : path);
         if (page != null) {
-            if (path.startsWith("/shop/")) {
-                Thread.sleep(SHOP_DELAY);
-            }
             return page.reply(exchange);
         }
+        if (Blog.isPost(path)) {
+            return blog.post();
+        }
+        if (PRODUCT.matcher(path).matches()) {
+            return product();
+        }
+        Map<String, List<String>> query =
+                new QueryStringDecoder(exchange.getRequestURI()).parameters();
         return switch (path) {
             case "/language" -> greeting(exchange);
             case "/slow" -> slow(exchange, number(query, "ms", 1_000, 0, MAX_SLOW_MILLIS));
             case ARCHIVE -> archived(number(query, "id", 0, 0, Integer.MAX_VALUE)).reply(exchange);
+            case Blog.SITEMAP -> blog.sitemap();
             case "/news" -> news(exchange);
             case "/publish" -> publish();
             case "/fail" -> failure(number(query, "status", 503, 400, 599), "no-store");
@@ -120,6 +120,18 @@ final class Site {
         return digits.matches("\\d{1,9}")
                 ? Math.clamp(Integer.parseInt(digits), min, max)
                 : fallback;
+    }
+
+    /**
+     * Returns a product page. Its short lifetime is justified, because it differs every time. The
+     * cache would otherwise advise the user to keep the page for longer.
+     */
+    private DemoResponse product() throws InterruptedException {
+        Thread.sleep(SHOP_DELAY);
+        String html =
+                "<!doctype html><title>Product</title><p>%d sold today</p>\n"
+                        .formatted(sales.incrementAndGet());
+        return DemoResponse.text(200, HTML, "public, max-age=10", html);
     }
 
     /** Returns a file of 16, 32, 64 or 128 KB whose content depends only on its ID. */

@@ -18,7 +18,6 @@ import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
 import java.util.Arrays;
-import java.util.List;
 import javax.imageio.ImageIO;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;
@@ -67,14 +66,28 @@ final class DemoOriginIT {
     }
 
     @Test
-    void withoutACacheVisitorsWaitForEveryResponse() throws Exception {
-        String url = "http://127.0.0.1:" + origin.port();
-        assertEquals(
-                List.of(
-                        "Of 2 requests, 2 had to wait for the origin, compared with 2 without"
-                                + " prefetching.",
-                        "The origin received 2 requests instead of 2 (+0 %)."),
-                Visitors.compare(url, url, Duration.ofNanos(1)).lines().toList());
+    void anEditChangesThePostsAndTheSitemapAndIsAnnounced() throws Exception {
+        HttpResponse<byte[]> before = get("/warm/1/");
+        assertEquals("public, max-age=0", header(before, "Cache-Control"));
+        assertThat(text(before)).contains("<meta name=\"generator\" content=\"Ghost ");
+        assertEquals(text(before), text(get("/cold/1/")));
+        String version = header(get(Blog.SITEMAP), "ETag");
+
+        HttpRequest post =
+                request(Blog.ADMIN_API).POST(HttpRequest.BodyPublishers.noBody()).build();
+        HttpResponse<byte[]> edit = client.send(post, BodyHandlers.ofByteArray());
+
+        assertEquals(201, edit.statusCode());
+        assertEquals("/*", header(edit, "X-Cache-Invalidate"));
+        assertThat(text(get("/warm/1/"))).contains("revision 2").isNotEqualTo(text(before));
+        assertThat(header(get(Blog.SITEMAP), "ETag")).isNotEqualTo(version);
+    }
+
+    @Test
+    void aProductPageIsShortLivedAndKeepsChanging() throws Exception {
+        HttpResponse<byte[]> first = get("/shop/1");
+        assertEquals("public, max-age=10", header(first, "Cache-Control"));
+        assertThat(text(get("/shop/1"))).isNotEqualTo(text(first));
     }
 
     @Test
@@ -165,7 +178,7 @@ final class DemoOriginIT {
     }
 
     @Test
-    void rejectsWrites() throws Exception {
+    void rejectsOtherWrites() throws Exception {
         HttpRequest request =
                 request("/").POST(HttpRequest.BodyPublishers.ofString("text")).build();
         HttpResponse<byte[]> response = client.send(request, BodyHandlers.ofByteArray());
