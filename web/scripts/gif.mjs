@@ -24,8 +24,11 @@ const SIZE = { width: 1000, height: 930 };
 const SCALE = 0.8;
 const CAPTION_HEIGHT = 46;
 const MAX_BYTES = 3 << 20;
-/** The clock runs until the page is loaded. */
-const LOADING_MS = 60_000;
+/**
+ * The clock runs until the page is loaded, and then skips the rest of this time. The dashboard
+ * reconnects after 45 seconds without an event, so a longer time would put a warning in the film.
+ */
+const LOADING_MS = 30_000;
 
 const [recording, gif, still] = process.argv.slice(2);
 if (still === undefined) {
@@ -61,7 +64,7 @@ function scenes() {
     return {
         begin: failed - 5_000,
         outage: [
-            [failed - 1_500, 1.2, "Three nodes serve a shop"],
+            [failed - 1_500, 1.2, "Three nodes serve a demo shop to simulated visitors"],
             [down - 1_500, 2.6, "An origin is killed. Its pages still come from the cache"],
             [purged - 500, 2, "The leader is killed, too. The other nodes take over"],
             [purged + 4_000, 1.6, "Purges still work on the remaining nodes"],

@@ -36,6 +36,7 @@ sites:
   ${HOST}:
     origin: http://app:${ORIGINS.app}
     routes:
+      - { path: [cart, checkout], cache: off }
       - { path: "img/**", origin: "http://media:${ORIGINS.media}" }
       - { path: "api/**", origin: "http://api:${ORIGINS.api}" }
 `,
