@@ -42,7 +42,7 @@ def check_readme(logs, record):
     with ThreadingHTTPServer(("127.0.0.1", ORIGIN_PORT), Shop) as origin:
         threading.Thread(target=origin.serve_forever, daemon=True).start()
         with Node(logs / "local.log") as node:
-            record("local site", lambda: starts(node, quote(r"^    (neurod localhost.*)"), SITE))
+            record("local site", lambda: starts(node, quote(r"`(neurod localhost:3000)`"), SITE))
         with Node(logs / "public.log") as node:
             record("public site", lambda: starts(node, quote(r"^    (neurod .*--acme.*)"), PUBLIC_SITE))
             record("redirect to HTTPS", redirects)
