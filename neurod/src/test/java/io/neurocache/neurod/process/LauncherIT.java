@@ -11,7 +11,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -89,25 +88,31 @@ class LauncherIT {
     }
 
     @Test
-    void theAotCacheOfAPackageIsUsedUntilAJarChanges() throws Exception {
+    void theAotCacheDependsOnTheJarsAndTheJvmButNotOnFileTimes() throws Exception {
         Files.writeString(root.resolve("jdk/bin/java"), "#!/bin/sh\necho \"$@\"\n");
         Path libraries = Files.createDirectory(root.resolve("neurod.aot.native")).toRealPath();
-        FileTime packaged = FileTime.from(Instant.parse("2026-01-01T00:00:00Z"));
         Path cache = Files.writeString(root.resolve("neurod.aot"), "cache").toRealPath();
-        Files.setLastModifiedTime(cache, packaged);
-        // Unpack the jar after the cache. The file system's clock may take a moment to advance.
         Path jar = Files.createDirectory(root.resolve("lib")).resolve("neurod.jar");
-        do {
-            Files.setLastModifiedTime(Files.writeString(jar, "a jar"), packaged);
-        } while (Files.getAttribute(jar, "unix:ctime")
-                .equals(Files.getAttribute(cache, "unix:ctime")));
+        Files.writeString(jar, "version 1");
         Map<String, String> environment = Map.of("NEURO_AOT", "");
+        assertThat(run(0, "neurod", environment)).doesNotContain("AOTCache");
 
+        Path script = root.resolve("bin/print-checksums");
+        Files.writeString(
+                script, "#!/bin/sh\nbin=${0%/*}; . \"$bin/launch\"; has_jars neurod; checksums\n");
+        assertTrue(script.toFile().setExecutable(true));
+        Files.writeString(
+                root.resolve("neurod.aot.checksums"), run(0, "print-checksums", Map.of()));
+        Files.setLastModifiedTime(cache, FileTime.fromMillis(0));
         assertThat(run(0, "neurod", environment))
                 .contains("-XX:AOTCache=" + cache, "-Djava.library.path=" + libraries);
 
-        Files.writeString(jar, "a new version");
+        Files.setLastModifiedTime(Files.writeString(jar, "version 2"), FileTime.fromMillis(0));
         assertThat(run(0, "neurod", environment)).doesNotContain("AOTCache", "java.library.path");
+
+        Files.writeString(jar, "version 1");
+        Files.writeString(root.resolve("jdk/release"), "JAVA_VERSION=\"25.0.2\"\n");
+        assertThat(run(0, "neurod", environment)).doesNotContain("AOTCache");
     }
 
     /** Creates a checkout in which the given script replaces Maven. */
